@@ -1,18 +1,21 @@
 /** The entry point. It gathers the facts of a test, decides its outcome, and reports it. */
 
+import { performance } from 'node:perf_hooks';
+import type { Clock } from './engine/conditions.ts';
 import { runExclusively } from './engine/install.ts';
 import { assertSupportedRuntime } from './engine/platform.ts';
 import type { Slow } from './engine/slow.ts';
 import type { AnyRaceOptions } from './options.ts';
 import { ignoredOptions, isThorough, resolveAliases } from './options.ts';
-import type { AcceptedEntry } from './outcome/accepted.ts';
 import { saveAccepted } from './outcome/accepted.ts';
 import type { Baseline } from './outcome/baseline.ts';
 import { loadBaseline } from './outcome/baseline.ts';
-import { decide, distinct } from './outcome/decide.ts';
+import { decide, groupByDamage } from './outcome/decide.ts';
 import type { Finding } from './outcome/finding.ts';
+import type { Observed } from './outcome/investigation.ts';
 import { Investigation } from './outcome/investigation.ts';
-import { saveFailure, testName } from './outcome/saved-failures.ts';
+import type { TestId } from './outcome/saved-failures.ts';
+import { currentTest, saveFailure } from './outcome/saved-failures.ts';
 import { redactError } from './report/errors.ts';
 import type { FindingReport, ReportContext } from './report/finding.ts';
 import { reportFinding } from './report/finding.ts';
@@ -50,30 +53,38 @@ import { validateRaceOptions } from './validate.ts';
 export function race<C extends object, const I = unknown>(
   test: RaceOptions<C, I, Slow & { readonly slow: Slow; readonly instance: number }>,
 ): Promise<RaceResult> {
-  const name = test.name ?? testName();
+  const id = typeof test.name === 'string' ? { name: test.name } : currentTest();
   return runExclusively(async () => {
     assertSupportedRuntime();
     const options = resolveAliases(test);
     validateRaceOptions(options);
-    for (const warning of ignoredOptions(options, name)) console.warn(`race: ${warning}`);
+    for (const warning of ignoredOptions(options, id.name)) console.warn(`race: ${warning}`);
     const thorough = isThorough(options) && !options.exhaustive;
     // Setting `runs` removes every time limit.
     const budget = thorough && { runs: options.runs ?? budgetOf(options).runs };
-    return runTest(Object.assign(options, { thorough }, budget), name);
+    return runTest(Object.assign(options, { thorough }, budget), id, () => performance.now());
   });
 }
 
-async function runTest(test: AnyRaceOptions, name: string | null): Promise<RaceResult> {
-  const baseline = loadBaseline(test, name);
-  const runner = new Runner(test);
+async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<RaceResult> {
+  const baseline = loadBaseline(test, id);
+  const runner = new Runner(test, now, baseline.accepted);
   const { services, seed } = runner;
-  const context = { test, name, seed, redact: services?.redact ?? String };
+  const context = { test, name: id.name, seed, redact: services?.redact ?? String };
+  const printer = createProgressPrinter(context, now);
+  const onFinding = (findings: readonly Finding[]): void => {
+    printer.onFinding(findings);
+    if (baseline.savedFile === null) return;
+    const reports = groupByDamage(findings).map((group) => reportFinding(group, context));
+    save(reports, baseline, context);
+  };
   try {
-    const facts = await new Investigation(test, runner, baseline, createProgressPrinter(context))
+    const facts = await new Investigation(test, runner, baseline, { ...printer, onFinding })
       .run()
       .catch((error: unknown) => Promise.reject(redactError(error, context.redact)));
+    if (baseline.harmsToAccept.length > 0) accept(facts, baseline, context);
     const outcome = decide(facts, {
-      accepted: accept(facts.findings, baseline, context),
+      accepted: runner.accepted.entries,
       allowInconclusive: test.allowInconclusive === true,
       requiresData: test.compareData === true,
     });
@@ -87,22 +98,19 @@ async function runTest(test: AnyRaceOptions, name: string | null): Promise<RaceR
   }
 }
 
-/** Adds the findings that `RACE_ACCEPT` selects to the file of accepted findings, and returns all its entries. */
+/** Adds the findings that `RACE_ACCEPT` has selected to the file of accepted findings. */
 function accept(
-  findings: readonly Finding[],
-  { accepted, acceptedFile, harmsToAccept }: Baseline,
+  { findings, newlyAccepted }: Observed,
+  { accepted, acceptedFile }: Baseline,
   context: ReportContext,
-): readonly AcceptedEntry[] {
-  const added = distinct(
-    findings.filter(({ harm, endsSearch }) => harmsToAccept.includes(harm) && !endsSearch),
-  ).map((finding) => {
-    const { summary, harm, methods, replay } = reportFinding([finding], context);
-    return { summary, harm, methods, trigger: finding.trigger, replay };
+): void {
+  if ((acceptedFile === null ? findings : newlyAccepted).length === 0) return;
+  const added = newlyAccepted.map((finding) => {
+    const { summary, harm, damage, methods, replay } = reportFinding([finding], context);
+    return { summary, harm, damage, methods, trigger: finding.trigger, replay };
   });
-  if (added.length === 0) return accepted;
   if (acceptedFile !== null) saveAccepted(acceptedFile, [...accepted, ...added]);
   reportAccepted(added, acceptedFile, context);
-  return acceptedFile === null ? accepted : [...accepted, ...added];
 }
 
 function save(

@@ -2,9 +2,12 @@
 
 import type { CheckedRun, FailedRun, FailureKind } from './oracle/check-run.ts';
 import type { Assessment, Round } from './oracle/judge.ts';
-import { Judge, decidesOnData } from './oracle/judge.ts';
+import { Judge } from './oracle/judge.ts';
 import { UndecidedError } from './oracle/renaming.ts';
 import { findHang } from './oracle/check-run.ts';
+import type { Clock, Conditions } from './engine/conditions.ts';
+import { AcceptedDamage } from './outcome/acceptance.ts';
+import type { AcceptedEntry } from './outcome/accepted.ts';
 import { snapshot } from './engine/copy.ts';
 import { MethodCoverage } from './search/coverage.ts';
 import type { DataCheck } from './oracle/data-check.ts';
@@ -16,7 +19,6 @@ import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './engine/pending-event.ts';
 import type { Plan, PlannedCall } from './engine/plan.ts';
 import { createReplaySchedule, hasMode } from './engine/plan.ts';
-import { realNow } from './engine/real-calls.ts';
 import { toComparable } from './engine/results.ts';
 import type { ObjectFactory, Run, Subject } from './engine/run.ts';
 import { execute } from './engine/run.ts';
@@ -26,6 +28,7 @@ import { NondeterminismError } from './oracle/sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
 import { requireMethods, validateReferences, validateSetupRun } from './validate.ts';
+import { TimedOutError } from './engine/timed-out-error.ts';
 import { planFixedSetup } from './engine/workflow.ts';
 
 const DEFAULT_MAX_DELAY_MS = 60_000;
@@ -47,14 +50,9 @@ export const SAMPLES = 30;
 const isMismatch = (fault: CheckedRun['fault']): boolean =>
   fault?.kind === 'violation' || fault?.kind === 'data';
 
-/** A call to a real dependency timed out. It may still hold locks, so no further run is meaningful. */
-export class TimedOutError extends Error {
-  readonly run: Run;
-
-  constructor(run: Run, message: string) {
-    super(message);
-    this.run = run;
-  }
+export interface AttemptConditions extends Conditions {
+  /** Recognizes an endless run that need not be repeated with higher step limits. */
+  readonly isKnownHang?: (run: Run) => boolean;
 }
 
 export class Runner {
@@ -72,12 +70,10 @@ export class Runner {
   readonly observations: Observations;
   /** With services: the latest run, if one of its calls never returned. */
   lastHang: FailedRun | null = null;
-  /** Whether the data may be compared by default. A replay does so only if its plan says so. */
-  mayCompareData = false;
-  /** Returns a failure for a run that need not be checked, because it could only repeat a known one. */
-  presume: (run: Run) => CheckedRun['fault'] = () => null;
-  /** Whether all runs record their data, so that their failures can be ranked. */
-  #recordsData = false;
+  readonly accepted: AcceptedDamage;
+  readonly now: Clock;
+  /** The conditions of every execution, including the sequential ones. An attempt may add its own. */
+  #conditions: Conditions = {};
   readonly #test: AnyRaceOptions;
   readonly #subject: Subject;
   readonly #lateMs: number | undefined;
@@ -90,25 +86,21 @@ export class Runner {
   /** Message delays are injected only after the code under test has read the clock. */
   #hasReadClock = false;
 
-  constructor(test: AnyRaceOptions) {
+  constructor(test: AnyRaceOptions, now: Clock, accepted: readonly AcceptedEntry[] = []) {
     const { reference, invariant, reset } = test;
     const hasSpecification = (reference ?? test.model) !== undefined;
     const comparesResults =
       test.model === undefined && (invariant === undefined || hasSpecification);
-    const services =
-      test.services === undefined
-        ? null
-        : new Services(
-            parseServices(test.services),
-            hasSpecification,
-            test.lateMs ?? SERVICE_MAX_DELAY_MS,
-            test,
-          );
+    const serviceLateMs = test.lateMs ?? SERVICE_MAX_DELAY_MS;
+    const settings = test.services === undefined ? null : parseServices(test.services);
+    const services = settings && new Services(settings, hasSpecification, serviceLateMs, test);
     const listedMethods =
       typeof test.exhaustive === 'object' ? test.exhaustive.flat().map(([method]) => method) : null;
     this.#test = test;
+    this.now = now;
+    this.accepted = new AcceptedDamage(accepted, services?.redact ?? String);
     this.setup = planFixedSetup(test.setup);
-    this.#lateMs = test.lateMs ?? (services === null ? undefined : SERVICE_MAX_DELAY_MS);
+    this.#lateMs = services === null ? test.lateMs : serviceLateMs;
     this.services = services;
     this.seed = test.seed ?? Math.floor(Math.random() * 1e6);
     this.methods = [
@@ -128,7 +120,11 @@ export class Runner {
       prepare:
         services === null
           ? reset && (async () => reset())
-          : (world, slow) => services.beginRun(world, slow, () => reset?.()),
+          : (world, slow, conditions) =>
+              services.beginRun(world, slow, () => reset?.(), {
+                ...conditions,
+                ...this.#conditions,
+              }),
       make: (slow) => services?.deployment?.start(makeOne, slow) ?? makeOne(slow),
       knownFacts: this.knownFacts,
       limits: this.limits,
@@ -137,7 +133,7 @@ export class Runner {
       ...factory,
       setup: this.setup,
       invariant,
-      comparesData: () => services?.gate.data.isEnabled === true,
+      comparesData: services?.gate.data.isRecording === true,
       mayRefuse: test.mayRefuse ?? (() => false),
       capture: comparesResults ? toComparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.evidence.lateMethod ??= method),
@@ -154,13 +150,6 @@ export class Runner {
     this.observations = this.judge.observations;
   }
 
-  /** Whether later runs compare their data. Without `compareData`, only hidden data is compared. */
-  get comparesData(): boolean {
-    if (!decidesOnData(this.#test) || this.services === null)
-      return this.#test.compareData === true;
-    return this.mayCompareData && (!this.observations.hasVaried || this.silentWriters.length > 0);
-  }
-
   /** Throws if `setup` or `invariant` fails without any client, because it would then fail in every run. */
   async checkInitialState(): Promise<void> {
     if (this.#test.invariant === undefined && this.setup.length === 0) return;
@@ -169,7 +158,7 @@ export class Runner {
     validateSetupRun(run);
     const { invariantError } = run;
     if (invariantError === null) return;
-    if (this.services?.clock.hasSkipped === true && !this.services.clock.isRealTime) {
+    if (this.services?.clock.hasSkipped === true && !this.isRealTime) {
       this.useRealTime();
       return this.checkInitialState();
     }
@@ -205,26 +194,34 @@ export class Runner {
     return services !== null && (services.hasEmbedded || services.gate.dataUse.writes(method));
   }
 
-  #needsData({ calls }: Plan): boolean {
-    if (!this.comparesData || this.#test.compareData === true) return this.comparesData;
-    const hidden = this.services?.gate.dataUse.findHidden(calls, this.observations.varied);
-    return hidden === 'all' || Boolean(hidden?.size);
+  get isRealTime(): boolean {
+    return this.#conditions.isRealTime === true;
+  }
+
+  /** Whether all skipped time has to pass in reality. */
+  get #waitsForTime(): boolean {
+    return this.isRealTime || this.services?.clock.isShared === true;
   }
 
   /** Makes all later runs, including the sequential ones, wait for their timers. */
   useRealTime(): void {
-    if (this.services !== null) this.services.clock.isRealTime = true;
+    this.#conditions = { isRealTime: true };
   }
 
-  #prepareModels(run: Run): void {
+  /** Like `useRealTime`, but only for the runs of `work`. */
+  inRealTime<T>(work: () => Promise<T>): Promise<T> {
+    const before = this.#conditions;
+    this.useRealTime();
+    return work().finally(() => (this.#conditions = before));
+  }
+
+  #prepareModels(): void {
     const { limits, services } = this;
-    // The sequential executions must record their data if the run did.
-    if (services !== null) services.gate.data.isEnabled = run.changes !== null;
     const conditions = [
       limits.steps,
       services?.gate.data.revision,
       services?.gate.rowIds.columnCount,
-      services?.clock.isWaitedFor,
+      services ? this.#waitsForTime : undefined,
     ];
     if (conditions.every((value, index) => value === this.#modelConditions[index])) return;
     this.#modelConditions = conditions;
@@ -232,13 +229,13 @@ export class Runner {
   }
 
   /** Runs a plan with real I/O until it has a failure of the given kind, or of any kind. */
-  async repeat(plan: Plan, kind?: FailureKind): Promise<FailedRun | null> {
+  async repeat(plan: Plan, kind?: FailureKind, conditions?: Conditions): Promise<FailedRun | null> {
     const { min, max, ms } = hasMode(plan, 'concurrent')
       ? CONCURRENT_REPEATS
       : { min: REAL_REPEATS, max: REAL_REPEATS, ms: 0 };
-    const [startMs, hasWaitedLong] = [realNow(), this.watchWaiting()];
-    for (let count = 0; count < (realNow() - startMs < ms ? max : min); count++) {
-      const { run, fault } = await this.attemptOnce(plan);
+    const [startMs, hasWaitedLong] = [this.now(), this.watchWaiting()];
+    for (let count = 0; count < (this.now() - startMs < ms ? max : min); count++) {
+      const { run, fault } = await this.attemptOnce(plan, undefined, conditions);
       if (fault !== null && fault.kind === (kind ?? fault.kind)) return { run, fault };
       if (hasWaitedLong()) break;
     }
@@ -263,7 +260,6 @@ export class Runner {
 
   addPassedRun(run: Run): void {
     this.evidence.addRun(run);
-    this.mayCompareData = true;
     this.#observe(run);
   }
 
@@ -285,18 +281,21 @@ export class Runner {
   /** Where time is waited for, a call does not start after a long timer, such as an unused timeout. */
   limitIdling(schedule: Schedule): Schedule {
     if (this.services === null) return schedule;
-    const { clock } = this.services;
-    return withIdleLimit(schedule, () => (clock.isWaitedFor ? (this.#lateMs ?? 0) : Infinity));
+    return withIdleLimit(schedule, () => (this.#waitsForTime ? (this.#lateMs ?? 0) : Infinity));
   }
 
   /**
    * Like `attempt`, but repeats a run that passes at a step limit which can be raised. A discovery about
    * a dependency restarts a run in the middle of its schedule, so that run is repeated too.
    */
-  async attemptFully(plan: Plan, createSchedule?: () => Schedule): Promise<CheckedRun> {
+  async attemptFully(
+    plan: Plan,
+    createSchedule?: () => Schedule,
+    conditions?: AttemptConditions,
+  ): Promise<CheckedRun> {
     for (;;) {
       const facts = this.knownFacts.size;
-      const attempt = await this.attempt(plan, createSchedule?.());
+      const attempt = await this.attempt(plan, createSchedule?.(), conditions);
       if (attempt.fault !== null) return attempt;
       if (!this.limits.adapt(attempt.run.limitsReached, true) && facts === this.knownFacts.size)
         return attempt;
@@ -304,9 +303,14 @@ export class Runner {
   }
 
   /** Executes and checks a plan. A failure at a step limit must also occur with a higher limit. */
-  async attempt(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
-    const attempt = await this.attemptOnce(plan, schedule);
-    if (attempt.fault === null || this.presume(attempt.run) !== null) return attempt;
+  async attempt(
+    plan: Plan,
+    schedule?: Schedule,
+    conditions?: AttemptConditions,
+  ): Promise<CheckedRun> {
+    const attempt = await this.attemptOnce(plan, schedule, conditions);
+    if (attempt.fault === null) return attempt;
+    if (attempt.fault.kind === 'endless' && conditions?.isKnownHang?.(attempt.run)) return attempt;
     const { limits } = this;
     const { steps } = limits;
     const reachedBy = ({ run }: CheckedRun): Limit[] => [
@@ -353,23 +357,20 @@ export class Runner {
   }
 
   /** Like `attempt`, but a failure at a step limit is provisional. */
-  async attemptOnce(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
+  async attemptOnce(plan: Plan, schedule?: Schedule, conditions?: Conditions): Promise<CheckedRun> {
     const idColumns = this.services?.gate.rowIds.columnCount;
-    const run = await this.#execute(plan, schedule);
-    const presumed = this.presume(run);
-    if (presumed !== null) return { run, fault: presumed };
+    const run = await this.#execute(plan, schedule, conditions);
     const fault = await this.#check(run);
     // The origins of the IDs in a newly discovered column are known only from the next run on.
     if (isMismatch(fault) && idColumns !== this.services?.gate.rowIds.columnCount)
-      return this.attemptOnce(run.plan);
-    const model = this.sequentialModel;
+      return this.attemptOnce(run.plan, undefined, conditions);
     if (isMismatch(fault) && this.services !== null)
       return { run, fault: await this.recheck(run, 0) };
     const facts = this.knownFacts.size;
     if (fault === null || run.isReal || facts === this.#modelFacts) return { run, fault };
     // The model may have cached results from before a discovery about a dependency.
     this.#modelFacts = facts;
-    model?.clearCache('outdated');
+    this.sequentialModel?.clearCache('outdated');
     return { run, fault: await this.check(run) };
   }
 
@@ -379,7 +380,12 @@ export class Runner {
    * repeats the calls once more.
    */
   recheck(run: Run, round: Round): Promise<CheckedRun['fault']> {
-    return this.judge.withRepetitions(run, round, () => this.#check(run));
+    return this.#withRepetitions(run, round, () => this.#check(run));
+  }
+
+  #withRepetitions<T>({ history }: Run, round: Round, work: () => Promise<T>): Promise<T> {
+    const skippedMs = this.#waitsForTime ? 0 : (history.at(-1)?.time ?? 0);
+    return this.judge.withRepetitions(round, skippedMs, work);
   }
 
   /** Returns whether a failure that does not recur came from a value that varies only rarely. */
@@ -391,13 +397,12 @@ export class Runner {
     return (await this.recheck(run, 'after a tick')) === null;
   }
 
-  async harmOf(failure: FailedRun): Promise<Assessment> {
-    const { run, fault } = failure;
-    if (this.services === null || fault.kind !== 'violation') return this.judge.assess(failure);
-    this.#recordsData = true;
-    const recorded = (run.changes === null && (await this.repeat(run.plan, fault.kind))) || failure;
-    this.#prepareModels(recorded.run);
-    return this.judge.withRepetitions(run, 0, () => this.judge.assess(recorded));
+  assess(failure: FailedRun): Promise<Assessment> {
+    const acceptance = this.accepted.in(failure.run);
+    const assess = (): Promise<Assessment> => this.judge.assess(failure, acceptance);
+    if (this.services === null) return assess();
+    this.#prepareModels();
+    return this.#withRepetitions(failure.run, 0, assess);
   }
 
   /** With services, a difference counts only after its sequential calls have been repeated. */
@@ -407,9 +412,9 @@ export class Runner {
   }
 
   async #check(run: Run): Promise<CheckedRun['fault']> {
-    this.#prepareModels(run);
+    this.#prepareModels();
     try {
-      return await this.judge.check(run, this.#needsData(run.plan));
+      return await this.judge.check(run, this.accepted.in(run));
     } catch (error) {
       if (error instanceof UndecidedError) {
         this.evidence.markUndecided(run);
@@ -424,20 +429,18 @@ export class Runner {
     }
   }
 
-  async #execute(plan: Plan, schedule = createReplaySchedule(plan.order)): Promise<Run> {
+  async #execute(
+    plan: Plan,
+    schedule = createReplaySchedule(plan.order),
+    conditions?: Conditions,
+  ): Promise<Run> {
     const limitMs = this.#delayLimitMs;
     const limited =
       limitMs === undefined ? schedule : withDelayLimit(schedule, Math.floor(limitMs));
-    if (this.services !== null)
-      this.services.gate.data.isEnabled = this.#recordsData || this.#needsData(plan);
-    const run = await execute(this.#subject, plan, limited);
+    const run = await execute(this.#subject, plan, limited, conditions);
     const fault = this.services === null ? null : findHang(run);
     this.lastHang = fault && { run, fault };
     if (run.timedOut === null || this.#test.allowInconclusive === true) return run;
-    const { path, timeoutMs } = run.timedOut;
-    throw new TimedOutError(
-      run,
-      `${path} timed out: it did not finish within ${timeoutMs} ms, and no other call could continue.`,
-    );
+    throw new TimedOutError(run, run.timedOut);
   }
 }

@@ -172,8 +172,8 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
   readonly invariant?: (object: NoInfer<C>, calls: readonly CompletedCall[]) => unknown;
   /**
    * Whether the tables, keys and files that the calls wrote must equal those of a sequential order.
-   * Requires `services`. Default: only for methods whose results never vary, as with status 204, and
-   * only if the test has no `then`, `invariant`, `reference` or `model`.
+   * Requires `services`. With `false`, the data is not read. Default: the data is compared, but a
+   * difference that may be harmless, such as a cache or a log of retries, only prints a warning.
    */
   readonly compareData?: boolean;
   /**
@@ -252,8 +252,8 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
    */
   readonly lateMs?: number;
   /**
-   * The name under which a failure is saved. Default: the name of the test, if the test runner
-   * exposes it.
+   * The name under which a failure is saved. Default: the file and title of the test, if the test
+   * runner exposes them.
    */
   readonly name?: string;
   /**
@@ -301,9 +301,12 @@ export interface Coverage {
 export interface RaceFinding {
   /**
    * The worst are a broken `invariant` and stored `data` that no sequential order gives. Next are a `hang`,
-   * an `uncaught` error and a wrong `result`. The mildest is a `rejection` that no sequential order gives.
+   * an `uncaught` error and a wrong `result`, which includes a valid call that fails. The mildest is a
+   * `rejection` with another error than the sequential one.
    */
   readonly harm: 'invariant' | 'data' | 'hang' | 'uncaught' | 'result' | 'rejection';
+  /** The tables and columns, the assertion, the errors or the result fields that identify the finding. */
+  readonly damage?: readonly string[];
   /** The methods of the calls that raced. */
   readonly methods: readonly string[];
   /** One line that names the harm, the methods and the difference. */
@@ -323,12 +326,22 @@ export interface RaceResult {
    * must also contain every pair of methods.
    */
   readonly complete: boolean;
+  /**
+   * `partial` means that planned work is left, and `inconclusive` that only `allowInconclusive` let the
+   * test pass. The property is not enumerable.
+   */
+  readonly verdict?: 'passed' | 'partial' | 'inconclusive';
   /** Totals over all runs. The property is not enumerable, so equality assertions ignore it. */
   readonly evidence?: Evidence;
   /** Describes each internal limit that cut the search short. The property is not enumerable. */
   readonly limits?: readonly string[];
-  /** Everything that the test left unchecked, with a code for each. The property is not enumerable. */
-  readonly unchecked?: readonly { readonly code: string; readonly message: string }[];
+  /** Everything that the test left unchecked, with a code and its effect on the verdict. The property is not enumerable. */
+  readonly unchecked?: readonly {
+    readonly code: string;
+    readonly message: string;
+    /** The property is not enumerable, so equality assertions ignore it. */
+    readonly effect?: 'fatal' | 'gap' | 'partial' | 'warning' | 'limit' | 'remark';
+  }[];
   /** The work that the search has finished. A replay has none. The property is not enumerable. */
   readonly coverage?: Coverage;
 }

@@ -248,7 +248,7 @@ export function validatePlanMethods(
   const unknownCall = [...calls, ...last].find(({ call: [method] }) => !methods.includes(method));
   if (unknownCall === undefined) return;
   throw optionError(
-    `${source} calls ${unknownCall.call[0]}, which is not listed in \`calls\` (${methods.join(', ')}). Remove the saved failure, or add the method to \`calls\`.`,
+    `${source} calls ${unknownCall.call[0]}, which is not listed in \`calls\` (${methods.join(', ')}). Remove \`replay\`, or add the method to \`calls\`.`,
   );
 }
 

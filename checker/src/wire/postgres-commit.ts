@@ -39,14 +39,14 @@ export function benefitsFromOverlap(sql: string, routines: Routines): boolean {
   );
 }
 
-function splitMessages(bytes: Buffer): Buffer[] {
+export function splitMessages(bytes: Buffer): Buffer[] {
   const messages: Buffer[] = [];
   for (let start = 0; start + 5 <= bytes.length;)
     messages.push(bytes.subarray(start, (start += 1 + bytes.readInt32BE(start + 1))));
   return messages;
 }
 
-const hasType = (message: Buffer, types: string): boolean =>
+export const hasType = (message: Buffer, types: string): boolean =>
   types.includes(message.toString('latin1', 0, 1));
 
 /** Ends the transaction around a statement, and returns the response that it would have had without one. */

@@ -1,7 +1,7 @@
 /** PostgreSQL's frontend/backend protocol, version 3. */
 
 import type { Routines } from './postgres-commit.ts';
-import { benefitsFromOverlap, commit } from './postgres-commit.ts';
+import { benefitsFromOverlap, commit, hasType, splitMessages } from './postgres-commit.ts';
 import {
   CLOSE_STATEMENT,
   SYNC,
@@ -68,7 +68,8 @@ const IDENTIFY = `select pg_backend_pid(), current_setting('is_superuser'),
   (select json_object_agg(attrelid || '.' || attnum,
       json_build_object('table', attrelid::regclass::text, 'column', quote_ident(attname))) from pg_attribute
     left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum)
-    where attrelid >= 16384 and (attidentity <> '' or adbin::text like '%:funcid 1574 %'))`;
+    where attrelid >= 16384 and (attidentity <> '' or adbin::text like '%:funcid 1574 %')),
+  inet_client_port()`;
 
 const portalOf = (statement: Statement): Portal => ({ statement, parameters: [], formats: [] });
 
@@ -274,7 +275,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
         `select name, statement from pg_prepared_statements where name <> '${UNUSED_NAME}'`,
       ),
     );
-    const [[pid, superuser, listens, triggers, functions, columns] = [], ...prepared] = rows;
+    const [[pid, superuser, listens, triggers, functions, columns, port] = [], ...prepared] = rows;
     if (pid === undefined) return null;
     this.#isSuperuser = superuser === 'on';
     this.#hasListened ||= listens === 't';
@@ -291,13 +292,24 @@ class PostgresCodec implements Codec<PostgresRequest> {
       // Describing an outdated statement fails, which would abort a transaction.
       if (this.#isIdle) await query(Buffer.concat([encodeMessage('D', `S${name}\0`), SYNC]));
     }
-    return { id: Number(pid) };
+    return { id: Number(pid), clientPort: Number(port) };
   }
 
   stateAround({ ending }: PostgresRequest): 'idle' | 'transaction' | null {
     if (!'QS'.includes(ending) || !this.#isReady || this.#isSkipping || this.#status === 'E')
       return null;
     return this.#status === 'I' ? 'idle' : 'transaction';
+  }
+
+  rotateRows(response: Buffer): Buffer {
+    const messages: Buffer[] = [];
+    for (const message of splitMessages(response)) {
+      const previous = messages.at(-1);
+      if (previous && hasType(previous, 'D') && hasType(message, 'D'))
+        messages.splice(-1, 0, message);
+      else messages.push(message);
+    }
+    return Buffer.concat(messages);
   }
 
   deferCommit(

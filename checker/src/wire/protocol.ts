@@ -100,6 +100,8 @@ export interface Marker {
 /** The server's side of a connection. */
 export interface Session {
   readonly id: number;
+  /** The port as the server sees it, which a proxy or a container changes. */
+  readonly clientPort?: number;
 }
 
 /** Parses the messages of one connection. It throws UnsupportedError for a feature it cannot follow. */
@@ -124,6 +126,8 @@ export interface Codec<R extends Request = Request> {
     send: () => Promise<Received<Response>>,
     pause: () => Promise<void>,
   ): Promise<Received<Response>> | null;
+  /** Returns a response in which the first row of each result comes last. */
+  rotateRows?(response: Buffer): Buffer;
   /** Returns a request that makes the server detect deadlocks sooner, until the open transaction ends. */
   hastenDeadlocks?(): Buffer | null;
   /** Returns a request that rolls back the open transaction, or null if there is none. */

@@ -26,6 +26,8 @@ interface ExecutedCommand {
 export interface RedisMonitor extends Monitor<RedisRequest> {
   /** A subcommand has a name such as "xgroup|create". */
   listCommands(): Promise<Map<string, CommandInfo>>;
+  /** Returns the fields and values of each of the first `count` entries. */
+  readStream(database: string, key: string, count: number): Promise<string[][]>;
   /** Resolves to a function that stops the feed, and returns the commands that all clients have run. */
   startFeed(): Promise<() => Promise<ExecutedCommand[]>>;
 }
@@ -55,6 +57,11 @@ function parseFeedLine({ value }: Response): ExecutedCommand {
     ),
   );
   return { database, isScripted: sender === 'lua', words };
+}
+
+function parseEntries({ value, error }: Response): string[][] {
+  if (error !== undefined) throw new Error(error);
+  return (value as [id: string, cells: string[]][]).map(([, cells]) => cells);
 }
 
 async function logIn({ query }: Client, url: URL): Promise<void> {
@@ -96,6 +103,8 @@ export async function createRedisMonitor(client: Client, url: URL): Promise<Redi
     expiry,
     listCommands: async () =>
       new Map(parseCommands((await checked(client.query)(encodeCommand('command'))).value)),
+    readStream: (database, key, count) =>
+      attemptIn(database, 'xrange', key, '-', '+', 'count', `${count}`).then(parseEntries),
     async startFeed() {
       const feed = (feedClient ??= await secure(client.openSibling()));
       // RESET has also logged the connection out.

@@ -10,6 +10,8 @@ export interface Change {
   readonly idColumns: readonly string[];
   /** For each column with a foreign key, the table that it refers to. */
   readonly references?: Readonly<Record<string, string>>;
+  /** The columns that a default or a routine may fill with the writer's session ID or port. */
+  readonly connectionColumns?: readonly string[];
   /** The number of rows after the calls. */
   readonly rowCount?: number;
   readonly added: readonly Row[];

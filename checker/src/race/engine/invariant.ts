@@ -1,9 +1,12 @@
 /** Evaluates the user's `invariant` at the end of a run. */
 
+import { readFileSync } from 'node:fs';
 import type { HistoryEvent } from '../../index.ts';
 import { pairEvents } from '../../index.ts';
 import { formatValue } from './format-value.ts';
 import type { Call, PlannedCall } from './plan.ts';
+import { isOwnFrame } from '../own-frame.ts';
+import { parseFrame } from './platform.ts';
 import { runOption } from './settle.ts';
 import type { CompletedCall } from '../types.ts';
 import { isPlain, isReference } from './values.ts';
@@ -15,6 +18,8 @@ type RunEvent = HistoryEvent<
 >;
 
 export type Invariant = (object: never, calls: readonly CompletedCall[]) => unknown;
+
+const ASSERTION_LENGTH_MAX = 120;
 
 const STATUSES = { fail: 'refused', info: 'unknown', open: 'unknown' } as const;
 
@@ -28,13 +33,31 @@ const completedCalls = (history: readonly RunEvent[]): CompletedCall[] =>
     return { method, args, status, ...(hasThrown ? { error } : { result: output }) };
   });
 
+export const RETURNED_FALSE = 'it returned false';
+
+/** Returns the line of the test's code that threw an error, or an empty string if it is unknown. */
+function findAssertion(error: unknown): string {
+  for (const frame of String(Object(error).stack).split('\n')) {
+    if (!/^\s+at /.test(frame) || /node_modules|node:/.test(frame) || isOwnFrame(frame)) continue;
+    const [file, line] = parseFrame(frame) ?? [];
+    if (file === undefined) continue;
+    try {
+      const code = readFileSync(file.startsWith('file:') ? new URL(file) : file, 'utf8');
+      return code.split('\n')[Number(line) - 1]?.trim().slice(0, ASSERTION_LENGTH_MAX) ?? '';
+    } catch {
+      // Evaluated code has no file.
+    }
+  }
+  return '';
+}
+
 /** Returns why the invariant does not hold, or null if it does. */
 export async function checkInvariant(
   invariant: Invariant,
   world: World,
   object: object,
   history: readonly RunEvent[],
-): Promise<string | null> {
+): Promise<{ readonly message: string; readonly assertion?: string } | null> {
   const calls = completedCalls(history);
   const check = (current: object): unknown => invariant(current as never, calls);
   const outcome = await runOption(
@@ -42,9 +65,10 @@ export async function checkInvariant(
     'invariant',
     () => world.services?.deployment?.objectOf(0).then(check) ?? check(object),
   );
-  if (outcome.status === 'rejected') return String(outcome.reason);
+  if (outcome.status === 'rejected')
+    return { message: String(outcome.reason), assertion: findAssertion(outcome.reason) };
   const { value } = outcome;
-  if (value === false) return 'it returned false';
+  if (value === false) return { message: RETURNED_FALSE };
   // Some of Chai's assertions return an object for chaining.
   const isAssertion = isReference(value) && !isPlain(value) && '__flags' in value;
   if (value === true || value === undefined || isAssertion) return null;

@@ -6,6 +6,7 @@
 import { inspect, types } from 'node:util';
 import type { HistoryEvent } from '../../index.ts';
 import type { Change } from './changes.ts';
+import type { Conditions } from './conditions.ts';
 import { CrashError } from './instance.ts';
 import type { Invariant } from './invariant.ts';
 import { checkInvariant } from './invariant.ts';
@@ -44,7 +45,9 @@ export type RunEvent = HistoryEvent<Invocation, unknown>;
 /** Creates instances of the object under test, or of its reference implementation. */
 export interface ObjectFactory {
   /** Restores the state that outlives an object. It is called before `make`. */
-  readonly prepare?: ((world: World, slow: Slow) => Promise<unknown>) | undefined;
+  readonly prepare?:
+    | ((world: World, slow: Slow, conditions: Conditions) => Promise<unknown>)
+    | undefined;
   make(slow: Slow): unknown;
   readonly knownFacts: KnownFacts;
   readonly limits?: Limits;
@@ -54,7 +57,7 @@ export interface Subject extends ObjectFactory {
   /** The calls of the `setup` option. */
   readonly setup: readonly PlannedCall[];
   readonly invariant: Invariant | undefined;
-  readonly comparesData: () => boolean;
+  readonly comparesData: boolean;
   /**
    * Returns whether a result or error, such as "busy", is always allowed and means that the call
    * had no effect.
@@ -89,6 +92,8 @@ export interface Run extends Readonly<
   readonly uncaughtErrors: readonly unknown[];
   /** Why `invariant` does not hold, or null. */
   readonly invariantError: string | null;
+  /** The line of code at which `invariant` threw, or an empty string. */
+  readonly assertion: string;
   /** The data that the calls wrote, or null if it is not compared. */
   readonly changes: readonly Change[] | null;
   /** Only present if the plan has the mode `backlog`. */
@@ -117,11 +122,16 @@ export interface Run extends Readonly<
   readonly timedOut: RealCall | null;
 }
 
-export async function execute(subject: Subject, plan: Plan, schedule: Schedule): Promise<Run> {
+export async function execute(
+  subject: Subject,
+  plan: Plan,
+  schedule: Schedule,
+  conditions: Conditions = {},
+): Promise<Run> {
   for (;;) {
     const world = new World();
     world.tracksJobs = hasMode(plan, 'backlog');
-    const run = await executeOnce(subject, plan, schedule, world);
+    const run = await executeOnce(subject, plan, schedule, world, conditions);
     if (world.learned && run.timedOut === null) continue;
     if (world.services === null || !world.tracksJobs) return run;
     return { ...run, backlog: await world.services.gate.readBacklog(world) };
@@ -132,7 +142,7 @@ export async function execute(subject: Subject, plan: Plan, schedule: Schedule):
 const needsBackground = (subject: Subject, { calls, last }: Plan, { services }: World): boolean =>
   last.length > 0 ||
   subject.invariant !== undefined ||
-  subject.comparesData() ||
+  subject.comparesData ||
   (Boolean(services?.deployment) && calls.every(isSetup));
 
 async function executeOnce(
@@ -140,9 +150,10 @@ async function executeOnce(
   plan: Plan,
   schedule: Schedule,
   world: World,
+  conditions: Conditions,
 ): Promise<Run> {
   const provenance = new Provenance();
-  const object = await createObject(subject, world);
+  const object = await createObject(subject, world, conditions);
   world.wrappedObject = world.dependencies.find(({ proxy }) => proxy === object);
   const clients = new Clients(subject, world, object, plan, provenance);
   let hasFinished = await clients.runSetup();
@@ -168,10 +179,8 @@ async function executeOnce(
   const pendingEvents = [...world.pending];
   const changes = (isDone() && (await world.services?.readChanges())) || null;
   provenance.update(world);
-  const invariantError =
-    subject.invariant !== undefined && isDone()
-      ? await checkInvariant(subject.invariant, world, object, history)
-      : null;
+  const invariant = isDone() ? subject.invariant : undefined;
+  const broken = invariant && (await checkInvariant(invariant, world, object, history));
   return {
     plan: isConcurrent
       ? plan
@@ -182,7 +191,8 @@ async function executeOnce(
     tracePositions,
     skipped: clients.skipped,
     uncaughtErrors: [...world.loose],
-    invariantError,
+    invariantError: broken?.message ?? null,
+    assertion: broken?.assertion ?? '',
     changes,
     isConcurrent,
     skippedMs: world.skippedMs,
@@ -220,11 +230,12 @@ export const hasNewestObject = (world: World): boolean => world === newestWorld;
 export async function createObject(
   { prepare, make, knownFacts, limits }: ObjectFactory,
   world: World,
+  conditions: Conditions = {},
 ): Promise<object> {
   newestWorld = world;
   if (limits !== undefined) world.stepLimits = limits.steps;
   const slow = createSlow(world, knownFacts);
-  if (prepare !== undefined) await prepare(world, slow);
+  if (prepare !== undefined) await prepare(world, slow, conditions);
   const outcome = await runOption(world, 'object', () =>
     make(Object.assign(slow, { slow, instance: 0 })),
   );

@@ -1,5 +1,6 @@
 /** Reduces the result objects of HTTP and database clients to the data that a test can compare. */
 
+import { inspect } from 'node:util';
 import { deepCopy } from '../engine/copy.ts';
 import { formatValue } from '../engine/format-value.ts';
 import type { Method } from '../engine/values.ts';
@@ -44,4 +45,21 @@ export function describeServerError(output: unknown): string | undefined {
   const { status, body } = Object(output) as { status?: unknown; body?: unknown };
   if (typeof status !== 'number' || status < 500 || status > 599) return undefined;
   return `HTTP status ${status}${body === undefined ? '' : ` with ${formatValue(body)}`}`;
+}
+
+/** Returns the 4xx status of an HTTP response in the form that `toPlainResult` gives it, or else null. */
+export function rejectionOf(output: unknown): number | null {
+  if (!isReference(output) || !('status' in output && 'body' in output)) return null;
+  const { status } = output;
+  return typeof status === 'number' && status >= 400 && status < 500 ? status : null;
+}
+
+/** Describes a thrown error or an HTTP error. Returns null for any other output. */
+export function errorOf(
+  output: unknown,
+): { readonly prefix: string; readonly text: string } | null {
+  const { throws, status, body } = Object(output) as Record<string, unknown>;
+  if (typeof throws === 'string') return { prefix: '', text: throws };
+  if (rejectionOf(output) === null && describeServerError(output) === undefined) return null;
+  return { prefix: `HTTP status ${String(status)} `, text: inspect(body) };
 }

@@ -1,7 +1,4 @@
-/**
- * Checks a run for failures: a linearizability violation, a call that should return but never does,
- * an uncaught error or a violated invariant.
- */
+/** Checks the history of a run for a linearizability violation, or a call that should return but never does. */
 
 import type { Model, Operation } from '../../index.ts';
 import { ILLEGAL, UNKNOWN, checkOperations, operationsOf, verifyWitness } from '../../index.ts';
@@ -46,16 +43,18 @@ export interface Oracle<S, I> {
 
 type Operations<I> = readonly Operation<I, unknown>[];
 
-export async function checkRun<S, I>(oracle: Oracle<S, I>, run: Run): Promise<Failure | null> {
-  if (run.uncaughtErrors.length > 0) return { kind: 'uncaught', error: run.uncaughtErrors[0] };
+/** `mayHang` receives the method of each call that should have returned. */
+export function checkCalls<S, I>(
+  oracle: Oracle<S, I>,
+  run: Run,
+  mayHang: (method: string) => boolean,
+): Promise<Failure | null> {
   const operations = operationsFor(oracle.inputOf, run.history);
-  const failure = await retryUntilCached(
-    () => checkHistory(oracle.model, operations, run),
-    TRIES_MAX,
-  );
-  if (failure !== null || run.invariantError === null) return failure;
-  return { kind: 'invariant', error: run.invariantError };
+  return retryUntilCached(() => checkHistory(oracle.model, operations, run, mayHang), TRIES_MAX);
 }
+
+export const methodAt = (history: Run['history'], eventIndex = -1): string =>
+  history[eventIndex]?.input?.plannedCall.call[0] ?? '';
 
 /**
  * The maximum number of call sequences that the model may execute to check one run. Three clients
@@ -83,12 +82,14 @@ function checkHistory<S, I>(
   model: Oracle<S, I>['model'],
   operations: Operations<I>,
   { history, hasFinished }: Run,
+  mayHang: (method: string) => boolean,
 ): Failure | null {
   const hungIndex = operations.findIndex(
     (operation, id) =>
       operation.return === null &&
       isUnfinished(history, operation) &&
-      !mayWait(model, operations, id),
+      !mayWait(model, operations, id) &&
+      !mayHang(methodAt(history, operation.call)),
   );
   if (hungIndex >= 0)
     return {

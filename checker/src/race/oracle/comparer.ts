@@ -4,6 +4,7 @@ import type { Change } from '../engine/changes.ts';
 import type { Provenance } from '../engine/provenance.ts';
 import type { Mode } from './comparison.ts';
 import { Match } from './comparison.ts';
+import type { Mismatch } from './difference.ts';
 import { rootOf } from './difference.ts';
 import type { Ignored } from './ignored.ts';
 import type { DecodedChange } from './stored-data.ts';
@@ -26,6 +27,11 @@ export type Outcomes = readonly (Outcome | null)[];
 
 export type Selector = (change: Change) => boolean;
 
+export interface DataFilter {
+  readonly select: Selector;
+  readonly isExcused?: (mismatch: Mismatch) => boolean;
+}
+
 /** A part that is first seen to vary is sampled this often, to tell a token from a coin flip. */
 const FIRST_SAMPLES = 4;
 
@@ -40,10 +46,10 @@ export class Comparer {
     this.ignored = ignored;
   }
 
-  compare(expected: Outcomes, actual: Outcomes, mode?: Mode, select: Selector = () => true): Match {
+  compare(expected: Outcomes, actual: Outcomes, mode?: Mode, filter?: DataFilter): Match {
     const match = new Match(this.tolerance, mode);
     const dataOf = (outcome: Outcome): DecodedChange[] =>
-      this.#decodeData(outcome).filter(({ change }) => select(change));
+      this.#decodeData(outcome).filter(({ change }) => filter?.select(change) ?? true);
     for (const [index, found] of actual.entries()) {
       const wanted = expected[index];
       if (!wanted || !found) continue;
@@ -52,7 +58,7 @@ export class Comparer {
       else if (!this.ignored.has(method))
         match.add(rootOf('result', method), this.#decode(wanted), this.#decode(found));
     }
-    return match.finish();
+    return match.finish(filter?.isExcused);
   }
 
   /** Returns whether two results of a method differ at most in parts that hold generated values. */

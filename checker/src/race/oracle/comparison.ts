@@ -38,8 +38,8 @@ export class Match implements Constraints<PairBinding> {
   }
 
   /** Checks that one renaming fits everything that has been added. */
-  finish(): this {
-    if (this.mismatches.length > 0) return this;
+  finish(isExcused: (mismatch: Mismatch) => boolean = () => false): this {
+    if (!this.mismatches.every(isExcused)) return this;
     const pair = findConflicts(this)?.findLast((binding) => binding.pair)?.pair;
     if (pair !== undefined) this.mismatches.push({ ...pair, kind: 'identity' });
     return this;
@@ -99,7 +99,8 @@ export class Match implements Constraints<PairBinding> {
     });
     for (const [partner, item] of pairs) {
       this.#merge(matchOf(item, partner), ['mismatches', 'pairs']);
-      const { bindings, choices } = matchOf(item, partner);
+      const { bindings, choices, mismatches } = matchOf(item, partner);
+      if (mismatches.length > 0) continue;
       if (bindings.length + choices.length === 0 || left.length > ITEMS_MAX) continue;
       this.choices.push(
         right.flatMap((other) => {

@@ -39,6 +39,15 @@ export class DataUse {
     for (const name of effects.written) written.add(sourceOf(service.name, name, isTable));
   }
 
+  /** Returns the methods that have used one of the given tables, keys or whole services. */
+  methodsThat(use: 'named' | 'written', names: readonly string[]): string[] {
+    const forms = names.flatMap((name) => [name, name.toLowerCase(), groupOf(name)]);
+    const isListed = (source: string): boolean => forms.includes(source.replace(/^\S+ /, ''));
+    return [...this.#methods].flatMap(([method, uses]) =>
+      [...uses[use]].some(isListed) ? method : [],
+    );
+  }
+
   writes(method: string): boolean {
     return this.#useOf(method).written.size > 0;
   }

@@ -5,6 +5,7 @@ import type { Tree } from './tree.ts';
 export interface Place {
   /** The method, table, key or file. */
   readonly source: string;
+  readonly isTable: boolean;
   /** The position within the source, such as `.rows[0].id`. */
   readonly field: string;
   /** The name for `ignore`, such as `list.rows[].id`. */
@@ -20,7 +21,7 @@ export interface Pair {
   readonly actual: Tree;
 }
 
-export interface Difference extends Pick<Place, 'source' | 'field' | 'path'> {
+export interface Difference extends Pick<Place, 'source' | 'isTable' | 'field' | 'path'> {
   /** `length` and `rows` compare counts. With `identity`, no renaming fits the generated IDs. */
   readonly kind: 'value' | 'length' | 'order' | 'rows' | 'identity';
   readonly expected: unknown;
@@ -37,6 +38,7 @@ export function toDifference(mismatch: Mismatch): Difference {
   return {
     kind: mismatch.kind,
     source: place.source,
+    isTable: place.isTable,
     path: place.path.replace(/\[\]$/, ''),
     field: place.field.replace(/^\./, ''),
     expected: expected.value,
@@ -47,6 +49,7 @@ export function toDifference(mismatch: Mismatch): Difference {
 export const rootOf = (area: Place['area'], source: string, path = source): Place => ({
   area,
   source,
+  isTable: false,
   path,
   field: '',
   slot: `${area} ${path}`,
@@ -55,6 +58,7 @@ export const rootOf = (area: Place['area'], source: string, path = source): Plac
 export const within = (place: Place, field: string, path = field, slot = path): Place => ({
   area: place.area,
   source: place.source,
+  isTable: place.isTable,
   field: place.field + field,
   path: place.path + path,
   slot: place.slot + slot,

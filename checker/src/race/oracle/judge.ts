@@ -1,36 +1,47 @@
-/** Decides whether one run is correct, and how harmful it is if it is not. */
+/**
+ * Decides whether one run is correct, and names its damage if it is not. Its checks are independent:
+ * accepted damage in one of them leaves all the others in force.
+ */
 
 import { pairEvents } from '../../index.ts';
 import type { Call, Plan } from '../engine/plan.ts';
-import type { Invocation, ObjectFactory, Run, RunEvent } from '../engine/run.ts';
+import type { Invocation, ObjectFactory, Run } from '../engine/run.ts';
+import { textOfError } from '../engine/thrown.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Services } from '../services/services.ts';
 import type { FailedRun, Failure, Oracle } from './check-run.ts';
-import { checkRun } from './check-run.ts';
-import type { Selector } from './comparer.ts';
+import { checkCalls, methodAt } from './check-run.ts';
 import { Comparer } from './comparer.ts';
-import type { Difference } from './difference.ts';
+import type { Acceptance, Damage, Harm } from './damage.ts';
+import { nameAssertion, nameData, nameError } from './damage.ts';
+import type { Difference, Mismatch } from './difference.ts';
 import { toDifference } from './difference.ts';
 import type { DataScope } from './data-check.ts';
-import { DataCheck } from './data-check.ts';
+import { DataCheck, excusing } from './data-check.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { diagnose } from './diagnosis.ts';
+import type { Exemption } from './exemptions.ts';
+import { exempt, hasOwnCheck } from './exemptions.ts';
 import { Ignored } from './ignored.ts';
-import { Observations, rejectionOf } from './observations.ts';
+import { Observations } from './observations.ts';
 import { UndecidedError } from './renaming.ts';
-import { RetryTraces, hasFailedCall, hasFault } from './retry-traces.ts';
+import { RetryTraces } from './retry-traces.ts';
 import type { Repetition } from './sequential-model.ts';
 import { SequentialModel } from './sequential-model.ts';
 import { Tolerance } from './tolerance.ts';
 import type { UncheckedValues } from './unchecked.ts';
 import { listVariations } from './unchecked.ts';
 import { CLOCK_TICK_MS } from './variation.ts';
+import { ANY_WRONG_VALUE, WrongResults, withOptionalRejections } from './wrong-results.ts';
 
-export interface Assessment {
-  /** With `rejection`, the run would be correct if its calls could be rejected for any reason. */
-  readonly harm: 'invariant' | 'data' | 'hang' | 'uncaught' | 'result' | 'rejection';
+export interface Assessment extends Damage {
   /** How the stored data differs from that of the closest sequential order. */
-  readonly differences: readonly Difference[];
+  readonly differences?: readonly Difference[];
+}
+
+interface Exempted {
+  readonly code: Exemption;
+  readonly fault: Failure;
 }
 
 interface Subjects {
@@ -51,13 +62,15 @@ type AnyOracle = Oracle<unknown, unknown>;
 /** The model of a test that checks only an invariant. */
 const ANY_RESULT: AnyOracle['model'] = { name: 'any result', init: () => null, step: () => null };
 
-/** Returns whether the test leaves it to `race` whether to compare the written data. */
-export const decidesOnData = (test: AnyRaceOptions): boolean =>
-  (test.compareData ?? test.then ?? test.invariant ?? test.reference ?? test.model) === undefined;
+const orIfUndecided = <T>(work: Promise<T>, fallback: T): Promise<T> =>
+  work.catch((error: unknown) =>
+    error instanceof UndecidedError ? fallback : Promise.reject(error),
+  );
 
 export class Judge {
   /** Null if the test has a `model`, or only an `invariant`. */
   readonly sequentialModel: SequentialModel | null;
+  /** Null without services, and with `compareData: false`. */
   readonly dataCheck: DataCheck | null;
   readonly observations: Observations;
   readonly #test: AnyRaceOptions;
@@ -65,20 +78,24 @@ export class Judge {
   readonly #oracle: AnyOracle;
   readonly #comparer: Comparer;
   readonly #traces: RetryTraces | null;
+  readonly #exempted = new WeakMap<Run, Exempted>();
+  readonly #warned = new Set<string>();
 
   constructor(test: AnyRaceOptions, { object, reference, services, execute }: Subjects) {
     const { input = (call: Call) => call } = test;
-    const tolerance = new Tolerance(services?.gate.rowIds.connectionIds);
-    const comparer = new Comparer(tolerance, new Ignored(test.ignore));
-    const own = new SequentialModel(object, comparer, false);
+    const createComparer = (): Comparer =>
+      new Comparer(new Tolerance(services?.gate.rowIds.connectionIds), new Ignored(test.ignore));
+    const comparer = createComparer();
+    const isOwnModel = (test.model ?? test.invariant ?? reference) === undefined;
+    // The object's own variations must not loosen the comparison with its specification.
+    const ownComparer = isOwnModel ? comparer : createComparer();
+    const own = new SequentialModel(object, ownComparer, false);
     const model = test.model ?? (test.invariant && !reference ? ANY_RESULT : undefined);
     const sequential = reference ? new SequentialModel(reference, comparer, true) : own;
     this.#test = test;
     this.#services = services;
     this.#comparer = comparer;
     this.sequentialModel = model === undefined ? sequential : null;
-    this.dataCheck = services && new DataCheck(own, comparer);
-    this.#traces = this.dataCheck && new RetryTraces(this.dataCheck, execute);
     this.observations = new Observations(comparer);
     this.#oracle = {
       model: (model ?? sequential.model) as AnyOracle['model'],
@@ -87,40 +104,57 @@ export class Judge {
         return model === undefined ? invocation : input(resolved, { atMs, answeredMs });
       },
     };
+    // A partitioned model has no state for the whole object.
+    const whole = this.#oracle.model.partition
+      ? { ...this.#oracle, model: ANY_RESULT }
+      : this.#oracle;
+    this.dataCheck = services?.gate.data.isRecording
+      ? new DataCheck(own, ownComparer, isOwnModel ? null : whole)
+      : null;
+    this.#traces = this.dataCheck && new RetryTraces(this.dataCheck, execute);
   }
 
-  get unchecked(): UncheckedValues[] {
-    const hasCompared = this.dataCheck?.hasCompared === true;
-    const all: UncheckedValues[] = [
-      ...listVariations(this.#comparer.tolerance, this.observations, hasCompared),
-      { code: 'retry-traces', names: [...(this.#traces?.ofConflicts ?? [])] },
-      { code: 'fault-traces', names: [...(this.#traces?.ofFaults ?? [])] },
-    ];
-    return all.filter(({ names }) => names.length > 0);
+  listUnchecked(hasComparedData: boolean): UncheckedValues[] {
+    const { tolerance } = this.#comparer;
+    const ofData = this.dataCheck?.comparer.tolerance ?? tolerance;
+    return listVariations(tolerance, ofData, this.observations, hasComparedData).filter(
+      ({ names }) => names.length > 0,
+    );
   }
 
   get models(): SequentialModel[] {
     return [this.sequentialModel ?? [], this.dataCheck?.model ?? []].flat();
   }
 
-  async check(run: Run, comparesData: boolean): Promise<Failure | null> {
-    const { dataCheck, sequentialModel } = this;
-    const fault = await checkRun(this.#oracle, run);
-    if (fault !== null || !comparesData || !this.#hasUsableData(run)) return fault;
-    const isTentative = this.#test.compareData !== true;
-    const isHidden =
-      isTentative && this.#services?.gate.dataUse.selectHidden(run, this.observations.varied);
-    const select: Selector = (change) =>
-      this.#isReadable(change) && (!isHidden || isHidden(change));
-    const withResults = dataCheck?.model === sequentialModel;
-    const differences = await this.#compareData(run, { withResults, select });
-    dataCheck?.noteCompared(run, select);
-    return differences.length === 0 ? null : { kind: 'data', differences, isTentative };
+  /** Returns the first failure whose damage is not accepted. */
+  async check(run: Run, acceptance: Acceptance): Promise<Failure | null> {
+    const isNew = (harm: Harm, name: string): boolean =>
+      acceptance.subtract({ harm, damage: [name] }).length > 0;
+    this.#exempted.delete(run);
+    for (const error of run.uncaughtErrors)
+      if (isNew('uncaught', nameError(textOfError(error), run))) return { kind: 'uncaught', error };
+    const fault = await checkCalls(this.#oracle, run, (method) => !isNew('hang', method));
+    if (fault !== null) {
+      if (fault.kind !== 'violation' || acceptance.isEmpty) return fault;
+      if ((await this.#findWrongResults(run, acceptance)) !== null) return fault;
+    }
+    if (run.invariantError !== null && isNew('invariant', nameAssertion(run)))
+      return { kind: 'invariant', error: run.invariantError };
+    return this.#checkData(run, acceptance, fault === null);
+  }
+
+  /** If wrong data can only cause warnings, later runs need not try all their orders for the same one. */
+  noteWarning({ damage }: Damage): void {
+    if (hasOwnCheck(this.#test)) for (const name of damage) this.#warned.add(name);
+  }
+
+  /** Returns the wrong data that the latest check of a run has let pass. */
+  exemptionOf(run: Run): Exempted | undefined {
+    return this.#exempted.get(run);
   }
 
   /** Calls `check`. Meanwhile, each sequence that contradicts the run is repeated, to find varying parts. */
-  async withRepetitions<T>(run: Run, round: Round, check: () => Promise<T>): Promise<T> {
-    const skippedMs = this.#services?.clock.isWaitedFor ? 0 : (run.history.at(-1)?.time ?? 0);
+  async withRepetitions<T>(round: Round, skippedMs: number, check: () => Promise<T>): Promise<T> {
     const awaitsTick = round === 'after a tick';
     const repetition: Repetition = {
       // Round 1 is never reused. If it agrees with an execution before the run, no clock has ticked.
@@ -142,69 +176,76 @@ export class Judge {
     return diagnose(this.#oracle, withExpected ? this.sequentialModel : null, run);
   }
 
-  /** Looks at the data of a run with wrong results, even if the data does not decide the verdict. */
-  async assess({ run, fault }: FailedRun): Promise<Assessment> {
+  /** Returns the worst damage of a failure that is not accepted. */
+  async assess({ run, fault }: FailedRun, acceptance: Acceptance): Promise<Assessment> {
     const { kind, differences = [] } = fault;
-    if (kind !== 'violation')
-      return { harm: kind === 'stuck' || kind === 'endless' ? 'hang' : kind, differences };
-    if (run.invariantError !== null) return { harm: 'invariant', differences };
-    const lenient = { ...run, history: withOptionalRejections(run.history) };
-    try {
-      const scope = { withResults: false, select: this.#isReadable };
-      const damage = this.#hasUsableData(run)
-        ? await this.#compareData(this.#withoutReaders(lenient), scope)
-        : [];
-      if (damage.length > 0) return { harm: 'data', differences: damage };
-      if ((await checkRun(this.#oracle, lenient)) === null)
-        return { harm: 'rejection', differences };
-    } catch (error) {
-      if (!(error instanceof UndecidedError)) throw error;
+    if (kind === 'uncaught')
+      return { harm: kind, damage: [nameError(textOfError(fault.error), run)] };
+    if (kind === 'stuck' || kind === 'endless')
+      return { harm: 'hang', damage: [methodAt(run.history, fault.eventIndex)] };
+    if (kind === 'data') {
+      const names = differences.map((each) => nameData(each, run));
+      return { harm: kind, damage: [...new Set(names)], differences };
     }
-    return { harm: 'result', differences };
+    if (run.invariantError !== null && !acceptance.has('invariant', nameAssertion(run)))
+      return { harm: 'invariant', damage: [nameAssertion(run)] };
+    const wrongData = await orIfUndecided(this.#checkData(run, acceptance, false), null);
+    if (wrongData !== null) return this.assess({ run, fault: wrongData }, acceptance);
+    const wrongResults = await orIfUndecided(this.#findWrongResults(run, acceptance), null);
+    return wrongResults ?? ANY_WRONG_VALUE;
+  }
+
+  #findWrongResults(run: Run, acceptance: Acceptance): Promise<Damage | null> {
+    return new WrongResults(run, this.#oracle, this.sequentialModel, acceptance).findWorst();
+  }
+
+  /** `withResults` tells whether the results of the run are correct. */
+  async #checkData(
+    run: Run,
+    acceptance: Acceptance,
+    withResults: boolean,
+  ): Promise<Failure | null> {
+    const { dataCheck } = this;
+    if (!dataCheck || !this.#traces || !this.#services || run.changes === null) return null;
+    const { data, dataUse } = this.#services.gate;
+    const history = withResults
+      ? undefined
+      : this.#withoutReaders(run, withOptionalRejections(run));
+    let scope: DataScope = { withResults, history, select: data.isReadable };
+    const nameOf = (each: Mismatch): string => nameData(toDifference(each), run);
+    if (withResults && this.#warned.size > 0)
+      scope = excusing(scope, (each) => this.#warned.has(nameOf(each)));
+    let mismatches = await dataCheck.findDamage(run, scope);
+    dataCheck.noteCompared(run);
+    if (mismatches.length > 0 && !acceptance.isEmpty) {
+      scope = excusing(scope, (each) => acceptance.has('data', nameOf(each)));
+      const closest = await dataCheck.findClosest(run, scope);
+      acceptance.subtract({ harm: 'data', damage: closest.map(nameOf) });
+      mismatches = closest.filter((each) => !scope.isExcused?.(each));
+    }
+    if (mismatches.length === 0) return null;
+    const fault: Failure = { kind: 'data', differences: mismatches.map(toDifference) };
+    // Without repetitions, the difference may be a generated value, and the caller checks again.
+    if (this.#test.compareData === true || dataCheck.model.repetition === null) return fault;
+    const { varied } = this.observations;
+    const context = { test: this.#test, traces: this.#traces, dataCheck, dataUse, varied };
+    const rest = await exempt(run, scope, context);
+    if (typeof rest !== 'string')
+      return { kind: 'data', differences: rest.map(toDifference), isTentative: withResults };
+    this.#exempted.set(run, { code: rest, fault });
+    return null;
   }
 
   /** Calls that only query the services multiply the orders to try, but leave the data as it is. */
-  #withoutReaders(run: Run): Run {
+  #withoutReaders(run: Run, history: Run['history']): Run['history'] {
     const isReader = ({ plannedCall: { id, call }, isProducer }: Invocation): boolean =>
       !isProducer &&
       Boolean(run.requests.get(id)?.counts.size) &&
       !this.#services?.hasEmbedded &&
       !this.#services?.gate.dataUse.writes(call[0]);
-    const omitted = pairEvents(run.history).flatMap(({ input, invokeIndex, completeIndex }) =>
+    const omitted = pairEvents(history).flatMap(({ input, invokeIndex, completeIndex }) =>
       isReader(input) ? [invokeIndex, completeIndex] : [],
     );
-    return { ...run, history: run.history.filter((_, index) => !omitted.includes(index)) };
+    return history.filter((_, index) => !omitted.includes(index));
   }
-
-  /** By default, a call that has reported its failure may leave partial writes. */
-  #hasUsableData(run: Run): boolean {
-    return run.changes !== null && (this.#test.compareData === true || !hasFailedCall(run));
-  }
-
-  readonly #isReadable: Selector = ({ service, name }) =>
-    ![service, name].some((each) => this.#services?.gate.data.unreadable.has(each));
-
-  async #compareData(run: Run, scope: DataScope): Promise<Difference[]> {
-    let mismatches = (await this.dataCheck?.findClosest(run, scope)) ?? [];
-    const traces = this.#test.compareData === true ? null : this.#traces;
-    // A generated value that has not been learned yet must not be taken for a trace.
-    if (mismatches.length > 0 && traces !== null && this.dataCheck?.model.repetition) {
-      if (hasFault(run)) mismatches = await traces.checkFault(run, scope);
-      else if (this.#services?.gate.dataUse.hasRetried(run))
-        mismatches = await traces.checkRetry(run, scope);
-    }
-    return mismatches.map(toDifference);
-  }
-}
-
-/** Gives each rejected call an unknown outcome. Its client then continues as a new process. */
-function withOptionalRejections(history: readonly RunEvent[]): RunEvent[] {
-  const successors = new Map<RunEvent['process'], number>();
-  return history.map((event, index) => {
-    const process = successors.get(event.process) ?? event.process;
-    const isRejected = event.note !== undefined || rejectionOf(event.output) !== null;
-    if (event.type !== 'ok' || !isRejected) return { ...event, process };
-    successors.set(event.process, history.length + 1 + index);
-    return { ...event, process, type: 'info' };
-  });
 }

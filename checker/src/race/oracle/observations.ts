@@ -1,35 +1,13 @@
 /** Tracks whether the results of a test with services could have revealed a race. */
 
-import { isDeepStrictEqual, types } from 'node:util';
+import { isDeepStrictEqual } from 'node:util';
 import { operationsOf } from '../../index.ts';
 import { FINAL_CLIENT, FIXED_SETUP } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
+import { rejectionOf } from '../libraries/service-results.ts';
 import type { Comparer, Outcome } from './comparer.ts';
 import type { Pair } from './difference.ts';
 import { keyOf } from './sequential-model.ts';
-
-/** Returns the 4xx status of an HTTP response, or null for any other result. */
-export function rejectionOf(output: unknown): number | null {
-  if (output === 401 || output === 403 || output === 404) return output;
-  const { statusCode, status = statusCode } = Object(output) as Record<string, unknown>;
-  return typeof status === 'number' && status >= 400 && status < 500 ? status : null;
-}
-
-const ACKNOWLEDGMENT = /^(|ok|created|accepted|success|20\d)$/i;
-
-/** Returns whether a result says only that the call succeeded, as `undefined` and status 204 do. */
-function isAcknowledgment(output: unknown, depth = 2): boolean {
-  if (typeof output !== 'object' || output === null)
-    return ACKNOWLEDGMENT.test(String(output ?? ''));
-  if (depth === 0 || Symbol.iterator in output || types.isDate(output)) return false;
-  return Object.entries(output).every(([name, value]) => {
-    if (name === 'ok' || name === 'success') return value === true || value === 1;
-    // A field such as `balance: 200` is no status.
-    return (
-      (typeof value !== 'number' || /status|code/i.test(name)) && isAcknowledgment(value, depth - 1)
-    );
-  });
-}
 
 /** A method keeps this many pairs of different results, because later evidence may excuse some. */
 const CONTRASTS_MAX = 16;
@@ -62,13 +40,6 @@ export class Observations {
 
   get hasVaried(): boolean {
     return this.varied.size > 0;
-  }
-
-  get hasOnlyAcknowledgments(): boolean {
-    return (
-      !this.hasVaried &&
-      [...this.#firstResults.values()].every(({ output }) => isAcknowledgment(output))
-    );
   }
 
   /** The methods of the concurrent clients whose results never varied. */

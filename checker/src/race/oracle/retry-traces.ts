@@ -7,6 +7,7 @@ import type { Plan } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import type { Mismatch } from './difference.ts';
 import type { DataCheck, DataScope } from './data-check.ts';
+import { excusing } from './data-check.ts';
 import { keyOf } from './sequential-model.ts';
 
 const pathOf = ({ place }: Mismatch): string => place.path.replaceAll('[]', '');
@@ -25,9 +26,9 @@ export const hasFault = ({ trace }: Run): boolean => trace.some(({ mishap }) => 
 
 export class RetryTraces {
   /** The data that grew when calls retried because of each other. */
-  readonly ofConflicts = new Set<string>();
+  readonly #ofConflicts = new Set<string>();
   /** The data that differed after a request that was never executed. */
-  readonly ofFaults = new Set<string>();
+  readonly #ofFaults = new Set<string>();
   /** The cases and requests that have already been tried with a refusal. */
   readonly #refusals = new Set<string>();
   readonly #check: DataCheck;
@@ -42,9 +43,11 @@ export class RetryTraces {
   async checkRetry(run: Run, scope: DataScope): Promise<readonly Mismatch[]> {
     const grown = this.#check.writesOf(run, scope.select).filter(hasGrown).map(pathOf);
     const isExcused = (each: Mismatch): boolean => hasGrown(each) && isWithin(each, grown);
-    const mismatches = await this.#check.findClosest(run, { ...scope, isExcused });
-    const damage = mismatches.filter((each) => !isExcused(each));
-    if (damage.length === 0) for (const each of mismatches) this.ofConflicts.add(pathOf(each));
+    const lenient = excusing(scope, isExcused);
+    const mismatches = await this.#check.findClosest(run, lenient);
+    const damage = mismatches.filter((each) => !lenient.isExcused?.(each));
+    if (damage.length === 0)
+      for (const each of mismatches.filter(isExcused)) this.#ofConflicts.add(pathOf(each));
     return damage;
   }
 
@@ -72,7 +75,7 @@ export class RetryTraces {
         order: order.map((step) => ({ ...step, mishap: step.name === name ? 'refused' : null })),
       });
       if (refused.changes === null || hasFailedCall(refused) || !hasFault(refused)) continue;
-      await this.#learnFromRefusal(refused, { ...scope, withResults: false });
+      await this.#learnFromRefusal(refused, { ...scope, withResults: false, history: undefined });
       damage = await this.#findDamage(run, scope);
     }
     return damage;
@@ -81,17 +84,16 @@ export class RetryTraces {
   /** A trace accompanies the effect of a call, so some other write must be right. */
   async #learnFromRefusal(run: Run, scope: DataScope): Promise<readonly Mismatch[]> {
     const damage = await this.#findDamage(run, scope);
-    const paths = [...this.ofFaults, ...damage.map(pathOf)];
+    const paths = [...this.#ofFaults, ...damage.map(pathOf)];
     const writes = this.#check.writesOf(run, () => true);
     if (writes.every((write) => isWithin(write, paths))) return damage;
-    for (const path of paths) this.ofFaults.add(path);
+    for (const path of paths) this.#ofFaults.add(path);
     return [];
   }
 
-  async #findDamage(run: Run, scope: DataScope): Promise<readonly Mismatch[]> {
+  #findDamage(run: Run, scope: DataScope): Promise<readonly Mismatch[]> {
     const isExcused = (each: Mismatch): boolean =>
-      isWithin(each, [...this.ofFaults, ...this.ofConflicts]);
-    const mismatches = await this.#check.findClosest(run, { ...scope, isExcused });
-    return mismatches.filter((each) => !isExcused(each));
+      isWithin(each, [...this.#ofFaults, ...this.#ofConflicts]);
+    return this.#check.findDamage(run, excusing(scope, isExcused));
   }
 }

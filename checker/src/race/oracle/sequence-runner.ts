@@ -2,6 +2,7 @@
 
 import type { Outcome } from './comparer.ts';
 import { DATA_METHOD } from './comparer.ts';
+import type { Conditions } from '../engine/conditions.ts';
 import { sleepRealTime } from '../engine/event-loop.ts';
 import { Provenance } from '../engine/provenance.ts';
 import { toThrown } from '../engine/thrown.ts';
@@ -51,7 +52,7 @@ export interface ModelState {
 type Timing = 'immediate' | 'recorded' | number;
 
 /** Changes the circumstances of an execution, to show which values depend on them. */
-export interface Experiment {
+export interface Experiment extends Conditions {
   readonly seed: number;
   /** How often the servers' ID counters skip ahead before the calls. */
   readonly idSkips?: number;
@@ -99,18 +100,13 @@ export class SequenceRunner {
     const latest = this.#latest;
     this.#latest = null;
     const canReuse = latest !== null && hasNewestObject(latest.world) && latest.result !== 'waits';
-    if (canReuse && latest.state.id === state.parent?.id) {
-      const longer = await this.#call(latest, state);
-      // The instance may have started while no data was recorded.
-      const lacksData =
-        state.lastCall === READ_DATA && longer.result !== 'waits' && longer.result.output === null;
-      if (!lacksData) return (this.#latest = longer);
-    }
+    if (canReuse && latest.state.id === state.parent?.id)
+      return (this.#latest = await this.#call(latest, state));
     const { seed, idSkips = 0, delayMs, clockMode = 'normal' } = this.#experiment;
     const world = new World({ direct: true, seed });
     world.clockMode = clockMode;
     const provenance = new Provenance();
-    const object = await createObject(this.#subject, world);
+    const object = await createObject(this.#subject, world, this.#experiment);
     for (let count = 0; count < idSkips; count++) await world.services?.gate.skipIds(world);
     if (delayMs) await sleepRealTime(delayMs);
     let sequence: Sequence = {

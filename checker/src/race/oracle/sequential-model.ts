@@ -7,7 +7,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { ILLEGAL, UNKNOWN } from '../../index.ts';
 import type { Model } from '../../index.ts';
-import type { Comparer, Outcome, Outcomes, Selector } from './comparer.ts';
+import type { Comparer, DataFilter, Outcome, Outcomes } from './comparer.ts';
 import type { Mismatch } from './difference.ts';
 import { thrownFields } from '../engine/thrown.ts';
 import type { Limit } from '../engine/limits.ts';
@@ -152,13 +152,13 @@ export class SequentialModel {
     state: ModelState,
     call: Invocation,
     outcome: Outcome,
-    select?: Selector,
+    filter?: DataFilter,
   ): Mismatch[] {
     const next = this.#follow(state, call);
     const { outcomes: expected = [] } = next;
     const actual = [...expected.slice(1).map((_, index) => state.actual?.[index] ?? null), outcome];
     const mode = this.#isTimed ? 'reference' : 'check';
-    const { mismatches } = this.#comparer.compare(expected, actual, mode, select);
+    const { mismatches } = this.#comparer.compare(expected, actual, mode, filter);
     const experiment = mismatches.length > 0 && this.#planExperiment(next, mismatches);
     if (experiment) throw new UncachedSequence(experiment);
     return mismatches;
@@ -192,6 +192,16 @@ export class SequentialModel {
         rounds.add(repetition.round);
         for (const key of new Set(keys)) this.#repeatedDifferences.set(key, countOf(key) + 1);
         return this.#repeat(state, repetition);
+      };
+    const mayBeReordered = ({ kind, place }: Mismatch): boolean =>
+      kind === 'order' ||
+      (place.path.includes('[]') && (kind === 'identity' || !repetition.isQuick));
+    // The place of a row depends on the connection that wrote it, and sequential calls use only one.
+    if (!isSimulated && !rounds.has('rotation') && mismatches.some(mayBeReordered))
+      return async () => {
+        rounds.add('rotation');
+        const rotated = await this.#execute(state, 0, { rotatesRows: true });
+        tolerance.learnOrders(this.#comparer.compare(outcomes, rotated, 'learn').mismatches);
       };
     const hasDerived = mismatches.some(({ place }) => tolerance.isDerived(place));
     if (doubtfulIds.length > 0 || (hasDerived && !rounds.has('probe')))

@@ -5,6 +5,7 @@ import type { Provenance } from '../engine/provenance.ts';
 import type { Item, Match } from './comparison.ts';
 import { rootOf } from './difference.ts';
 import type { Ignored } from './ignored.ts';
+import type { Tree } from './tree.ts';
 import { toTree } from './tree.ts';
 
 /** The field that holds the name of a key or file, which may itself be generated. */
@@ -21,6 +22,12 @@ export interface DecodedChange {
   readonly removed: readonly Item[];
 }
 
+function markConnection(tree: Tree | undefined): void {
+  if (tree === undefined) return;
+  tree.mayNameConnection = true;
+  for (const child of tree.children.values()) markConnection(child);
+}
+
 /** Also adds the IDs of the new rows to `provenance`. */
 export function decodeChanges(
   changes: readonly Change[],
@@ -35,12 +42,14 @@ export function decodeChanges(
         if (!oldIds.has(id)) provenance.ids?.add(id, { source: name, position: 'new', owner: '' });
     }
     if (ignored.has(name)) return [];
-    const place = rootOf('data', name, isTable ? name : groupOf(name));
+    const place = { ...rootOf('data', name, isTable ? name : groupOf(name)), isTable };
     const toItem = (row: Row): Item => {
       const fields = isTable ? row : { ...row, [NAME_FIELD]: name };
       const tree = toTree(fields, provenance, name, ignored);
       for (const [column, cell] of tree.children)
         cell.idOf = idColumns.includes(column) ? name : references?.[column];
+      for (const column of change.connectionColumns ?? [])
+        markConnection(tree.children.get(column));
       return { place, tree };
     };
     const collection = isTable ? `${service} ${name}` : service;

@@ -53,7 +53,8 @@ export class Tolerance {
   /** Returns the renamings that make two generated values equal, or null if there is no such evidence. */
   bind(pair: Pair): Binding[] | null {
     const { place, expected, actual } = pair;
-    if (place.area === 'error' && this.#namesConnections(pair)) return [];
+    const mayNameConnection = place.area === 'error' || expected.mayNameConnection === true;
+    if (mayNameConnection && this.#namesConnections(pair)) return [];
     const serial = this.serialIds.bind(pair);
     const isUnbound = this.#unbound.has(place.slot);
     if (serial !== null) return isUnbound ? [] : serial;
@@ -97,6 +98,17 @@ export class Tolerance {
       if (kind === 'order') this.#variationAt(keyOf('order', place), mismatch, 'order');
       else if (kind === 'identity') this.#unbound.add(place.slot);
       else if (kind !== 'value') this.#variationAt(keyOf('count', place), mismatch, 'arbitrary');
+    }
+  }
+
+  /** Takes the differences that another order of rows has caused. Rows that differ only in their IDs seem to swap those. */
+  learnOrders(mismatches: readonly Mismatch[]): void {
+    for (const mismatch of mismatches) {
+      const { kind, place } = mismatch;
+      const end = kind === 'identity' ? place.path.lastIndexOf('[]') : -1;
+      if (kind !== 'order' && end < 0) continue;
+      const list = end < 0 ? place : { ...place, path: place.path.slice(0, end) };
+      this.#variationAt(keyOf('order', list), { ...mismatch, place: list }, 'order');
     }
   }
 

@@ -21,6 +21,8 @@ export interface Tree {
   readonly provenance: Provenance;
   /** The table whose IDs this column holds, according to the catalog. */
   idOf?: string | undefined;
+  /** Whether the catalog shows that the server may store the writer's session ID or port here. */
+  mayNameConnection?: boolean;
 }
 
 const DEPTH_MAX = 32;

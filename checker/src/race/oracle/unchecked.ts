@@ -11,9 +11,7 @@ export interface UncheckedValues {
     | 'unstable-results'
     | 'unrepeatable-results'
     | 'varying-data'
-    | 'assumed-ids'
-    | 'retry-traces'
-    | 'fault-traces';
+    | 'assumed-ids';
   readonly names: readonly string[];
   readonly detail?: string;
 }
@@ -26,15 +24,16 @@ function namesOf(variations: readonly Variation[]): string[] {
 }
 
 export function listVariations(
-  { variations, serialIds }: Tolerance,
+  ofResults: Tolerance,
+  ofData: Tolerance,
   { varied, hasVaried }: Observations,
   hasComparedData: boolean,
 ): UncheckedValues[] {
-  const all = [...variations.values()];
-  const inData = all.filter(
+  const assumedIds = [ofResults, ofData].flatMap(({ serialIds }) => [...serialIds.assumedPaths]);
+  const inData = [...ofData.variations.values()].filter(
     ({ place, kind, example }) => place.area === 'data' && kind !== 'time' && !example[0].idOf,
   );
-  const inResults = all.filter(({ place }) => place.area !== 'data');
+  const inResults = [...ofResults.variations.values()].filter(({ place }) => place.area !== 'data');
   const generated = inResults.filter(({ kind }) => kind === 'time' || kind === 'token');
   const unstable = inResults.filter((each) => !generated.includes(each));
   // State that survives `reset` looks like a generated value, and may be all that a race would change.
@@ -53,6 +52,6 @@ export function listVariations(
       detail: `${blinding[0]?.place.path} is ${first} in one execution and ${second} in another`,
     },
     { code: 'varying-data', names: namesOf(inData) },
-    { code: 'assumed-ids', names: [...serialIds.assumedPaths] },
+    { code: 'assumed-ids', names: [...new Set(assumedIds)] },
   ];
 }

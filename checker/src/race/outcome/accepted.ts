@@ -2,12 +2,12 @@
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Harm, Signature } from './signature.ts';
+import type { Accepted, Harm } from './signature.ts';
 import { RANKS, TRIGGERS } from './signature.ts';
 
 const FORMAT = 'porcupine-ts/race-accepted@1';
 
-export interface AcceptedEntry extends Signature {
+export interface AcceptedEntry extends Omit<Accepted, 'shown'> {
   /** Describes the finding for the reader. Matching ignores it, like any field that a user adds. */
   readonly summary?: string;
   /** Lets a search with any seed tell whether the finding still occurs. */
@@ -28,15 +28,15 @@ export function harmsToAccept(): readonly Harm[] {
   );
 }
 
+const hasNames = (list: unknown): boolean =>
+  Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === 'string');
+
 function findProblem(entry: unknown): string | null {
-  const { harm, trigger, methods } = Object(entry) as Signature;
+  const { harm, trigger, methods, damage } = Object(entry) as Accepted;
   if (!HARMS.includes(harm)) return `"harm" must be one of ${HARMS.join(', ')}`;
   if (!TRIGGERS.includes(trigger)) return `"trigger" must be one of ${TRIGGERS.join(', ')}`;
-  const hasNames =
-    Array.isArray(methods) &&
-    methods.length > 0 &&
-    methods.every((each) => typeof each === 'string');
-  return hasNames ? null : '"methods" must list at least one method';
+  if (damage !== undefined && !hasNames(damage)) return '"damage" must list at least one name';
+  return hasNames(methods) ? null : '"methods" must list at least one method';
 }
 
 /** A missing file has no entries. Throws if the file is malformed. */

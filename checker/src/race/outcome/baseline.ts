@@ -1,13 +1,17 @@
 /** Finds the files in which earlier executions of a test have left their findings. */
 
+import { existsSync } from 'node:fs';
 import type { AnyRaceOptions } from '../options.ts';
 import type { AcceptedEntry } from './accepted.ts';
 import { harmsToAccept, loadAccepted } from './accepted.ts';
+import type { TestId } from './saved-failures.ts';
 import { failureFilePath } from './saved-failures.ts';
 import type { Harm } from './signature.ts';
 
 export interface Baseline {
   readonly savedFile: string | null;
+  /** The file whose failures are replayed. */
+  readonly replayedFile: string | null;
   readonly acceptedFile: string | null;
   readonly accepted: readonly AcceptedEntry[];
   /** The new findings with these harms are to be accepted. */
@@ -15,12 +19,31 @@ export interface Baseline {
 }
 
 /** A replay uses neither file, so that it always shows its failure. */
-export function loadBaseline(test: AnyRaceOptions, name: string | null): Baseline {
+export function loadBaseline(test: AnyRaceOptions, { name, path }: TestId): Baseline {
   const { keep = 'race-failures', replay } = test;
   if (replay !== undefined)
-    return { savedFile: null, acceptedFile: null, accepted: [], harmsToAccept: [] };
-  const savedFile = keep === false || name === null ? null : failureFilePath(keep, name);
-  const acceptedFile = test.accepted ?? savedFile?.replace(/json$/, 'accepted.json') ?? null;
+    return {
+      savedFile: null,
+      replayedFile: null,
+      acceptedFile: null,
+      accepted: [],
+      harmsToAccept: [],
+    };
+  // Up to version 0.5, the path of a file depended only on the name of its test.
+  const files =
+    keep === false || name === null
+      ? []
+      : [failureFilePath(keep, name, path), failureFilePath(keep, name)];
+  const choose = (paths: readonly string[]): string | null =>
+    paths.find(existsSync) ?? paths[0] ?? null;
+  const acceptedFile =
+    test.accepted ?? choose(files.map((file) => file.replace(/json$/, 'accepted.json')));
   const accepted = acceptedFile === null ? [] : loadAccepted(acceptedFile);
-  return { savedFile, acceptedFile, accepted, harmsToAccept: harmsToAccept() };
+  return {
+    savedFile: files[0] ?? null,
+    replayedFile: choose(files),
+    acceptedFile,
+    accepted,
+    harmsToAccept: harmsToAccept(),
+  };
 }

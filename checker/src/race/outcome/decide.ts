@@ -1,7 +1,7 @@
 /** Decides the outcome of a test. No other code does, and this code only reads its arguments. */
 
-import type { Signature } from './signature.ts';
-import { byHarm, covers } from './signature.ts';
+import type { Accepted, Signature } from './signature.ts';
+import { accepts, byHarm, explains, isSymptom, newDamage } from './signature.ts';
 import type { Unchecked } from './unchecked.ts';
 import { hasEffect } from './unchecked.ts';
 
@@ -10,21 +10,21 @@ interface Groupable extends Signature {
 }
 
 export interface Facts<F> {
-  /** The confirmed failures. */
+  /** The confirmed failures, whose damage is not accepted. */
   readonly findings: readonly F[];
-  /** The failures that were not examined, because an accepted entry covered them. */
+  /** The accepted damage that has occurred. */
   readonly recognized: readonly Signature[];
   readonly unchecked: readonly Unchecked[];
 }
 
 export interface Policy {
-  readonly accepted: readonly Signature[];
+  readonly accepted: readonly Accepted[];
   readonly allowInconclusive: boolean;
   /** Whether the test has asked for a comparison of the written data. */
   readonly requiresData: boolean;
 }
 
-/** The findings with one cause. The first represents them. */
+/** The findings with the same damage. The first represents them. */
 export type Group<F> = readonly [F, ...F[]];
 
 export interface Outcome<F> {
@@ -35,19 +35,15 @@ export interface Outcome<F> {
   /** The reasons why the absence of findings would prove nothing. */
   readonly gaps: readonly Unchecked[];
   /** The accepted entries that occurred, and those that did not. */
-  readonly accepted: readonly Signature[];
-  readonly obsolete: readonly Signature[];
+  readonly accepted: readonly Accepted[];
+  readonly obsolete: readonly Accepted[];
 }
 
 export function decide<F extends Groupable>(
   { findings, recognized, unchecked }: Facts<F>,
   policy: Policy,
 ): Outcome<F> {
-  const groups = groupByCause(
-    distinct(
-      findings.filter((finding) => !policy.accepted.some((entry) => covers(entry, finding))),
-    ),
-  );
+  const groups = groupByDamage(findings);
   const fatal = unchecked.filter((each) => hasEffect(each, 'fatal'));
   const gaps =
     fatal.length > 0
@@ -62,8 +58,12 @@ export function decide<F extends Groupable>(
       return policy.allowInconclusive && fatal.length === 0 ? 'allowed' : 'inconclusive';
     return unchecked.some((each) => hasEffect(each, 'partial')) ? 'partial' : 'passed';
   };
-  const hasOccurred = (entry: Signature): boolean =>
-    [...findings, ...recognized].some((each) => each.harm === entry.harm && covers(entry, each));
+  const hasOccurred = (entry: Accepted): boolean =>
+    recognized.some(
+      (found) =>
+        [entry, ...(entry.shown ?? [])].some(({ harm }) => harm === found.harm) &&
+        found.damage.some((name) => accepts(entry, found, name)),
+    );
   return {
     verdict: verdictOf(),
     groups,
@@ -73,19 +73,22 @@ export function decide<F extends Groupable>(
   };
 }
 
-/** Returns the findings that no other one covers, worst first. */
+/** Returns the findings that the others do not explain, worst first. */
 export function distinct<F extends Signature>(findings: readonly F[]): F[] {
   const kept: F[] = [];
-  for (const finding of findings.toSorted(byHarm))
-    if (!kept.some((known) => covers(known, finding))) kept.push(finding);
+  for (const finding of findings.toSorted(byHarm)) if (!explains(kept, finding)) kept.push(finding);
   return kept;
 }
 
-export function groupByCause<F extends Groupable>(findings: readonly F[]): Group<F>[] {
+export function groupByDamage<F extends Groupable>(findings: readonly F[]): Group<F>[] {
   const groups: [F, ...F[]][] = [];
-  for (const finding of findings) {
+  for (const finding of distinct(findings)) {
     const group = groups.find(([first]) =>
-      first.causes.some((key) => finding.causes.includes(key)),
+      isSymptom(finding)
+        ? isSymptom(first) &&
+          first.harm === finding.harm &&
+          first.causes.some((key) => finding.causes.includes(key))
+        : newDamage([first], finding).length === 0,
     );
     if (group === undefined) groups.push([finding]);
     else group.push(finding);

@@ -28,6 +28,8 @@ interface Expectations {
 export class EvidenceTracker {
   /** A method that returned after its run had ended. */
   lateMethod: string | null = null;
+  /** The methods that have returned or thrown anything. */
+  readonly methodsWithResults = new Set<string>();
   readonly #expectations: Expectations;
   readonly #counter = new EvidenceCounter();
   /** For each method, why its calls did not complete. */
@@ -38,7 +40,6 @@ export class EvidenceTracker {
   #hasWaited = false;
   #isSynchronous = true;
   #isWrappedWhole = false;
-  #hasResults = false;
   #lazyMethod: string | null = null;
   #sharedRow: string | null = null;
 
@@ -101,10 +102,9 @@ export class EvidenceTracker {
   }
 
   /** Returns the main reason why a pass would have weak evidence, if there is one. */
-  weaknesses(inMemory: boolean, hasComparedData: boolean): Unchecked[] {
+  weaknesses(inMemory: boolean, isBlind: boolean): Unchecked[] {
     if (this.#undecidedCount > 0) return [{ code: 'undecided-runs', count: this.#undecidedCount }];
-    if (!this.#hasResults && !hasComparedData && this.#expectations.comparesResults)
-      return [{ code: 'no-results' }];
+    if (isBlind && this.#expectations.comparesResults) return [{ code: 'no-results' }];
     return this.#hasWaited || inMemory ? [] : [{ code: 'no-dependency' }];
   }
 
@@ -116,7 +116,7 @@ export class EvidenceTracker {
       const [type] = call;
       const error = completeIndex === null ? undefined : history[completeIndex]?.note;
       const output = completeIndex === null ? undefined : history[completeIndex]?.output;
-      this.#hasResults ||= !isBlank(output);
+      if (!isBlank(output)) this.methodsWithResults.add(type);
       if (isLazy(output)) this.#lazyMethod ??= type;
       const hasCrashed =
         outcome === 'ok' &&

@@ -1,30 +1,38 @@
-/** Confirms and shrinks one failure. */
+/**
+ * Confirms and shrinks one failure.
+ *
+ * Without services, a failure only has to recur under its schedule. With services, it may instead come
+ * from another writer, a slow machine, a value that rarely varies, skipped time or an unfinished job.
+ * The examiner rules these out in that order, each by repeating the run under other conditions. A
+ * failure that it can neither confirm nor refute becomes a doubt, which makes the test inconclusive.
+ */
 
-import { performance } from 'node:perf_hooks';
 import { isDeepStrictEqual } from 'node:util';
 import { operationsOf } from '../../index.ts';
+import type { Conditions } from '../engine/conditions.ts';
 import type { Provenance } from '../engine/provenance.ts';
 import { mayShareTick } from '../engine/provenance.ts';
-import { realNow } from '../engine/real-calls.ts';
 import { RealWorkError, detectRealIo } from '../engine/real-io.ts';
 import { RETURN_DATA_HINT, hasIdentity, isLazy } from '../engine/results.ts';
 import type { Run } from '../engine/run.ts';
 import { SETUP_OWNER } from '../engine/world.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { FailedRun } from '../oracle/check-run.ts';
+import type { Assessment } from '../oracle/judge.ts';
+import { ANY_WRONG_VALUE } from '../oracle/wrong-results.ts';
 import type { Runner } from '../runner.ts';
 import { REAL_REPEATS, SAMPLES } from '../runner.ts';
 import type { CaseGenerator } from '../search/generate.ts';
 import { findUnfinishedJobs, mayHaveEndedEarly } from '../search/unfinished-jobs.ts';
 import { copyPlaces } from '../services/message-text.ts';
 import type { Services } from '../services/services.ts';
-import { distinct, groupByCause } from './decide.ts';
+import { groupByDamage } from './decide.ts';
 import type { Caveat, Finding } from './finding.ts';
-import { causesOf } from './finding.ts';
+import { findInterrupted } from './finding.ts';
 import { isCausedByOtherWriter } from './other-writers.ts';
 import type { ShrinkContext } from './shrink.ts';
 import { shrink } from './shrink.ts';
-import { isAtLeast, signatureOf } from './signature.ts';
+import { RANKS, callsOf, isSymptom, newDamage } from './signature.ts';
 import type { Unchecked } from './unchecked.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
@@ -59,7 +67,7 @@ function usesOneClock(
 
 /** Returns whether a scheduled run has no more racing calls than any race needs. */
 const isPair = ({ run }: FailedRun): boolean =>
-  !run.isConcurrent && signatureOf(run, 'result').methods.length <= 2;
+  !run.isConcurrent && callsOf(run).methods.length <= 2;
 
 export interface ExaminerListener {
   /** Is called before a step during which the test may time out. */
@@ -77,13 +85,13 @@ export class Examiner {
   readonly #runner: Runner;
   readonly #cases: CaseGenerator;
   readonly #listener: ExaminerListener;
-  readonly #startMs = realNow();
+  readonly #startMs: number;
   /** The caveats of the failure that is being examined. */
   readonly #caveats = new Set<Caveat>();
   /** The runs in which that failure has occurred. */
   #occurrences: Provenance[] = [];
-  /** Whether an earlier finding has already decided the verdict. */
-  #hasFailed = false;
+  /** The findings that precede that failure. */
+  #known: readonly Finding[] = [];
 
   constructor(
     test: AnyRaceOptions,
@@ -93,11 +101,17 @@ export class Examiner {
     isTimed: boolean,
   ) {
     this.isTimed = isTimed;
+    this.#startMs = runner.now();
     [this.#test, this.#runner, this.#cases, this.#listener] = [test, runner, cases, listener];
   }
 
+  /** Whether an earlier finding with services has already decided the verdict. */
+  get #hasFailed(): boolean {
+    return this.#runner.services !== null && this.#known.length > 0;
+  }
+
   get elapsedMs(): number {
-    return realNow() - this.#startMs;
+    return this.#runner.now() - this.#startMs;
   }
 
   /** Returns the shrunk failure, or null if it was refuted or added to `doubts`. */
@@ -107,6 +121,7 @@ export class Examiner {
     known: readonly Finding[],
   ): Promise<Finding | null> {
     const { services } = this.#runner;
+    this.#known = known;
     this.#caveats.clear();
     this.#occurrences = [original.run.provenance];
     if (services === null) {
@@ -115,8 +130,7 @@ export class Examiner {
       this.doubts.push({ code: 'aborted', detail: 'a failure could not be reproduced.' });
       return this.describe(original, 'not-reproducible');
     }
-    this.#hasFailed = known.length > 0;
-    const variant = await this.#asVariant(services, original, known);
+    const variant = await this.#asVariant(original, known);
     if (variant !== null) return variant;
     if (!this.#hasFailed && (await isCausedByOtherWriter(this.#runner, original))) return null;
     const minimal = await this.#confirmAndShrink(services, original);
@@ -136,7 +150,7 @@ export class Examiner {
     if (services === null) return this.describe(failure);
     this.#occurrences = [failure.run.provenance];
     if (await isCausedByOtherWriter(this.#runner, failure)) return null;
-    const traced = await this.#trace(services, failure);
+    const traced = await this.#trace(failure);
     const result =
       traced === null
         ? await this.#blameTiming(services, failure)
@@ -148,40 +162,38 @@ export class Examiner {
   async describe({ run, fault }: FailedRun, caveat?: Caveat): Promise<Finding> {
     const runner = this.#runner;
     // Both steps run the application again. An error there must not hide the failure.
-    const { harm, differences } = await runner
-      .harmOf({ run, fault })
-      .catch(() => ({ harm: 'result' as const, differences: [] }));
+    const {
+      harm,
+      damage,
+      differences = [],
+    } = await runner.assess({ run, fault }).catch((): Assessment => ANY_WRONG_VALUE);
     // If a failure is not reproducible, its expected results may not be either.
     const diagnosis =
       fault.kind === 'violation'
         ? await runner.judge.diagnose(run, caveat !== 'not-reproducible').catch(() => null)
         : null;
-    const signature = signatureOf(run, harm);
-    const causes = causesOf({ run, fault }, signature, differences);
     const caveats = caveat === undefined ? [...this.#caveats] : [caveat];
     return {
-      ...signature,
+      ...callsOf(run),
+      harm,
+      damage,
       run,
       fault,
       diagnosis,
       differences,
-      causes,
+      causes: findInterrupted(run),
       caveats,
       endsSearch: caveat !== undefined,
       runNumber: null,
     };
   }
 
-  /** Another pair of calls with a known cause gets no report of its own, so it only has to recur. */
-  async #asVariant(
-    services: Services,
-    failure: FailedRun,
-    known: readonly Finding[],
-  ): Promise<Finding | null> {
+  /** Another pair of calls with known damage gets no report of its own, so it only has to recur. */
+  async #asVariant(failure: FailedRun, known: readonly Finding[]): Promise<Finding | null> {
     if (known.length === 0 || !isPair(failure) || failure.run.skippedMs > 0) return null;
-    const traced = await services.withSourceLines(() => this.#repeat(failure));
+    const traced = await this.#repeat(failure, { tracesSources: true });
     const finding = traced && (await this.describe(traced));
-    const groups = finding && groupByCause(distinct([...known, finding]));
+    const groups = finding && groupByDamage([...known, finding]);
     return groups?.some(([first]) => first === finding) === false ? finding : null;
   }
 
@@ -201,7 +213,10 @@ export class Examiner {
     if (await this.#runner.isExplained(failure)) return null;
     // A job that is due by a server's clock finishes only in the runs that happen to take long enough.
     const isEarly = !failure.run.isConcurrent && mayHaveEndedEarly(failure);
-    if (!clock.isRealTime && (hasLateWork || (clock.hasSkipped && (hasOtherUsers || isEarly)))) {
+    if (
+      !this.#runner.isRealTime &&
+      (hasLateWork || (clock.hasSkipped && (hasOtherUsers || isEarly)))
+    ) {
       this.#runner.useRealTime();
       return 'retry';
     }
@@ -231,34 +246,43 @@ export class Examiner {
       caveats: [...finding.caveats, caveat],
     });
     if (runner.isPremature(failure)) return this.#doubt({ code: 'unfinished-jobs', finding });
-    const [{ skippedMs, isConcurrent }, { isRealTime }] = [failure.run, clock];
-    const needsReplay = clock.hasSkipped && !isRealTime;
+    const { skippedMs } = failure.run;
+    const needsReplay = clock.hasSkipped && !runner.isRealTime;
     const isLong = skippedMs > TEST_MS && !hasOtherUsers && !clock.hasGivenUp;
     const isVirtual = needsReplay && isLong && usesOneClock(failure, hasOnlyFiles);
-    if (needsReplay && !isVirtual) {
-      clock.hasGivenUp = skippedMs >= clock.waitMsMax;
-      if (!clock.hasGivenUp && !(await this.#recursInRealTime(finding))) return 'retry';
-    }
-    const names = await findUnfinishedJobs(runner, failure);
-    if (names === null) return this.#blameTiming(services, failure);
-    if (names.length > 0) {
-      const passesLater =
-        this.#raiseLimits(failure) && !isConcurrent && (await this.#repeat(failure)) === null;
-      return passesLater ? 'retry' : this.#doubt({ code: 'unfinished-jobs', names, finding });
-    }
-    // Skipped time has caused no false alarm, so the search can continue to skip it.
-    clock.isRealTime = isRealTime;
+    const replays = needsReplay && !isVirtual && skippedMs < clock.waitMsMax;
+    const { abandonedWaits } = clock;
+    const result = replays
+      ? await runner.inRealTime(async () =>
+          (await this.#recursInRealTime(finding)) ? this.#ruleOutJobs(services, finding) : 'retry',
+        )
+      : await this.#ruleOutJobs(services, finding);
+    // Skipped time may have caused a false alarm, so the search stops skipping it.
+    if (replays && result !== finding) runner.useRealTime();
+    if (result !== finding) return result;
     if (isVirtual) return withCaveat('virtual-time');
-    if (!clock.hasGivenUp) return finding;
+    const isConfirmed = needsReplay
+      ? replays && clock.abandonedWaits === abandonedWaits
+      : !clock.hasGivenUp;
+    if (isConfirmed) return finding;
     if (isReplay) return withCaveat('too-long');
     return this.#doubt({ code: 'unconfirmed-failure', count: clock.waitMsMax, finding });
   }
 
-  /** Switches to real time, also for later runs. */
+  async #ruleOutJobs(services: Services, finding: Finding): Promise<Finding | 'retry' | null> {
+    const names = await findUnfinishedJobs(this.#runner, finding);
+    if (names === null) return this.#blameTiming(services, finding);
+    if (names.length === 0) return finding;
+    const passesLater =
+      this.#raiseLimits(finding) &&
+      !finding.run.isConcurrent &&
+      (await this.#repeat(finding)) === null;
+    return passesLater ? 'retry' : this.#doubt({ code: 'unfinished-jobs', names, finding });
+  }
+
   async #recursInRealTime(finding: Finding): Promise<boolean> {
     const { run } = finding;
     if (run.skippedMs > TEST_MS / 2) this.#listener.onSlowStep('replaying', finding);
-    this.#runner.useRealTime();
     if ((await this.#repeat(finding)) !== null) return true;
     // A failure with real concurrency may only be too rare to recur.
     if (run.isConcurrent && (await this.#runner.recheck(run, 0)) !== null)
@@ -269,22 +293,19 @@ export class Examiner {
   /** Returns null if the failure does not recur, as when a slow machine caused it. */
   async #confirmAndShrink(services: Services, original: FailedRun): Promise<FailedRun | null> {
     const { clock } = services;
-    if (clock.isShared && !clock.isRealTime && original.run.skippedMs > TEST_MS) {
+    if (clock.isShared && !this.#runner.isRealTime && original.run.skippedMs > TEST_MS) {
       // Each attempt would take this long, so the replay in real time is the only one.
       this.#caveats.add('shrinking').add('samples');
       return original;
     }
-    services.patience = original.fault.kind === 'stuck' ? 'short' : 'auto';
-    const confirmed = await this.#repeat(original);
-    if (confirmed === null) {
-      services.patience = 'auto';
-      return null;
-    }
+    const conditions: Conditions = original.fault.kind === 'stuck' ? { patience: 'short' } : {};
+    const confirmed = await this.#repeat(original, conditions);
+    if (confirmed === null) return null;
     try {
-      if (this.elapsedMs > TEST_MS / 2)
+      if (this.elapsedMs > TEST_MS / 2 && !original.fault.isTentative)
         this.#listener.onSlowStep('shrinking', await this.describe(confirmed));
-      const minimal = await this.#shrink(confirmed);
-      return (await this.#trace(services, minimal)) ?? (await this.#trace(services, confirmed));
+      const minimal = await this.#shrink(confirmed, conditions);
+      return (await this.#trace(minimal)) ?? (await this.#trace(confirmed));
     } catch {
       // A problem with another schedule must not hide a failure that has been confirmed.
       return confirmed;
@@ -292,20 +313,18 @@ export class Examiner {
   }
 
   /** Repeats a failure with source lines, and with enough patience to be sure of a hang. */
-  async #trace(services: Services, failure: FailedRun): Promise<FailedRun | null> {
-    services.patience = 'long';
+  async #trace(failure: FailedRun): Promise<FailedRun | null> {
     // Tracing changes the timing, on which a failure with real concurrency depends.
     const traced =
       failure.run.isConcurrent && failure.fault.kind !== 'stuck'
         ? failure
-        : await services.withSourceLines(() => this.#repeat(failure));
-    services.patience = 'auto';
+        : await this.#repeat(failure, { tracesSources: true, patience: 'long' });
     if (traced === null || !(await this.#persists(traced))) return null;
     if (traced === failure) {
       const { calls, last } = failure.run.plan;
-      const { run } = await services.withSourceLines(() =>
-        this.#runner.attemptOnce({ calls, last, order: [] }),
-      );
+      const { run } = await this.#runner.attemptOnce({ calls, last, order: [] }, undefined, {
+        tracesSources: true,
+      });
       copyPlaces(run.trace, failure.run.trace);
     }
     return { ...traced, run: { ...traced.run, plan: failure.run.plan } };
@@ -326,14 +345,14 @@ export class Examiner {
     return (await this.#runner.recheck(run, 'after a tick')) !== null;
   }
 
-  async #repeat({ run, fault }: FailedRun): Promise<FailedRun | null> {
-    const repeated = await this.#runner.repeat(run.plan, fault.kind);
+  async #repeat({ run, fault }: FailedRun, conditions?: Conditions): Promise<FailedRun | null> {
+    const repeated = await this.#runner.repeat(run.plan, fault.kind, conditions);
     if (repeated !== null) this.#occurrences.push(repeated.run.provenance);
     return repeated;
   }
 
   #startShrinkBudget({ run }: FailedRun): ShrinkContext['isSpent'] {
-    if (!this.isTimed && !this.#hasFailed && !run.isConcurrent) {
+    if (!this.isTimed && !run.isConcurrent) {
       const hasWaitedLong = this.#runner.watchWaiting(SHRINK_MS.withRuns);
       return (steps) => steps > SHRINK_STEPS || hasWaitedLong();
     }
@@ -341,27 +360,33 @@ export class Examiner {
       this.#test.runs === undefined
         ? Math.min(SHRINK_MS.max, TEST_MS - this.elapsedMs)
         : SHRINK_MS.withRuns;
-    const deadlineMs = performance.now() + Math.max(SHRINK_MS.min, remainingMs);
+    const deadlineMs = this.#runner.now() + Math.max(SHRINK_MS.min, remainingMs);
     return () => {
-      const isLate = performance.now() > deadlineMs;
+      const isLate = this.#runner.now() > deadlineMs;
       this.isOutOfTime ||= isLate && this.isTimed;
       return isLate;
     };
   }
 
-  async #shrink(original: FailedRun): Promise<FailedRun> {
+  async #shrink(original: FailedRun, conditions?: Conditions): Promise<FailedRun> {
     const runner = this.#runner;
     const isCertain = !runner.isPremature(original);
-    const { harm } = await runner.harmOf(original);
-    const isWeaker = async (failure: FailedRun): Promise<boolean> =>
-      (isCertain && runner.isPremature(failure)) ||
-      !isAtLeast((await runner.harmOf(failure)).harm, harm);
+    const target = await runner.assess(original);
+    const unknown = newDamage(this.#known, target);
+    const names = unknown.length > 0 ? unknown : target.damage;
+    const isWeaker = async (failure: FailedRun): Promise<boolean> => {
+      if (failure.fault.kind !== original.fault.kind) return true;
+      if (isCertain && runner.isPremature(failure)) return true;
+      const found = await runner.assess(failure);
+      if (found.harm !== target.harm) return RANKS[found.harm] >= RANKS[target.harm];
+      return !isSymptom(found) && !names.some((name) => found.damage.includes(name));
+    };
     const minimal = await shrink(
       {
         async attempt(plan, schedule) {
           const hasWaitedLong = runner.watchWaiting();
           for (let tries = original.run.isConcurrent ? CONCURRENT_SHRINK_TRIES : 1; ;) {
-            const { run, fault } = await runner.attemptOnce(plan, schedule);
+            const { run, fault } = await runner.attemptOnce(plan, schedule, conditions);
             if (fault !== null)
               return { run, fault: (await isWeaker({ run, fault })) ? null : fault };
             if (--tries === 0 || hasWaitedLong()) return { run, fault };

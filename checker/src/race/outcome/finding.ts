@@ -22,7 +22,7 @@ export interface Finding extends FailedRun, Signature {
   readonly diagnosis: Diagnosis | null;
   /** The differences between the stored data and that of the closest sequential order. */
   readonly differences: readonly Difference[];
-  /** Findings that share one of these keys probably show the same bug. */
+  /** Wrong results or hangs that share one of these keys probably show the same bug. */
   readonly causes: readonly string[];
   readonly caveats: readonly Caveat[];
   /** Whether no further run was meaningful. Such a finding cannot be accepted. */
@@ -32,7 +32,7 @@ export interface Finding extends FailedRun, Signature {
 }
 
 /** Names the code that is not atomic: each method that was interrupted, and the line of its next write. */
-function findInterrupted({ plan, trace }: Run): string[] {
+export function findInterrupted({ plan, trace }: Run): string[] {
   return plan.calls.flatMap(({ id, call: [method] }) => {
     const start = trace.findIndex(({ turn }) => turn.owner === id && turn.kind !== 'call');
     const pause = trace.findIndex(
@@ -49,15 +49,4 @@ function findInterrupted({ plan, trace }: Run): string[] {
     const line = place === textOf(first.turn).place ? libraryPlace : place;
     return line === null ? [method] : [method, `${write.label} ${line}`];
   });
-}
-
-/** A cause is the same damage from the same interrupted code. It only groups findings, and hides none. */
-export function causesOf(
-  { run, fault }: FailedRun,
-  { harm }: Signature,
-  differences: readonly Difference[],
-): string[] {
-  const [{ source = '', kind = '' } = {}] = differences;
-  const damage = harm === 'data' ? `${source} ${kind}` : String(fault.error).replaceAll(/\d+/g, '');
-  return findInterrupted(run).map((code) => `${harm} ${damage} ${code}`);
 }

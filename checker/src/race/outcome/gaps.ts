@@ -2,10 +2,12 @@
 
 import type { AnyRaceOptions } from '../options.ts';
 import { Ignored } from '../oracle/ignored.ts';
-import { decidesOnData } from '../oracle/judge.ts';
+import { hasOwnCheck } from '../oracle/exemptions.ts';
 import type { Runner } from '../runner.ts';
 import { budgetOf } from '../search/budget.ts';
 import type { SearchProgress } from '../search/search.ts';
+import type { CheckedMethod } from './checked.ts';
+import { hasComparedData, listChecked } from './checked.ts';
 import type { Code, Unchecked } from './unchecked.ts';
 import { fromLimit } from './unchecked.ts';
 
@@ -18,24 +20,31 @@ const when = (
 const naming = (code: Code, names: readonly string[]): Unchecked[] =>
   when(names.length > 0, code, { names });
 
+const methodsWhere = (
+  checked: readonly CheckedMethod[],
+  applies: (each: CheckedMethod) => boolean,
+): string[] => checked.filter(applies).map(({ method }) => method);
+
+/** Returns whether a race could have shown only as an error, a hang or a result that never occurred. */
+const isBlind = (checked: readonly CheckedMethod[]): boolean =>
+  !hasComparedData(checked) && checked.every(({ results }) => results !== 'compared');
+
 /** Returns the gaps in the evidence that further runs may close. */
 export function findGaps(test: AnyRaceOptions, runner: Runner): Unchecked[] {
-  const { services, observations, dataCheck, evidence } = runner;
-  if (services === null || dataCheck === null) return evidence.gaps();
+  const { services, observations, evidence } = runner;
+  if (services === null) return evidence.gaps();
   const isAllRejected = observations.isAllRejected(
     test.invariant !== undefined || test.compareData === true,
   );
+  const checked = listChecked(test, runner);
   // Calls that only take and release a lock, or renew a timestamp, leave nothing else to compare.
-  const hasHiddenData = services.gate.data.unreadable.size > 0 || dataCheck.hasChanged;
+  const hasData = checked.some(({ writes }) => writes.some(({ state }) => state !== 'renewed'));
   return [
     ...evidence.gaps(),
     ...when(isAllRejected, 'all-rejected'),
-    ...when(test.compareData === true && !dataCheck.hasCompared, 'no-data'),
+    ...when(test.compareData === true && !hasComparedData(checked), 'no-data'),
     ...when(
-      decidesOnData(test) &&
-        observations.hasOnlyAcknowledgments &&
-        hasHiddenData &&
-        !dataCheck.hasCompared,
+      test.compareData === undefined && !hasOwnCheck(test) && hasData && isBlind(checked),
       'hidden-data',
     ),
   ];
@@ -48,6 +57,7 @@ export function findUnchecked(
   progress: SearchProgress | null,
 ): Unchecked[] {
   const { services, evidence, limits, judge } = runner;
+  const checked = listChecked(test, runner);
   const isShort = progress !== null && !test.exhaustive && !progress.hasMinimum;
   const gapsOf = (): Unchecked[] => {
     if (services && (services.clock.hasGivenUp || (isShort && limits.reached.has('waiting'))))
@@ -59,19 +69,28 @@ export function findUnchecked(
   };
   return [
     ...gapsOf(),
-    ...(progress === null ? [] : ofSearch(test, runner, progress)),
-    ...ofServices(test, runner),
+    ...naming(
+      'invariant-only',
+      methodsWhere(checked, ({ results }) => results === 'uncompared'),
+    ),
+    ...(progress === null ? [] : ofSearch(test, runner, checked, progress)),
+    ...ofServices(test, runner, checked),
     ...[...limits.reached].map(fromLimit),
-    ...judge.unchecked,
+    ...judge.listUnchecked(hasComparedData(checked)),
   ];
 }
 
 function ofSearch(
   test: AnyRaceOptions,
   runner: Runner,
+  checked: readonly CheckedMethod[],
   { plan, counts, complete }: SearchProgress,
 ): Unchecked[] {
-  const { evidence, limits, dataCheck, coverage } = runner;
+  const { evidence, limits, coverage } = runner;
+  // A constant result is evidence if the test specifies it, or has chosen to rely on it.
+  const trustsResults =
+    (hasOwnCheck(test) || test.compareData === false) &&
+    checked.some(({ results }) => results !== 'none');
   const hasFewRuns =
     limits.reached.has('time') && counts.scheduled < budgetOf(test).recommendedRuns;
   return [
@@ -82,30 +101,45 @@ function ofSearch(
     ...plan.unchecked.map((code) => ({ code })),
     ...when(hasFewRuns, 'few-runs', { count: counts.scheduled }),
     ...naming('never-succeeded', coverage.summarize(Object.keys(test.calls), plan).neverSucceeded),
-    ...evidence.weaknesses(test.inMemory === true, dataCheck?.hasCompared === true),
+    ...evidence.weaknesses(test.inMemory === true, isBlind(checked) && !trustsResults),
   ];
 }
 
-function ofServices(test: AnyRaceOptions, runner: Runner): Unchecked[] {
-  const { services, observations, dataCheck, comparesData } = runner;
+function ofServices(
+  test: AnyRaceOptions,
+  runner: Runner,
+  checked: readonly CheckedMethod[],
+): Unchecked[] {
+  const { services, observations } = runner;
   if (services === null) return [];
   const ignored = new Ignored(test.ignore);
-  const writers = [...observations.varied].filter((method) => runner.mayWrite(method));
-  const isBlind = comparesData && test.compareData !== true && dataCheck?.hasCompared === false;
+  const silent = checked.filter(({ results }) => results !== 'compared');
+  const unjudged = silent.flatMap(({ method, writes }) =>
+    writes
+      .filter(
+        ({ state, isReadBack }) => (state === 'unreadable' || state === 'varying') && !isReadBack,
+      )
+      .map(({ name }) => `${method} to ${name}`),
+  );
+  const unread = methodsWhere(checked, ({ writes }) =>
+    writes.some(({ state }) => state === 'unread'),
+  );
   return [
     ...services.unchecked.filter(
       ({ code, names = [] }) =>
-        code !== 'unseen-writes' || (comparesData && !names.every((name) => ignored.has(name))),
+        code !== 'unseen-writes' || !names.every((name) => ignored.has(name)),
     ),
     ...observations.rejections.map(([method, status]): Unchecked => ({
       code: 'only-rejected',
       names: [method],
       count: status,
     })),
-    ...naming('results-only', decidesOnData(test) ? writers : []),
-    ...when(isBlind, 'constant-results', {
-      names: observations.hasVaried ? runner.silentWriters : [],
-    }),
+    ...naming('unjudged-writes', unjudged),
+    ...naming('results-only', unread),
+    ...when(
+      test.compareData === undefined && !hasOwnCheck(test) && isBlind(checked),
+      'constant-results',
+    ),
     ...when(test.crashes, 'module-state'),
     ...when(observations.hasLedServer, 'skipped-time'),
   ];

@@ -1,21 +1,22 @@
 /** Runs the replays and the search of a test, and gathers the facts from which its outcome is decided. */
 
-import { performance } from 'node:perf_hooks';
 import type { Evidence } from '../../index.ts';
 import { StalledError } from '../../wire/wait.ts';
 import type { Schedule } from '../engine/pending-event.ts';
 import type { Plan } from '../engine/plan.ts';
+import type { Run } from '../engine/run.ts';
 import type { AnyRaceOptions } from '../options.ts';
+import { hasOwnCheck } from '../oracle/exemptions.ts';
 import type { Runner } from '../runner.ts';
-import { TimedOutError } from '../runner.ts';
+import { TimedOutError } from '../engine/timed-out-error.ts';
 import { budgetOf } from '../search/budget.ts';
 import { CaseGenerator } from '../search/generate.ts';
 import type { SearchProgress } from '../search/search.ts';
 import { Search } from '../search/search.ts';
 import { UnrecoverableError } from '../services/unrecoverable-error.ts';
 import type { Coverage } from '../types.ts';
-import type { AcceptedEntry } from './accepted.ts';
 import type { Baseline } from './baseline.ts';
+import { hasComparedData, listChecked } from './checked.ts';
 import type { Facts } from './decide.ts';
 import { distinct } from './decide.ts';
 import type { ExaminerListener } from './examiner.ts';
@@ -24,7 +25,10 @@ import type { Finding } from './finding.ts';
 import { findGaps, findUnchecked } from './gaps.ts';
 import { loadPlan, replayPlan } from './replay.ts';
 import { loadReplayStrings } from './saved-failures.ts';
+import { containsCalls } from './signature.ts';
+import type { TriageListener } from './triage.ts';
 import { Triage } from './triage.ts';
+import type { Unchecked } from './unchecked.ts';
 import { hasEffect } from './unchecked.ts';
 
 /** A saved failure that passes also runs under this many other schedules, within `realMs` if it does real I/O. */
@@ -34,12 +38,13 @@ const QUIET_RUNS = 300;
 /** Without `runs`, a search that has outlasted `TEST_MS` gets this long to examine its other failures. */
 const OVERTIME_MS = 3_000;
 
-export interface Listener extends ExaminerListener {
+export interface Listener extends ExaminerListener, TriageListener {
   /** Is called after each run of the search. */
-  onRun(search: Pick<Search, 'progress'>, findings: readonly Finding[]): void;
+  onRun(search: Pick<Search, 'progress'>): void;
 }
 
 export interface Observed extends Facts<Finding> {
+  readonly newlyAccepted: readonly Finding[];
   readonly evidence: Evidence;
   readonly coverage: Coverage | undefined;
   readonly hasComparedData: boolean;
@@ -55,6 +60,7 @@ export class Investigation {
   readonly #cases: CaseGenerator;
   readonly #examiner: Examiner;
   readonly #triage: Triage;
+  readonly #warnings: Unchecked[] = [];
   #search: Search | null = null;
 
   constructor(test: AnyRaceOptions, runner: Runner, baseline: Baseline, listener: Listener) {
@@ -62,7 +68,8 @@ export class Investigation {
     this.#cases = new CaseGenerator(test.calls, test.then ?? {}, runner.setup);
     const isTimed = test.runs === undefined && !this.#isAccepting;
     this.#examiner = new Examiner(test, runner, this.#cases, listener, isTimed);
-    this.#triage = new Triage(runner, this.#examiner, baseline.accepted);
+    const harms = baseline.acceptedFile === null ? [] : baseline.harmsToAccept;
+    this.#triage = new Triage(runner, this.#examiner, harms, listener);
   }
 
   /** Throws only for a mistake in the test, such as a `reset` that fails. */
@@ -76,27 +83,33 @@ export class Investigation {
     } catch (error) {
       await this.#abort(error);
     }
-    const { findings, recognized, suspects } = this.#triage;
+    const { findings, newlyAccepted, suspects } = this.#triage;
     const progress = this.#search?.progress ?? null;
-    const unchecked = [...this.#examiner.doubts, ...findUnchecked(test, runner, progress)];
+    const unchecked = [
+      ...this.#examiner.doubts,
+      ...this.#triage.warnings,
+      ...this.#warnings,
+      ...findUnchecked(test, runner, progress),
+    ];
     const left = distinct([...suspects.values()]).filter((each) => !this.#triage.isKnown(each));
     if (left.length > 0)
       unchecked.push({
         code: 'unexamined-failures',
-        names: left.map(({ methods }) => methods.join(' + ')),
+        names: left.map(({ methods, damage }) => `${methods.join(' + ')} (${damage.join(', ')})`),
       });
     if (test.exhaustive && progress?.plan.hasWork && !this.#isStopped)
       unchecked.push({ code: 'incomplete-exhaustive', count: progress.runs });
     return {
       findings,
-      recognized: [...recognized.values()],
+      newlyAccepted,
+      recognized: [...runner.accepted.recognized.values()],
       unchecked,
       progress,
       evidence: runner.evidence.evidence,
       coverage: progress
         ? runner.coverage.summarize(Object.keys(test.calls), progress.plan)
         : undefined,
-      hasComparedData: runner.comparesData && runner.dataCheck?.hasCompared === true,
+      hasComparedData: hasComparedData(listChecked(test, runner)),
     };
   }
 
@@ -137,7 +150,7 @@ export class Investigation {
     // Refuting a failure changes the conditions of the next attempt, such as its use of real time.
     while (this.#examiner.doubts.length === 0) {
       const { run, fault } = await replayPlan(this.#runner, plan, false);
-      if (fault === null) return this.#runner.evidence.addRun(run);
+      if (fault === null) return this.#triage.record({ run, fault }, null);
       const finding = await this.#examiner.examineReplay({ run, fault });
       if (finding !== null) return void this.#triage.findings.push(finding);
     }
@@ -160,19 +173,25 @@ export class Investigation {
       this.#examiner,
     ];
     const [{ minRuns }, isAccepting] = [budgetOf(test), this.#isAccepting];
-    let startMs = performance.now();
+    let startMs = runner.now();
+    const countFindings = (): number => triage.findings.length + triage.newlyAccepted.length;
     const search: Search = new Search(test, runner, this.#cases, {
+      conditions: { isKnownHang: triage.isKnownHang },
+      failsOnData: (methods) =>
+        (test.compareData ?? !hasOwnCheck(test)) &&
+        methods.every((method) => runner.silentWriters.includes(method)) &&
+        hasComparedData(listChecked(test, runner)),
       record: async (attempt, runNumber) => {
-        const { hasFinding } = triage;
+        const count = countFindings();
         await triage.record(attempt, runNumber);
         // If some results vary, the others get the rest of the search to do so too.
         if (!triage.hasFinding && runNumber >= minRuns && !runner.observations.hasVaried)
           await triage.examineSuspects(() => true);
         // A later search will not examine this finding, and must not get further than this one.
-        if (isAccepting && hasFinding !== triage.hasFinding) startMs = performance.now();
-        this.#listener.onRun(search, triage.findings);
+        if (isAccepting && count !== countFindings()) startMs = runner.now();
+        this.#listener.onRun(search);
       },
-      elapsedMs: () => performance.now() - startMs,
+      elapsedMs: () => runner.now() - startMs,
       // Results get `minRuns` to vary before a difference in the data counts, however slow the machine is.
       needsEvidence: () =>
         (isAccepting || !triage.hasFinding) &&
@@ -186,22 +205,24 @@ export class Investigation {
     });
     const { counts } = search.progress;
     this.#search = search;
-    runner.presume = triage.presume;
     await search.run();
   }
 
   #hasFoundEnough(search: Search): boolean {
-    const { runs, exhaustive, invariant, services } = this.#test;
+    const { runs, exhaustive, invariant } = this.#test;
+    const { dataCheck } = this.#runner;
     // Further runs would depend on how far the shrinking got.
     if (this.#examiner.isOutOfTime) return true;
     if (runs === undefined && this.#examiner.elapsedMs > TEST_MS && search.progress.hasMinimum)
       return true;
     const [method = '', other] = Object.keys(this.#test.calls);
-    // With one method, a failure of the worst possible harm leaves nothing to add.
-    const harm = invariant ? 'invariant' : services ? 'data' : 'result';
+    // With one method, a failure of the worst possible harm leaves only other data to damage.
+    const harm = invariant ? 'invariant' : dataCheck ? 'data' : 'result';
+    const pair = { trigger: 'overlap', methods: [method, method] } as const;
     if (
       other === undefined &&
-      this.#triage.isKnown({ harm, trigger: 'overlap', methods: [method, method] })
+      this.#triage.findings.some((each) => each.harm === harm && containsCalls(each, pair)) &&
+      (dataCheck === null || !search.progress.plan.hasWork)
     )
       return true;
     return (
@@ -213,34 +234,53 @@ export class Investigation {
 
   /** Replays the saved and the accepted failures. Saved calls that pass also get other schedules, because the code may have changed. */
   async #recheckBaseline(): Promise<void> {
-    const [runner, { savedFile, accepted }] = [this.#runner, this.#baseline];
-    const saved = (savedFile === null ? [] : loadReplayStrings(savedFile)).map((replay) =>
-      loadPlan(runner, String(savedFile), replay),
-    );
+    const runner = this.#runner;
+    const { replayedFile } = this.#baseline;
+    const replays = replayedFile === null ? [] : loadReplayStrings(replayedFile);
+    const saved = replays.flatMap((replay) => this.#planOf(replay) ?? []);
+    if (saved.length < replays.length)
+      this.#warnings.push({ code: 'outdated-failure', names: [String(replayedFile)] });
+    await this.#replayAccepted();
     const passed: Plan[] = [];
     let realMs = Infinity;
-    for (const plan of [...saved, ...accepted.flatMap((entry) => this.#planOf(entry))]) {
-      const replayed = await replayPlan(runner, plan, saved.includes(plan));
+    for (const plan of saved) {
+      const replayed = await replayPlan(runner, plan, true);
       await this.#triage.record(replayed, null);
-      if (replayed.fault === null && saved.includes(plan)) passed.push(plan);
+      if (replayed.fault === null) passed.push(plan);
       if (replayed.run.isReal) realMs = SAVED_FAILURE.realMs;
     }
     runner.limitDelays();
-    const deadlineMs = performance.now() + realMs;
+    const deadlineMs = runner.now() + realMs;
     for (let seed = 0; seed < SAVED_FAILURE.schedules && !this.#isStopped; seed++)
       for (const plan of passed) {
-        if (performance.now() > deadlineMs) return void runner.limits.reached.add('saved failure');
+        if (runner.now() > deadlineMs) return void runner.limits.reached.add('saved failure');
         const createSchedule = (): Schedule => runner.randomSchedule(seed, seed % 3 === 2);
         await this.#triage.record(await runner.attemptFully(plan, createSchedule), null);
       }
   }
 
-  #planOf({ replay }: AcceptedEntry): Plan[] {
+  async #replayAccepted(): Promise<void> {
+    const runner = this.#runner;
+    const runs: Run[] = [];
+    for (const [index, { replay, damage }] of this.#baseline.accepted.entries()) {
+      const plan = replay ? this.#planOf(replay) : null;
+      if (plan === null) continue;
+      const replayed = await (damage ? runner.attemptFully(plan) : replayPlan(runner, plan, false));
+      const { run } = replayed;
+      runs.push(run);
+      for (let { fault } = replayed; fault !== null; fault = await runner.check(run))
+        if (!runner.accepted.addShown(index, await runner.assess({ run, fault }), run)) break;
+    }
+    for (const run of runs)
+      await this.#triage.record({ run, fault: await runner.check(run) }, null);
+  }
+
+  /** Returns null if the test can no longer make the calls. */
+  #planOf(replay: string): Plan | null {
     try {
-      return replay ? [loadPlan(this.#runner, 'accepted', replay)] : [];
+      return loadPlan(this.#runner, 'replay', replay);
     } catch {
-      // The test no longer has these calls. The outcome names the entry unless the search matches it.
-      return [];
+      return null;
     }
   }
 }

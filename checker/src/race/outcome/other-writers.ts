@@ -1,6 +1,5 @@
 /** Tells wrong data from the writes of another program to the same table or key. */
 
-import { realNow } from '../engine/real-calls.ts';
 import type { FailedRun } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
 
@@ -14,16 +13,14 @@ export async function isCausedByOtherWriter(
   runner: Runner,
   { run, fault }: FailedRun,
 ): Promise<boolean> {
-  const { services, judge } = runner;
-  if (services === null || judge.dataCheck === null || fault.kind !== 'data') return false;
-  const startMs = realNow();
+  const { services, now } = runner;
+  if (services === null || fault.kind !== 'data') return false;
+  const startMs = now();
   let recurs = true;
-  for (let count = 0; count < REPEATS && recurs && realNow() - startMs < LONG_PAUSE_MS; count++)
+  for (let count = 0; count < REPEATS && recurs && now() - startMs < LONG_PAUSE_MS; count++)
     recurs = (await runner.attemptOnce(run.plan)).fault?.kind === 'data';
-  const pauseMs = Math.min(LONG_PAUSE_MS, recurs ? realNow() - startMs : Infinity);
+  const pauseMs = Math.min(LONG_PAUSE_MS, recurs ? now() - startMs : Infinity);
   while (await services.gate.data.excludeSharedData(pauseMs)) {
-    // The excluded data may be all that was compared.
-    judge.dataCheck.forgetCompared();
     if ((await runner.check(run)) === null) return true;
   }
   return false;

@@ -2,7 +2,7 @@
 
 import { DEFAULT_STEP_LIMITS } from '../engine/limits.ts';
 import type { Plan } from '../engine/plan.ts';
-import { generateRenamedPlans, hasMode } from '../engine/plan.ts';
+import { generateRenamedPlans } from '../engine/plan.ts';
 import { parsePlan } from '../engine/replay-string.ts';
 import type { Runner } from '../runner.ts';
 import type { CheckedRun } from '../oracle/check-run.ts';
@@ -27,7 +27,6 @@ export async function replayPlan(
   plan: Plan,
   variesAll: boolean,
 ): Promise<CheckedRun> {
-  if (hasMode(plan, 'data')) runner.mayCompareData = true;
   const exact = await runner.attemptFully(plan);
   if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
   const { setupSteps, trace } = exact.run;

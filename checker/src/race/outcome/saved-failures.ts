@@ -1,7 +1,7 @@
 /** Saves and loads failures, one file per test, so that the next test run can replay them first. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import type { RaceFile } from '../../page/race-file.ts';
 import { parseRaceFile, serializeRaceFile } from '../../page/race-file.ts';
 import { portableStem } from '../engine/platform.ts';
@@ -10,29 +10,37 @@ import { portableStem } from '../engine/platform.ts';
 const STATE = Symbol.for('$$jest-matchers-object');
 
 interface Runner {
-  readonly state?: { readonly currentTestName?: string };
+  readonly state?: { readonly currentTestName?: string; readonly testPath?: string };
 }
 
-/** Returns the name of the current test, or null if the runner does not expose it. */
-export function testName(): string | null {
+export interface TestId {
+  readonly name: string | null;
+  /** The file of a test whose name is only its title, which a test in another file may share. */
+  readonly path?: string | undefined;
+}
+
+/** Identifies the current test, as far as the runner exposes it. */
+export function currentTest(): TestId {
   const global = globalThis as unknown as Record<symbol, unknown>;
   const expect = global[Symbol.for('expect-global')] as
     | { getState?(): Runner['state'] }
     | undefined;
-  const name =
-    expect?.getState?.()?.currentTestName ??
-    (global[STATE] as Runner | undefined)?.state?.currentTestName;
-  return name === undefined || name === '' ? null : name;
+  const states = [expect?.getState?.(), (global[STATE] as Runner | undefined)?.state];
+  const { currentTestName = null, testPath } = states.find((each) => each?.currentTestName) ?? {};
+  return { name: currentTestName, path: testPath && relative('.', testPath) };
 }
 
-/** Returns the path of a test's failure file, with a file name that is valid on every platform. */
-export function failureFilePath(directory: string, name: string): string {
-  const slug = name
+const slugOf = (text: string): string =>
+  text
     .normalize('NFKC')
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}]+/gu, '-')
     .replaceAll(/^-|-$/g, '');
-  const stem = slug.slice(0, 100) || 'race';
+
+/** Returns the path of a test's failure file, with a file name that is valid on every platform. */
+export function failureFilePath(keep: string, name: string, testPath?: string): string {
+  const directory = testPath ? join(keep, portableStem(slugOf(testPath).slice(-100))) : keep;
+  const stem = slugOf(name).slice(0, 100) || 'race';
   const file = join(directory, `${stem}.json`);
   // An earlier version may have saved a file under a name that only this platform allows.
   return existsSync(file) ? file : join(directory, `${portableStem(stem)}.json`);

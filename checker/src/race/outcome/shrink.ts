@@ -83,6 +83,13 @@ export function sizeOf({ plan, trace }: Run): number {
 
 const ownerOf = (step: Step | undefined): string | undefined => step?.name.split(':')[0];
 
+/** Returns the steps at which a call resumes or is disturbed. They usually determine the others. */
+export const turnsOf = ({ order }: Plan): Step[] =>
+  order.filter(
+    (step, index) =>
+      ownerOf(step) !== ownerOf(order[index - 1]) || step.mishap !== null || step.lateMs > 0,
+  );
+
 class Shrinker {
   best: FailedRun;
   #steps = 0;
@@ -245,11 +252,7 @@ class Shrinker {
       best = { run, fault };
       return true;
     };
-    // Real runs are expensive, and the steps at which a call resumes usually determine the others.
-    const turns = plan.order.filter(
-      (step, index) =>
-        ownerOf(step) !== ownerOf(plan.order[index - 1]) || step.mishap !== null || step.lateMs > 0,
-    );
+    const turns = turnsOf(plan);
     const start = best.run.isReal && (await isEnough(turns)) ? turns : plan.order;
     const order = await minimize(start, async (subset) => !this.#isSpent && isEnough(subset));
     this.best = { ...best, run: { ...best.run, plan: { ...plan, order } } };

@@ -1,12 +1,14 @@
-/** Identifies a failure by its harm and its methods, which depend on neither seeds nor source lines. */
+/** Identifies a failure by its damage and its methods, which depend on neither seeds nor line numbers. */
 
 import { pairEvents } from '../../index.ts';
+import { RETURNED_FALSE } from '../engine/invariant.ts';
 import type { PlannedCall } from '../engine/plan.ts';
 import { FINAL_CLIENT, FIXED_SETUP, isSetup } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
-import type { RaceFinding } from '../types.ts';
+import type { Damage, Harm } from '../oracle/damage.ts';
+import { WRONG_VALUE } from '../oracle/damage.ts';
 
-export type Harm = RaceFinding['harm'];
+export type { Harm };
 
 /** A lower rank is worse. */
 export const RANKS: Readonly<Record<Harm, number>> = {
@@ -20,14 +22,26 @@ export const RANKS: Readonly<Record<Harm, number>> = {
 
 export const TRIGGERS = ['overlap', 'fault', 'sequence'] as const;
 
-export interface Signature {
-  readonly harm: Harm;
+export interface Calls {
   readonly trigger: (typeof TRIGGERS)[number];
   /** The method of each call that overlapped or had a fault, sorted. Without such calls, those of `called`. */
   readonly methods: readonly string[];
   /** The distinct methods of the run. Default: `methods`. */
   readonly called?: readonly string[];
 }
+
+export interface Signature extends Calls, Damage {}
+
+export interface Accepted extends Calls {
+  readonly harm: Harm;
+  /** An entry of version 0.5 has none. */
+  readonly damage?: readonly string[];
+  /** The damage that the replay of such an entry shows. Undefined if it has no replay. */
+  readonly shown?: readonly Damage[];
+}
+
+export const keyOf = ({ harm, damage, trigger, methods }: Signature): string =>
+  [harm, damage, trigger, methods].join();
 
 /** Returns the history index at which a call ends. One that responds first and writes afterwards ends with its last message. */
 export function endOf({ trace, tracePositions }: Run, id: string, completeIndex: number): number {
@@ -40,7 +54,7 @@ export function endOf({ trace, tracePositions }: Run, id: string, completeIndex:
 
 const methodOf = ({ call }: PlannedCall): string => call[0];
 
-export function signatureOf(run: Run, harm: Harm): Signature {
+export function callsOf(run: Run): Calls {
   const spans = pairEvents(run.history)
     .map(({ input: { plannedCall: call }, invokeIndex, completeIndex }) => ({
       call,
@@ -57,22 +71,17 @@ export function signatureOf(run: Run, harm: Harm): Signature {
   );
   const called = [...new Set(spans.map(({ call }) => methodOf(call)))].sort();
   return {
-    harm,
     trigger: faulty.length > 0 ? 'fault' : involved.length > 0 ? 'overlap' : 'sequence',
     methods: involved.length > 0 ? involved.map(({ call }) => methodOf(call)).sort() : called,
     called,
   };
 }
 
-export const isAtLeast = (harm: Harm, other: Harm): boolean =>
-  harm === other || RANKS[harm] < RANKS[other];
-
-/** Returns whether a known failure accounts for another, which contains its calls and does no other harm of its rank or worse. */
-export function covers(known: Signature, other: Signature): boolean {
-  if (!isAtLeast(known.harm, other.harm)) return false;
+/** Returns whether `other` has all the calls of `known`. */
+export function containsCalls(known: Calls, other: Calls): boolean {
   if (known.trigger === 'sequence')
     return known.methods.every((method) => (other.called ?? other.methods).includes(method));
-  const count = ({ methods }: Signature, method: string): number =>
+  const count = ({ methods }: Calls, method: string): number =>
     methods.filter((each) => each === method).length;
   return (
     (other.trigger === known.trigger || other.trigger === 'fault') &&
@@ -80,9 +89,48 @@ export function covers(known: Signature, other: Signature): boolean {
   );
 }
 
+const isOfReply = (harm: Harm): boolean => harm === 'result' || harm === 'rejection';
+
+/** Returns whether an entry accepts one damage of a failure. */
+export function accepts(entry: Accepted, found: Omit<Signature, 'damage'>, name: string): boolean {
+  const { harm } = found;
+  // Unrelated bugs can spoil the same reply, so these names need the calls too.
+  const isVague = isOfReply(harm) || harm === 'hang' || name === RETURNED_FALSE;
+  if (entry.damage !== undefined) {
+    if (entry.harm !== harm || !entry.damage.includes(name)) return false;
+    if (isVague) return containsCalls(entry, found);
+    return [found.trigger, 'sequence'].includes(entry.trigger) || found.trigger === 'fault';
+  }
+  if (!containsCalls(entry, found)) return false;
+  if (entry.harm === harm && (isVague || entry.shown === undefined)) return true;
+  if (isOfReply(harm) && RANKS[entry.harm] < RANKS[harm]) return true;
+  return entry.shown?.some((each) => each.harm === harm && each.damage.includes(name)) === true;
+}
+
+/** Returns the damage of `other` that none of the `known` failures has. */
+export const newDamage = (known: readonly Damage[], other: Damage): string[] =>
+  other.damage.filter(
+    (name) => !known.some(({ harm, damage }) => harm === other.harm && damage.includes(name)),
+  );
+
+/** Returns whether one bug tends to show under many such names, as a lost update does in each reader. */
+export const isSymptom = ({ harm, damage }: Damage): boolean =>
+  harm === 'hang' || damage.every((name) => name.startsWith(WRONG_VALUE));
+
+/** Returns whether a failure adds nothing to a report of the `known` ones. */
+export function explains(known: readonly Signature[], other: Signature): boolean {
+  const related = known.filter((each) => containsCalls(each, other));
+  const isCause = (each: Signature): boolean =>
+    each.harm === other.harm
+      ? isSymptom(each)
+      : isOfReply(other.harm) && RANKS[each.harm] < RANKS[other.harm];
+  return related.some(isCause) || newDamage(related, other).length === 0;
+}
+
 /** Sorts the worst first, and then the simplest. */
 export const byHarm = (a: Signature, b: Signature): number =>
   RANKS[a.harm] - RANKS[b.harm] ||
+  Number(isSymptom(b)) - Number(isSymptom(a)) ||
   Number(a.trigger === 'fault') - Number(b.trigger === 'fault') ||
   Number(b.trigger === 'sequence') - Number(a.trigger === 'sequence') ||
   a.methods.length - b.methods.length;

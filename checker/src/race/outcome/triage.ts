@@ -1,23 +1,34 @@
 /**
- * Collects the failures of a search. Until one is confirmed, each is examined at once, because refuting
- * it changes how later runs execute. Later failures wait for the end of the search, where the worst and
- * smallest are examined first and account for most of the others.
+ * Collects the failures of a search. One that is worse than every finding is examined at once, so that
+ * a stopped search has reported it. The others wait for the end of the search, where the worst and
+ * smallest are examined first and account for most of the rest.
  */
 
+import { hasMode } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
-import type { CheckedRun, FailedRun, Failure } from '../oracle/check-run.ts';
+import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
 import type { Examiner } from './examiner.ts';
 import type { Finding } from './finding.ts';
 import { sizeOf } from './shrink.ts';
-import type { Signature } from './signature.ts';
-import { RANKS, byHarm, covers, signatureOf } from './signature.ts';
+import type { Harm, Signature } from './signature.ts';
+import { RANKS, byHarm, callsOf, containsCalls, explains, keyOf, newDamage } from './signature.ts';
+import type { Warning } from './warning.ts';
+import { confirmWarning } from './warning.ts';
+
+/** One run gives at most this many findings. */
+const FINDINGS_PER_RUN = 6;
 
 interface Suspect extends FailedRun, Signature {
   readonly runNumber: number | null;
 }
 
-const keyOf = ({ harm, trigger, methods }: Signature): string => [harm, trigger, methods].join();
+export interface TriageListener {
+  /** Is called when the search has confirmed the last of `findings`. */
+  onFinding(findings: readonly Finding[]): void;
+  /** Is called for wrong data that does not fail the test, or not yet. */
+  onSuspicion(finding: Finding): void;
+}
 
 /** A run with a schedule is easier to repeat than any without one. */
 const byPromise = (a: Suspect, b: Suspect): number =>
@@ -27,17 +38,28 @@ const byPromise = (a: Suspect, b: Suspect): number =>
 
 export class Triage {
   readonly findings: Finding[] = [];
-  readonly recognized = new Map<string, Signature>();
+  /** The findings that `RACE_ACCEPT` has selected. */
+  readonly newlyAccepted: Finding[] = [];
   /** The smallest unexamined failure of each signature. */
   readonly suspects = new Map<string, Suspect>();
   /** The number of runs since a failure of a new kind. */
   quietRuns = 0;
+  readonly #warnings: Warning[] = [];
   readonly #runner: Runner;
   readonly #examiner: Examiner;
-  readonly #accepted: readonly Signature[];
+  readonly #harmsToAccept: readonly Harm[];
+  readonly #listener: TriageListener;
 
-  constructor(runner: Runner, examiner: Examiner, accepted: readonly Signature[]) {
-    [this.#runner, this.#examiner, this.#accepted] = [runner, examiner, accepted];
+  constructor(
+    runner: Runner,
+    examiner: Examiner,
+    harmsToAccept: readonly Harm[],
+    listener: TriageListener,
+  ) {
+    this.#runner = runner;
+    this.#examiner = examiner;
+    this.#harmsToAccept = harmsToAccept;
+    this.#listener = listener;
   }
 
   get hasFinding(): boolean {
@@ -45,81 +67,119 @@ export class Triage {
   }
 
   isKnown(signature: Signature): boolean {
-    return this.findings.some((finding) => covers(finding, signature));
+    return explains(this.findings, signature);
   }
 
-  /**
-   * Checking a real run takes many sequential executions, and an endless one is repeated with far more
-   * steps. Both are wasted on calls that are known to damage data or to hang.
-   */
-  readonly presume = (run: Run): Failure | null => {
-    const isExpensive = run.isReal || !run.hasFinished;
-    if (!this.hasFinding || !isExpensive || run.invariantError !== null) return null;
-    const signature = signatureOf(run, run.hasFinished ? 'data' : 'hang');
-    const suspects = [...this.suspects.values()].filter(({ fault }) => !fault.isTentative);
-    return [...this.findings, ...suspects].find((known) => covers(known, signature))?.fault ?? null;
-  };
+  readonly isKnownHang = (run: Run): boolean =>
+    [...this.findings, ...this.suspects.values()].some(
+      (known) => known.harm === 'hang' && containsCalls(known, callsOf(run)),
+    );
 
   async record({ run, fault }: CheckedRun, runNumber: number | null): Promise<void> {
     const runner = this.#runner;
     this.quietRuns++;
-    if (fault === null) return runner.addPassedRun(run);
-    if (runner.presume(run) !== null) return runner.evidence.addRun(run);
+    if (fault === null) {
+      await this.#warnIfExempted(run);
+      return runner.addPassedRun(run);
+    }
     if (run.hasLagged && (await runner.repeat(run.plan, fault.kind)) === null)
       return void runner.limits.reached.add('lag');
-    // A tentative difference in the data counts only if the results turn out to reveal nothing.
-    const isTentative = fault.isTentative === true && runNumber !== null;
-    const signature = signatureOf(
-      run,
-      isTentative ? 'data' : (await runner.harmOf({ run, fault })).harm,
-    );
-    const isNew = !this.#recognize(signature) && !this.isKnown(signature);
-    const suspect = { ...signature, run, fault, runNumber };
-    if (isNew && (isTentative || this.hasFinding)) this.#hold(suspect);
-    else if (isNew && !(await this.#examine(suspect))) return;
+    const suspect = await this.#toSuspect({ run, fault }, runNumber);
+    // An exemption may still apply, once the results have varied.
+    const isTentative = fault.isTentative === true && !hasMode(run.plan, 'data');
+    if (!this.isKnown(suspect)) {
+      if (isTentative || !this.#isUrgent(suspect)) await this.#hold(suspect);
+      else if (!(await this.#examine(suspect))) return;
+    }
     if (isTentative) runner.addPassedRun(run);
     else runner.evidence.addRun(run);
   }
 
   /** Examines the waiting failures. Once `isLate`, it leaves those that are no worse than a finding. */
   async examineSuspects(isLate: () => boolean): Promise<void> {
-    const { presume } = this.#runner;
-    this.#runner.presume = () => null;
-    for (const suspect of [...this.suspects.values()].sort(byPromise)) {
-      const isKnown = this.isKnown(suspect);
-      if (
-        !isKnown &&
-        isLate() &&
-        this.findings.some(({ harm }) => RANKS[harm] <= RANKS[suspect.harm])
-      )
-        continue;
-      // The oracle may since have learned something that explains the run.
-      if (!isKnown && (await this.#runner.check(suspect.run)) !== null)
-        await this.#examine(suspect);
-      this.suspects.delete(keyOf(suspect));
+    for (const held of [...this.suspects.values()].sort(byPromise)) {
+      if (!this.isKnown(held)) {
+        if (isLate() && this.#worstRank <= RANKS[held.harm]) continue;
+        const suspect = await this.#reassess(held);
+        if (suspect !== null) await this.#examine(suspect);
+      }
+      this.suspects.delete(keyOf(held));
     }
-    this.#runner.presume = presume;
   }
 
-  #recognize(signature: Signature): boolean {
-    const isAccepted = this.#accepted.some((entry) => covers(entry, signature));
-    if (isAccepted) this.recognized.set(keyOf(signature), signature);
-    return isAccepted;
+  /** The damage that exemptions have let pass, unless another run fails on it. */
+  get warnings(): Warning[] {
+    const known = [...this.findings, ...this.newlyAccepted];
+    return this.#warnings.filter(({ finding }) => newDamage(known, finding).length > 0);
   }
 
-  #hold(suspect: Suspect): void {
-    const rival = this.suspects.get(keyOf(suspect));
-    if (![...this.suspects.values()].some((each) => covers(each, suspect))) this.quietRuns = 0;
-    if (rival === undefined || byPromise(suspect, rival) < 0)
-      this.suspects.set(keyOf(suspect), suspect);
+  get #worstRank(): number {
+    return Math.min(...this.findings.map(({ harm }) => RANKS[harm]));
+  }
+
+  /** A search with a time limit ends soon anyway, and keeps its time for runs. */
+  #isUrgent(suspect: Suspect): boolean {
+    const rank = RANKS[suspect.harm];
+    if (suspect.runNumber === null || rank < this.#worstRank) return true;
+    const isNew = newDamage(this.findings, suspect).length > 0;
+    return rank === this.#worstRank && isNew && !this.#examiner.isTimed;
+  }
+
+  async #toSuspect(failure: FailedRun, runNumber: number | null): Promise<Suspect> {
+    const { harm, damage } = await this.#runner.assess(failure);
+    return { ...failure, ...callsOf(failure.run), harm, damage, runNumber };
+  }
+
+  /** Returns null if the findings, or what the oracle has learned since, account for a failure. */
+  async #reassess({ run, runNumber }: Suspect): Promise<Suspect | null> {
+    const fault = await this.#runner.check(run);
+    if (fault === null) await this.#warnIfExempted(run);
+    const suspect = fault && (await this.#toSuspect({ run, fault }, runNumber));
+    return suspect === null || this.isKnown(suspect) ? null : suspect;
+  }
+
+  async #warnIfExempted(run: Run): Promise<void> {
+    const runner = this.#runner;
+    const fault = runner.judge.exemptionOf(run)?.fault;
+    if (fault === undefined || runner.isPremature({ run, fault })) return;
+    const known = [...this.findings, ...this.#warnings.map(({ finding }) => finding)];
+    if (newDamage(known, await runner.assess({ run, fault })).length === 0) return;
+    const warning = await confirmWarning(runner, this.#examiner, run);
+    if (warning === null || newDamage(known, warning.finding).length === 0) return;
+    this.#warnings.push(warning);
+    runner.judge.noteWarning(warning.finding);
+    this.#listener.onSuspicion(warning.finding);
+  }
+
+  async #hold(suspect: Suspect): Promise<void> {
+    const held = this.suspects;
+    const others = [...this.findings, ...held.values()];
+    if (!explains(others, suspect)) this.quietRuns = 0;
+    if (suspect.fault.kind === 'data' && newDamage(others, suspect).length > 0)
+      this.#listener.onSuspicion(await this.#examiner.describe(suspect));
+    const rival = held.get(keyOf(suspect));
+    if (rival === undefined || byPromise(suspect, rival) < 0) held.set(keyOf(suspect), suspect);
   }
 
   /** Returns whether the failure was confirmed. */
-  async #examine({ run, fault, runNumber }: Suspect): Promise<boolean> {
+  async #examine(suspect: Suspect, count = 1): Promise<boolean> {
+    const { run, fault, runNumber } = suspect;
     const finding = await this.#examiner.examine({ run, fault }, runNumber === null, this.findings);
     if (finding === null) return false;
-    if (!this.#recognize(finding)) this.findings.push({ ...finding, runNumber });
     this.quietRuns = 0;
+    const isAccepted = this.#harmsToAccept.includes(finding.harm) && !finding.endsSearch;
+    if (isAccepted) {
+      this.newlyAccepted.push(finding);
+      this.#runner.accepted.add(finding);
+    } else {
+      this.findings.push({ ...finding, runNumber });
+      if (runNumber !== null) this.#listener.onFinding(this.findings);
+    }
+    // The run may have more damage than its shrunk form, or a milder harm behind the accepted one.
+    const hasMore =
+      isAccepted || (suspect.harm === 'data' && newDamage(this.findings, suspect).length > 0);
+    const rest = hasMore && count < FINDINGS_PER_RUN ? await this.#reassess(suspect) : null;
+    if (rest !== null) await this.#examine(rest, count + 1);
     return true;
   }
 }

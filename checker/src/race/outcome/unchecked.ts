@@ -37,7 +37,16 @@ export const CODES = {
     'unexamined-failures',
   ],
   /** A pass prints a warning. */
-  warning: ['undecided-runs', 'no-results', 'no-dependency'],
+  warning: [
+    'excused-data',
+    'retry-traces',
+    'fault-traces',
+    'unjudged-writes',
+    'outdated-failure',
+    'undecided-runs',
+    'no-results',
+    'no-dependency',
+  ],
   /** The result lists these in `limits`. */
   limit: [
     'limit:schedule',
@@ -58,8 +67,6 @@ export const CODES = {
     'unstable-results',
     'varying-data',
     'assumed-ids',
-    'retry-traces',
-    'fault-traces',
     'module-state',
     'skipped-time',
     'unseen-writes',
@@ -74,7 +81,7 @@ export const CODES = {
     'crash-kept-connection',
     'slow-recovery',
   ],
-  remark: ['never-succeeded', 'results-only', 'generated-values', 'other-cases'],
+  remark: ['never-succeeded', 'results-only', 'invariant-only', 'generated-values', 'other-cases'],
 } as const;
 
 export type Effect = keyof typeof CODES;
@@ -99,7 +106,7 @@ export interface Unchecked {
   readonly detail?: string;
   readonly count?: number;
   readonly obstacle?: Obstacle | undefined;
-  /** The failure that could be neither confirmed nor refuted. */
+  /** The failure that could be neither confirmed nor refuted, or that an exemption has let pass. */
   readonly finding?: Finding;
 }
 
@@ -109,3 +116,6 @@ export const fromLimit = (limit: Limit): Unchecked => ({
 
 export const hasEffect = ({ code }: Unchecked, effect: Effect): boolean =>
   (CODES[effect] as readonly Code[]).includes(code);
+
+export const effectOf = (unchecked: Unchecked): Effect =>
+  (Object.keys(CODES) as Effect[]).find((effect) => hasEffect(unchecked, effect)) ?? 'remark';

@@ -20,7 +20,7 @@ export interface ReportContext {
   readonly redact: (text: string) => string;
 }
 
-export interface FindingReport extends RaceFinding {
+export interface FindingReport extends Required<RaceFinding> {
   /** The diagram without folded statements. */
   readonly scene: SequenceDiagram;
   /** Whether a later execution of the test should replay the finding. */
@@ -38,6 +38,17 @@ function replayOf({ run: { plan }, fault }: Finding, { redact }: ReportContext):
   return serializePlan(fault.kind === 'data' ? withMode(plan, 'data') : plan);
 }
 
+function describeReplay(finding: Finding, context: ReportContext): string {
+  const replay = replayOf(finding, context);
+  return replay === null
+    ? `To reproduce, add  seed: ${context.seed}  to this test (the call arguments cannot be saved)`
+    : `To reproduce, add  replay: ${toStringLiteral(replay)}  to this test`;
+}
+
+/** Returns two lines: the summary, and how to reproduce the finding. */
+export const formatBriefly = (finding: Finding, context: ReportContext): string =>
+  `${formatSummary([finding], context.redact)}\n  ${describeReplay(finding, context)}`;
+
 export function reportFinding(group: Group<Finding>, context: ReportContext): FindingReport {
   const [[finding, ...variants], { test, seed, redact }] = [group, context];
   const { run, harm, methods, runNumber } = finding;
@@ -54,7 +65,7 @@ export function reportFinding(group: Group<Finding>, context: ReportContext): Fi
     isFolded && 'A replay shows the folded requests.',
   ];
   const notes = [
-    ...variants.map((each) => `With the same cause: ${formatSummary([each], redact)}`),
+    ...variants.map((each) => `Also: ${formatSummary([each], redact)}`),
     ...hintsFor(finding, headline, test),
     origin.filter(Boolean).join(' '),
   ];
@@ -64,14 +75,13 @@ export function reportFinding(group: Group<Finding>, context: ReportContext): Fi
     redact(parts?.cause ?? ''),
     formatDiagram(isFolded ? clean(parts.short) : scene),
     notes.filter(Boolean).join('\n'),
-    replay === null
-      ? `To reproduce, add  seed: ${seed}  to this test (the call arguments cannot be saved)`
-      : `To reproduce, add  replay: ${toStringLiteral(replay)}  to this test`,
+    describeReplay(finding, context),
   ];
   const message = paragraphs.filter(Boolean).join('\n\n');
   const isRepeatable = !finding.endsSearch || finding.caveats.includes('unrecoverable');
   return {
     harm,
+    damage: finding.damage.map(redact),
     methods,
     summary: formatSummary(group, redact),
     message,

@@ -7,10 +7,10 @@ import { FINAL_CLIENT, formatCall } from '../engine/plan.ts';
 import type { Invocation } from '../engine/run.ts';
 import type { Difference } from '../oracle/difference.ts';
 import type { Diagnosis } from '../oracle/diagnosis.ts';
-import { rejectionOf } from '../oracle/observations.ts';
+import { nameRejection } from '../oracle/damage.ts';
 import type { Group } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
-import type { Harm, Signature } from '../outcome/signature.ts';
+import type { Accepted, Harm } from '../outcome/signature.ts';
 import { describeThrown, isThrown } from './diagram.ts';
 import { describeDifference, describeValue, isOpaque } from './difference.ts';
 
@@ -133,14 +133,14 @@ function formatMismatch(allowed: readonly unknown[], actual: unknown): string {
   return `${listOutputs(allowed, format)}, but got ${format(actual)}`;
 }
 
-function describeSymptom({ harm, run, fault, diagnosis, differences }: Finding): string {
+function describeSymptom({ harm, damage, run, fault, diagnosis, differences }: Finding): string {
   if (harm === 'data') return describeData(differences, 1);
   if (harm === 'invariant') return String(run.invariantError);
   const hung = run.history[fault.eventIndex ?? -1]?.input;
   if (fault.kind !== 'violation')
     return hung ? `${callOf(hung)} never returns` : String(fault.error);
-  const isRejected = (output: unknown): boolean => isThrown(output) || rejectionOf(output) !== null;
-  if (harm === 'rejection' && !isRejected(diagnosis?.actual))
+  const isRejected = (output: unknown): boolean => damage.includes(nameRejection(output, run));
+  if (!isRejected(diagnosis?.actual))
     for (const operation of operationsOf(run.history))
       if (operation.return !== null && isRejected(operation.output))
         return `${callOf(operation.input)} ${describeOutput(operation.output)}`;
@@ -153,7 +153,7 @@ function describeSymptom({ harm, run, fault, diagnosis, differences }: Finding):
   return allowed.length === 0 || full.length > SYMPTOM_LENGTH_MAX ? outcome : full;
 }
 
-export const formatSignature = ({ harm, methods, trigger }: Signature): string =>
+export const formatSignature = ({ harm, methods, trigger }: Accepted): string =>
   `${HARMS[harm]} in ${methods.join(trigger === 'sequence' ? ', ' : ' + ')}${trigger === 'fault' ? ' after a fault' : ''}`;
 
 export function formatSummary(
@@ -162,5 +162,6 @@ export function formatSummary(
 ): string {
   const symptom = shorten(toOneLine(redact(describeSymptom(finding))), SYMPTOM_LENGTH_MAX);
   const others = abridge(variants.map(({ methods }) => methods.join(' + ')));
-  return `${formatSignature(finding)}: ${symptom}${others && ` (also in ${others})`}`;
+  const further = finding.harm === 'data' ? redact(finding.damage.slice(1).join(', ')) : '';
+  return `${formatSignature(finding)}: ${symptom}${further && `; also damages ${further}`}${others && ` (also in ${others})`}`;
 }

@@ -7,7 +7,7 @@ import { SETUP_OWNER, instanceOf } from '../engine/world.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Caveat, Finding } from '../outcome/finding.ts';
 import { fromLimit } from '../outcome/unchecked.ts';
-import { describeUnchecked } from './unchecked.ts';
+import { describeReason } from './unchecked.ts';
 
 const NOT_REPRODUCIBLE_HINT =
   'Replaying the same calls under the same schedule gave a different result. The scheduler controls only calls, `slow()` dependencies and timers. Check for other sources of nondeterminism, such as state shared between runs.';
@@ -44,7 +44,7 @@ export function hintsFor(
   };
   const limits = [...run.limitsReached]
     .filter((limit) => limit !== 'schedule')
-    .map((limit) => describeUnchecked(fromLimit(limit)));
+    .map((limit) => describeReason(fromLimit(limit)));
   const hasBackground = run.trace
     .slice(run.setupSteps)
     .some(({ turn, lateMs }) => turn.owner === SETUP_OWNER || turn.kind === 'timer' || lateMs > 1);
@@ -95,9 +95,7 @@ function serviceHints(headline: string, run: Run): string[] {
   if (headline.includes('but never does') && fault === 'answer')
     hints.push('The request has no timeout in this process.');
   if (headline.includes('writes this data'))
-    hints.push(
-      'If this difference is harmless, list the table, key or field in `ignore`, or set `compareData: false`.',
-    );
+    hints.push('If this difference is harmless, list the table, key or field in `ignore`.');
   hints.push(...replayHints(run));
   return hints;
 }

@@ -1,28 +1,32 @@
 /** Shows the progress of a long test, so that a test runner's timeout does not hide its findings. */
 
-import { realNow } from '../engine/real-calls.ts';
+import type { Clock } from '../engine/conditions.ts';
+import type { Finding } from '../outcome/finding.ts';
 import type { Listener } from '../outcome/investigation.ts';
 import type { ReportContext } from './finding.ts';
-import { formatSummary } from './headline.ts';
+import { formatBriefly } from './finding.ts';
 import { describePairs, titleOf } from './verdict.ts';
 
 /** The pause between two lines doubles up to `max`. */
 const PAUSE_MS = { min: 5_000, max: 30_000 } as const;
-/** A search that has lasted this long names its first finding, because test runners time out soon after. */
-const FINDING_MS = 2_000;
+/** A search that has lasted this long names its unconfirmed failures, because test runners time out soon after. */
+const SUSPICION_MS = 2_000;
 
-export function createProgressPrinter(context: ReportContext, now = realNow): Listener {
+export function createProgressPrinter(context: ReportContext, now: Clock): Listener {
   const print = (text: string): void => void process.stderr.write(`${titleOf(context)}: ${text}\n`);
   const startMs = now();
   let dueMs: number = PAUSE_MS.min;
-  let hasNamedFinding = false;
+  const suspicions: Finding[] = [];
   return {
-    onRun(search, [finding]) {
+    onFinding(findings) {
+      for (const finding of findings.slice(-1)) print(`found: ${formatBriefly(finding, context)}`);
+    },
+    onSuspicion: (finding) => void suspicions.push(finding),
+    onRun(search) {
       const elapsedMs = now() - startMs;
-      if (finding !== undefined && !hasNamedFinding && elapsedMs > FINDING_MS) {
-        hasNamedFinding = true;
-        print(`found: ${formatSummary([finding], context.redact)}`);
-      }
+      if (elapsedMs > SUSPICION_MS)
+        for (const finding of suspicions.splice(0))
+          print(`possibly ${formatBriefly(finding, context)}`);
       if (elapsedMs < dueMs) return;
       dueMs = elapsedMs + Math.min(elapsedMs, PAUSE_MS.max);
       const { runs, runsMax, plan } = search.progress;
@@ -32,9 +36,8 @@ export function createProgressPrinter(context: ReportContext, now = realNow): Li
       );
     },
     onSlowStep(step, finding) {
-      hasNamedFinding = true;
       const wait = step === 'replaying' ? ` for ${finding.run.skippedMs} ms of real time` : '';
-      print(`checking a possible failure${wait}: ${formatSummary([finding], context.redact)}`);
+      print(`checking a possible failure${wait}: ${formatBriefly(finding, context)}`);
     },
   };
 }

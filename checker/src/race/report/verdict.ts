@@ -5,14 +5,14 @@ import type { Outcome } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
 import type { Observed } from '../outcome/investigation.ts';
 import type { Unchecked } from '../outcome/unchecked.ts';
-import { hasEffect } from '../outcome/unchecked.ts';
+import { effectOf, hasEffect } from '../outcome/unchecked.ts';
 import type { PlanProgress } from '../search/coverage.ts';
 import type { RaceResult } from '../types.ts';
 import { InconclusiveError, RaceError } from './errors.ts';
 import type { FindingReport, ReportContext } from './finding.ts';
-import { reportFinding } from './finding.ts';
+import { formatBriefly, reportFinding } from './finding.ts';
 import { abridge, formatSignature, formatSummary } from './headline.ts';
-import { describeUnchecked } from './unchecked.ts';
+import { describeReason, describeUnchecked } from './unchecked.ts';
 
 export interface Conclusion extends ReportContext, Observed, Outcome<Finding> {
   readonly acceptedFile: string | null;
@@ -30,8 +30,17 @@ export function describePairs({ finishedPairs, unfinishedPairs }: PlanProgress):
     : `${finishedPairs.length} of ${plural(count, 'pair')} finished`;
 }
 
-const listUnchecked = ({ unchecked, redact }: Conclusion): RaceResult['unchecked'] =>
-  unchecked.map((each) => ({ code: each.code, message: redact(describeUnchecked(each)) }));
+function describeFully(each: Unchecked, context: ReportContext): string {
+  const text = context.redact(describeUnchecked(each));
+  return each.finding ? `${text}\n  ${formatBriefly(each.finding, context)}` : text;
+}
+
+const listUnchecked = (conclusion: Conclusion): RaceResult['unchecked'] =>
+  conclusion.unchecked.map((each) => {
+    const entry = { code: each.code, message: describeFully(each, conclusion) };
+    const isGap = conclusion.gaps.includes(each) && !hasEffect(each, 'fatal');
+    return Object.defineProperty(entry, 'effect', { value: isGap ? 'gap' : effectOf(each) });
+  });
 
 const describeObsolete = ({ obsolete, acceptedFile }: Conclusion): string[] =>
   obsolete.length === 0
@@ -41,24 +50,17 @@ const describeObsolete = ({ obsolete, acceptedFile }: Conclusion): string[] =>
       ];
 
 /** Says why the list of findings may be incomplete. */
-function describeOmissions({ unchecked, findings, progress, test, redact }: Conclusion): string[] {
+function describeOmissions(conclusion: Conclusion): string[] {
+  const { unchecked, findings, progress, test, redact } = conclusion;
   // The hints of such a finding explain why it has ended the search.
   const isExplained = findings.some(({ endsSearch }) => endsSearch);
-  const isDamaging = (method: string): boolean =>
-    findings.some(
-      ({ harm, methods }) => harm === 'data' && methods.every((each) => each === method),
-    );
   const lines = unchecked.flatMap((each) => {
+    if (each.finding && hasEffect(each, 'warning'))
+      return `Warning: ${describeFully(each, conclusion)}`;
     if (each.finding)
       return `Not confirmed (${each.code}): ${formatSummary([each.finding], redact)}`;
-    if (each.code === 'results-only') {
-      const names = (each.names ?? []).filter((name) => !isDamaging(name));
-      return names.length === 0 || progress === null
-        ? []
-        : `Only the results of ${abridge(names)} were checked. Set \`compareData: true\` to check their writes too.`;
-    }
     if (each.code === 'aborted' && !isExplained)
-      return `The search ended early: ${redact(describeUnchecked(each))}`;
+      return `The search ended early: ${redact(describeReason(each))}`;
     return each.code === 'unexamined-failures'
       ? `Also failed, but not examined: ${abridge(each.names ?? [])}.`
       : [];
@@ -121,7 +123,7 @@ export function createInconclusiveError(conclusion: Conclusion): InconclusiveErr
   const isFatal = gaps.some((gap) => hasEffect(gap, 'fatal'));
   // A limit of a service or of the comparison is often the cause of a gap.
   const causes = unchecked.filter(
-    (each) => hasEffect(each, 'limit') && !each.code.startsWith('limit:'),
+    (each) => (hasEffect(each, 'limit') && !each.code.startsWith('limit:')) || each.finding,
   );
   const reasons = [...new Set([...gaps, ...(isFatal ? [] : causes)])].map((each) => {
     const failure = each.finding ? `\n\n${reportFinding([each.finding], conclusion).message}` : '';
@@ -158,13 +160,18 @@ function formatPass(conclusion: Conclusion, runs: number): string {
   const codes = unchecked.filter(
     (each) => !hasEffect(each, 'partial') && !hasEffect(each, 'warning'),
   );
+  const excused = unchecked.flatMap(
+    (each) => (hasEffect(each, 'warning') && each.finding?.damage) || [],
+  );
   const parts = [
     progress !== null && !Array.isArray(test.exhaustive) && describePairs(progress.plan),
     verdict === 'partial' &&
       !test.thorough &&
       !test.exhaustive &&
       `${test.runs === undefined ? 'set' : 'raise'} \`runs\` to search further`,
-    hasComparedData && 'written data compared',
+    excused.length > 0
+      ? `written data differs in ${abridge(excused)}`
+      : hasComparedData && 'written data compared',
     accepted.length > 0 && plural(accepted.length, 'accepted finding'),
     codes.length > 0 && `result.unchecked: ${abridge(codes.map(formatCode))}`,
   ];
@@ -181,14 +188,15 @@ export function reportPass(conclusion: Conclusion): RaceResult {
   const { unchecked, evidence, coverage, progress, test, redact } = conclusion;
   const { runs = test.replay === undefined ? 0 : 1, complete = false } = progress ?? {};
   for (const each of unchecked)
-    if (hasEffect(each, 'warning')) console.warn(`race: ${describeUnchecked(each)}`);
+    if (hasEffect(each, 'warning')) console.warn(`race: ${describeFully(each, conclusion)}`);
   process.stderr.write(formatPass(conclusion, runs));
   const limits = unchecked
     .filter((each) => hasEffect(each, 'limit'))
-    .map((each) => redact(describeUnchecked(each)));
+    .map((each) => redact(describeReason(each)));
   return Object.defineProperties(
     { runs, complete },
     {
+      verdict: { value: conclusion.verdict === 'allowed' ? 'inconclusive' : conclusion.verdict },
       evidence: { value: evidence },
       limits: { value: limits },
       coverage: { value: coverage },

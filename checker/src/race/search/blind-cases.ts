@@ -1,6 +1,6 @@
 /** Chooses the random calls of blind runs, which ignore the learned conflicts. */
 
-import { decidesOnData } from '../oracle/judge.ts';
+import { hasOwnCheck } from '../oracle/exemptions.ts';
 import type { CaseGenerator, CaseSize } from './generate.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import { first } from '../engine/pending-event.ts';
@@ -29,7 +29,11 @@ export class BlindCases {
     if (batch.length === 0)
       batch.push(...(await this.#cases.generate(size, seed + count, BATCH_SIZE)));
     const plan = first(batch.splice(0, 1));
-    const isMixed = decidesOnData(this.#test) && observations.hasVaried && silentWriters.length > 0;
+    const isMixed =
+      this.#test.compareData === undefined &&
+      !hasOwnCheck(this.#test) &&
+      observations.hasVaried &&
+      silentWriters.length > 0;
     if (!isMixed || count % SILENT_CASE_INTERVAL !== 0) return plan;
     return (await this.#cases.generate(size, seed + count, 1, silentWriters))[0] ?? plan;
   }

@@ -42,13 +42,13 @@ export class ConcurrentSearch {
         }
         if (clock.hasGivenUp || hasWaitedLong() || isOver()) return;
         const { waitedMs } = clock;
-        clock.isNextRunRealTime = skippedMs > 0 && skippedMs <= realTimeMs;
-        const attempt = await runner.attemptFully(plan);
+        const isRealTime = skippedMs > 0 && skippedMs <= realTimeMs;
+        const attempt = await runner.attemptFully(plan, undefined, { isRealTime });
         realTimeMs -= clock.waitedMs - waitedMs;
         budget.counts.concurrent++;
-        if (attempt.fault === null) continue;
+        if (attempt.fault === null && !runner.judge.exemptionOf(attempt.run)) continue;
         // A failure that needs real time would not recur without it.
-        if (clock.waitedMs > waitedMs && !clock.isRealTime) {
+        if (attempt.fault !== null && clock.waitedMs > waitedMs && !runner.isRealTime) {
           runner.useRealTime();
           if ((await runner.recheck(attempt.run, 0)) === null) continue;
         }

@@ -2,7 +2,6 @@
 
 import { pairEvents } from '../../index.ts';
 import { UNKNOWN_ACCESS, changesData } from '../engine/access.ts';
-import { rejectionOf } from '../oracle/observations.ts';
 import type { Plan } from '../engine/plan.ts';
 import { FIXED_SETUP, isSetup } from '../engine/plan.ts';
 import type { Run, RunEvent } from '../engine/run.ts';
@@ -32,11 +31,18 @@ export const NO_PROGRESS: PlanProgress = {
   unchecked: [],
 };
 
+/** Guesses whether a call ended with an error, or with the status of one. */
+export function looksRejected({ note, output }: RunEvent): boolean {
+  if (note !== undefined || output === 401 || output === 403 || output === 404) return true;
+  const { statusCode, status = statusCode } = Object(output) as Record<string, unknown>;
+  return typeof status === 'number' && status >= 400 && status < 500;
+}
+
 /** Recognizes the usual forms of rejection. A text such as "sold out" counts as a success. */
 export function hasSucceeded(end: RunEvent | undefined): boolean {
-  if (end?.type !== 'ok' || end.note !== undefined || end.output === false) return false;
+  if (end?.type !== 'ok' || looksRejected(end) || end.output === false) return false;
   const { ok, success, error } = Object(end.output) as Record<string, unknown>;
-  return ok !== false && success !== false && !error && rejectionOf(end.output) === null;
+  return ok !== false && success !== false && !error;
 }
 
 export class MethodCoverage {

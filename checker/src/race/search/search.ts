@@ -7,7 +7,7 @@ import type { Schedule } from '../engine/pending-event.ts';
 import type { Plan } from '../engine/plan.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { CheckedRun } from '../oracle/check-run.ts';
-import type { Runner } from '../runner.ts';
+import type { AttemptConditions, Runner } from '../runner.ts';
 import { BlindCases } from './blind-cases.ts';
 import { Budget } from './budget.ts';
 import { ConcurrentSearch } from './concurrent.ts';
@@ -24,6 +24,9 @@ const RUNS_FOR_EVIDENCE = 30;
 const DEFAULT_CLIENTS = 3;
 
 export interface SearchHost {
+  readonly conditions: AttemptConditions;
+  /** Returns whether wrong data from these methods fails a run, even if no call reads it. */
+  failsOnData(methods: readonly string[]): boolean;
   /** Receives each checked run. The search continues after a failure, unless this method throws. */
   record(attempt: CheckedRun, runNumber: number): Promise<void>;
   /** Returns the time that counts toward the default time limit. */
@@ -128,11 +131,7 @@ export class Search {
       preemptions: defaults.preemptions,
       needsReaders: (methods) =>
         (runner.sequentialModel !== null || model !== undefined) &&
-        !(
-          runner.comparesData &&
-          runner.dataCheck?.hasCompared &&
-          methods.every((method) => runner.silentWriters.includes(method))
-        ),
+        !this.#host.failsOnData(methods),
       run: (plan, create) => this.#run(plan, create && (() => runner.limitIdling(create()))),
       record: (failure) => this.#host.record(failure, counts.scheduled),
       onLearningRun: () => void counts.learning++,
@@ -146,7 +145,7 @@ export class Search {
   }
 
   async #run(plan: Plan, createSchedule?: () => Schedule): Promise<CheckedRun> {
-    const attempt = await this.#runner.attemptFully(plan, createSchedule);
+    const attempt = await this.#runner.attemptFully(plan, createSchedule, this.#host.conditions);
     await this.#record(attempt);
     this.#runner.sequentialModel?.clearCache('too many');
     return attempt;

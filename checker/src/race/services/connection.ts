@@ -11,6 +11,7 @@ import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionUsers } from './connection-users.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
 import { isScheduled, scheduleTimeout, sendWatched, toSentRequest } from './exchange.ts';
+import { withRowOrder } from './row-order.ts';
 import type { Origin } from './host.ts';
 import { isFenced, isTest } from '../../wire/sender.ts';
 import { Lane } from './lane.ts';
@@ -331,17 +332,15 @@ export class Connection {
       ? this.#exclusively(() => wrapped)
       : this.#watch(exchange, query, send));
     this.users.noteResponse(exchange, response, this.#isInTransaction);
-    const mayDeadlock = party === 'call' && host.world?.direct !== true;
-    const setting = mayDeadlock && !wasOpen ? codec.hastenDeadlocks?.() : null;
+    const setting = party === 'call' && !world?.direct && !wasOpen && codec.hastenDeadlocks?.();
     if (setting) await this.#exclusively(() => link.query(setting));
-    return response;
+    return withRowOrder(this.#context, exchange, codec, response);
   }
 
   #watch(exchange: Exchange, query: Query, send: () => Promise<Reply>): Promise<Reply> {
     const state = (): 'idle' | 'transaction' | null => {
-      const current = this.#isRestoring
-        ? null
-        : (this.#codec.stateAround?.(exchange.request) ?? null);
+      if (this.#isRestoring) return null;
+      const current = this.#codec.stateAround?.(exchange.request) ?? null;
       // A pooler keeps a session only for one transaction.
       return this.session || current === 'transaction' ? current : null;
     };
@@ -373,6 +372,7 @@ export class Connection {
       this.outbox.offer({
         kind: 'question',
         label: 'autocommit?',
+        isImplicit: true,
         origin: exchange.origin,
         mayFail: false,
         describe: () => ['the statement commits', ...notes],

@@ -7,6 +7,9 @@ import type { Method } from '../engine/values.ts';
 import { currentWorld } from '../engine/world.ts';
 import type { EmbeddedSettings } from './options.ts';
 
+/** PGlite's parsers for the types json and jsonb would round large numbers. */
+const JSON_AS_TEXT = { 114: String, 3802: String };
+
 export class Embedded {
   readonly #settings: EmbeddedSettings;
   readonly #originals: Record<string, Method> = {};
@@ -24,7 +27,7 @@ export class Embedded {
   readonly query = async (sql: string): Promise<unknown[][]> => {
     const { query } = this.#originals;
     if (query === undefined) throw new Error('it has no query method');
-    const { rows } = (await query(sql)) as { rows: object[] };
+    const { rows } = (await query(sql, [], { parsers: JSON_AS_TEXT })) as { rows: object[] };
     return rows.map((row) => Object.values(row));
   };
 

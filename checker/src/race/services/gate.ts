@@ -3,6 +3,7 @@
 import { DataUse } from '../oracle/data-use.ts';
 import type { Content } from '../../wire/protocol.ts';
 import type { Change } from '../engine/changes.ts';
+import type { Conditions } from '../engine/conditions.ts';
 import { Discoveries } from '../engine/discoveries.ts';
 import type { Watch } from './data/store.ts';
 import type { Access } from '../engine/pending-event.ts';
@@ -31,6 +32,7 @@ export class Gate {
   readonly #delayed: Promise<unknown>[] = [];
   readonly #backlog = new BacklogReader();
   #discoveries: Discoveries | null = null;
+  #conditions: Conditions = {};
   #isFirstRun = true;
   hasBegunCalls = false;
 
@@ -39,16 +41,19 @@ export class Gate {
     servers: readonly Server[],
     embedded: readonly Embedded[],
     clock: SharedClock,
+    recordsData: boolean,
   ) {
     this.#servers = servers;
     this.#clock = clock;
     this.data = new WrittenData(
       settings.filter((each) => each.kind === 'directory'),
       embedded,
+      recordsData,
     );
   }
 
-  async beginRun(world: World): Promise<void> {
+  async beginRun(world: World, conditions: Conditions): Promise<void> {
+    this.#conditions = conditions;
     this.queues.beginRun();
     this.#backlog.beginRun();
     if (this.#isFirstRun) await this.data.loadCatalogs(this.#servers);
@@ -67,6 +72,11 @@ export class Gate {
 
   watchWrites(world: World, service: string, content: Content): Watch | null {
     return this.hasBegunCalls ? this.data.watch(service, content, world.isConcurrent) : null;
+  }
+
+  rotatesRows(service: string, content: Content): boolean {
+    if (!this.#conditions.rotatesRows || !this.hasBegunCalls) return false;
+    return this.data.stores.get(service)?.isUnordered?.(content) === true;
   }
 
   async readChanges(): Promise<readonly Change[] | null> {
@@ -130,7 +140,7 @@ export class Gate {
     if (server) this.queues.noteRequest(message, effects, server);
     if (!this.hasBegunCalls) return caughtUp;
     world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
-    this.dataUse.noteRequest(world, message, effects);
+    if (!message.isImplicit) this.dataUse.noteRequest(world, message, effects);
     this.rowIds.noteRequest(world, message, effects);
     if (server === undefined || !effects.isWrite) return caughtUp;
     const isJob = world.tracksJobs && message.origin.owner === SETUP_OWNER;

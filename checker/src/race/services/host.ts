@@ -45,6 +45,8 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   readonly origin: Origin;
   /** Whether a fault may be injected. Default: true. */
   readonly mayFail?: boolean;
+  /** Whether the message is a step of an earlier request, which the application did not send. */
+  readonly isImplicit?: boolean;
   /** Whether the request runs in a transaction that outlasts the calls. */
   readonly isUncommitted?: boolean;
   readonly content?: Content | undefined;
@@ -67,6 +69,8 @@ export interface Host {
    */
   offer(message: Message): () => void;
   readonly gate: {
+    /** Returns whether this run changes the order of the rows that answer a request. */
+    rotatesRows(service: string, content: Content): boolean;
     /** Returns null unless the server must be asked what a request writes. */
     watchWrites(world: World, service: string, content: Content): Watch | null;
   };

@@ -83,7 +83,8 @@ export class RowIds {
     const { owner } = message.origin;
     const request = this.#requests.get(keyOf(message)) ?? this.#requests.get(owner);
     for (const { session, socket } of server.connections)
-      for (const id of [session?.id, socket.localPort]) if (id) this.connectionIds.add(String(id));
+      for (const id of [session?.id, session?.clientPort, socket.localPort])
+        if (id) this.connectionIds.add(String(id));
     for (const generated of message.generatedIds ?? [])
       ids.add(generated.id, { ...this.#originOf(generated, request, server), owner });
     if (request?.isWrite !== true || message.generatedIds !== undefined) return;

@@ -5,6 +5,7 @@
 
 import type { Socket } from 'node:net';
 import type { Change } from '../engine/changes.ts';
+import type { Conditions } from '../engine/conditions.ts';
 import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../engine/event-loop.ts';
 import { CRASH, instanceStorage } from '../engine/instance.ts';
 import type { PendingEvent, RequestFault } from '../engine/pending-event.ts';
@@ -29,6 +30,7 @@ import { describeMessage, eventMessages } from './message-text.ts';
 import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
 import { Parties } from './parties.ts';
+import { patienceMs } from './patience.ts';
 import { Server } from './server.ts';
 import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
@@ -42,8 +44,6 @@ interface Offer {
   isWithdrawn?: boolean;
 }
 
-/** How long a run waits for untracked work before it concludes that a call never returns. */
-const PATIENCE_MS = { last: 5_000, long: 2_000, auto: 1_000, short: 10 } as const;
 /** The number of event loop iterations before a wait starts to sleep. */
 const SPINS_MAX = 50;
 const SLEEP_MS_MAX = 20;
@@ -56,8 +56,6 @@ const CLOSE_TIMEOUT_MS = 2_000;
 
 export class Services implements Host, RealServices<World> {
   world: World | null = null;
-  /** `auto` is short if a blocking command or an injected fault explains why a call waits. */
-  patience: keyof typeof PATIENCE_MS = 'auto';
   /** The names of the services that have not received a request from any call. */
   readonly unused: Set<string>;
   readonly redact: (text: string) => string;
@@ -81,6 +79,7 @@ export class Services implements Host, RealServices<World> {
   #timeoutMs: number;
   readonly #offers = new Set<Offer>();
   readonly #faults = new Faults();
+  #patience: Conditions['patience'] | 'last';
   #firedDriverTimers = 0;
   tracer: SourceTracer | null = null;
   #failure: { readonly error: unknown } | null = null;
@@ -94,7 +93,7 @@ export class Services implements Host, RealServices<World> {
     settings: readonly ServiceSettings[],
     allowsHangs: boolean,
     lateMs: number,
-    options: DeploymentOptions,
+    options: DeploymentOptions & { readonly compareData?: boolean },
   ) {
     this.deployment = isDeployed(options) ? new Deployment(options) : null;
     this.#lateMs = lateMs;
@@ -118,11 +117,21 @@ export class Services implements Host, RealServices<World> {
     this.#timeoutMs =
       Math.max(0, ...settings.map(({ timeoutMs }) => timeoutMs)) || DEFAULT_TIMEOUT_MS;
     this.clock = new SharedClock(this.#servers, this.#timeoutMs);
-    this.gate = new Gate(settings, this.#servers, this.#embedded, this.clock);
+    this.gate = new Gate(
+      settings,
+      this.#servers,
+      this.#embedded,
+      this.clock,
+      options.compareData !== false,
+    );
   }
 
   get unchecked(): ServiceLimit[] {
     return [this.gate.data, this.#faults, ...this.#servers].flatMap(({ unchecked }) => unchecked);
+  }
+
+  get names(): string[] {
+    return this.#settings.map(({ name }) => name);
   }
 
   get hasEmbedded(): boolean {
@@ -167,15 +176,23 @@ export class Services implements Host, RealServices<World> {
   }
 
   /** Ends the previous run, calls `reset` in real time, and gives the services to `world`. */
-  async beginRun(world: World, slow: Slow, reset: () => unknown): Promise<void> {
+  async beginRun(
+    world: World,
+    slow: Slow,
+    reset: () => unknown,
+    conditions: Conditions,
+  ): Promise<void> {
     await this.finishRun();
     const stalled = (): Error =>
       this.#hasHungCalls ? new UnrecoverableError() : new StalledError('`reset`', this.#timeoutMs);
     const limitMs = this.#hasHungCalls ? RESET_AFTER_HANG_MS : this.#timeoutMs;
     await withinTime(this.#parties.runReset(reset), limitMs, stalled);
     await this.#waitUntilQuiet();
-    await this.gate.beginRun(world);
+    await this.gate.beginRun(world, conditions);
+    this.#patience = conditions.patience;
+    if (conditions.tracesSources) this.tracer = new SourceTracer();
     this.world = world;
+    world.isRealTime = conditions.isRealTime === true;
     world.services = this;
     world.isReal = true;
     this.#firedDriverTimers = 0;
@@ -206,6 +223,8 @@ export class Services implements Host, RealServices<World> {
   async finishRun(): Promise<void> {
     const { world } = this;
     if (world === null) return;
+    this.tracer?.stop();
+    this.tracer = null;
     this.heal();
     this.#faults.end('crash');
     this.gate.finishRun();
@@ -227,14 +246,12 @@ export class Services implements Host, RealServices<World> {
     const isStuck = (): boolean =>
       world.activeCalls > 0 && world.pending.length === 0 && !this.#allowsHangs;
     if (isStuck()) {
-      const { patience } = this;
-      this.patience = 'last';
+      this.#patience = 'last';
       await world.run(
         defaultSchedule,
         () => world.activeCalls === 0,
         world.trace.length + STEPS_MAX,
       );
-      this.patience = patience;
       this.hasLateWork ||= world.activeCalls === 0;
     }
     const isRecovered = isDrained && !isStuck();
@@ -257,18 +274,6 @@ export class Services implements Host, RealServices<World> {
     this.#faults.end('network');
     for (const { connections } of this.#servers)
       for (const { outbox } of connections) outbox.release?.();
-  }
-
-  /** Calls `run`, and records the source line of each request that is made meanwhile. */
-  async withSourceLines<T>(run: () => Promise<T>): Promise<T> {
-    await this.finishRun();
-    this.tracer = new SourceTracer();
-    try {
-      return await run();
-    } finally {
-      this.tracer.stop();
-      this.tracer = null;
-    }
   }
 
   async settle(world: World, isWaiting: () => boolean): Promise<void> {
@@ -301,19 +306,10 @@ export class Services implements Host, RealServices<World> {
       if (await this.clock.awaitTimer(isWaiting(), sleep)) continue;
       if (!isWaiting()) return;
       idleSinceMs = Math.min(idleSinceMs, realNow());
-      if (world.pending.length > 0 || realNow() - idleSinceMs >= this.#patienceMs) return;
+      const waitMs = patienceMs(this.#patience, this.#servers, this.hasLateWork);
+      if (world.pending.length > 0 || realNow() - idleSinceMs >= waitMs) return;
       await this.#alarm.sleep(2);
     }
-  }
-
-  get #patienceMs(): number {
-    if (this.patience !== 'auto') return PATIENCE_MS[this.hasLateWork ? 'last' : this.patience];
-    const isExplained = this.#servers.some(
-      ({ connections, blocked, settings }) =>
-        (blocked.length > 0 && settings.protocol.waitText !== undefined) ||
-        [...connections].some(({ outbox }) => outbox.release !== null),
-    );
-    return PATIENCE_MS[isExplained ? 'short' : this.hasLateWork ? 'last' : 'auto'];
   }
 
   async #waitUntilQuiet(canStop = (): boolean => false): Promise<void> {

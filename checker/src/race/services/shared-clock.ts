@@ -49,6 +49,7 @@ class RunClock {
   /** The latest time with a small lead that the application has read. */
   readMs = 0;
   waitedMs = 0;
+  hasGivenUp = false;
   isOver = false;
   /** While background work runs: its start, and the state at the latest request of a call. */
   background: { readonly startMs: number; floorMs: number; skippedMs: number } | null = null;
@@ -70,15 +71,12 @@ class RunClock {
 }
 
 export class SharedClock {
-  /** Whether later runs wait for their timers. */
-  isRealTime = false;
-  isNextRunRealTime = false;
   /** Whether a request has been seen to read a server's clock. */
   isShared = false;
   /** Whether the application has skipped time in any run. */
   hasSkipped = false;
-  /** Whether a run needed to wait for longer than `waitMsMax`, and went on with a lead instead. */
-  hasGivenUp = false;
+  /** The number of runs that needed to wait for longer than `waitMsMax`, and went on with a lead instead. */
+  abandonedWaits = 0;
   /** The real time that all runs have spent waiting. */
   waitedMs = 0;
   /** The most virtual time that had passed in any run when the application read its clock. */
@@ -97,9 +95,8 @@ export class SharedClock {
     this.#hasLockTimeout = servers.some(({ settings }) => /lock_timeout/.test(settings.url.search));
   }
 
-  /** Whether all skipped time has to pass in reality. */
-  get isWaitedFor(): boolean {
-    return this.isShared || this.isRealTime;
+  get hasGivenUp(): boolean {
+    return this.abandonedWaits > 0;
   }
 
   async beginRun(world: World): Promise<void> {
@@ -107,8 +104,6 @@ export class SharedClock {
       if (server.settings.protocol.name === 'redis')
         this.#timeCalls.set(server, await countTimeCalls(server));
     this.#run = new RunClock(world);
-    world.isRealTime = this.isRealTime || this.isNextRunRealTime;
-    this.isNextRunRealTime = false;
   }
 
   /** The remaining work of the run has no effect on its verdict, so nothing waits for it. */
@@ -214,6 +209,9 @@ export class SharedClock {
         this.isShared ||= (await countTimeCalls(server)) !== this.#timeCalls.get(server);
       const isAbsolute = content.commands.flat().some((word) => ABSOLUTE_EXPIRY.test(word));
       for (const key of named) {
+        // The expiry time of such a key moves with the virtual clock.
+        if (server.monitor?.ownsExpiry?.(content.database(), key))
+          run.world.lookedAtMs = run.world.nowMs;
         untilMs = Math.max(untilMs, await findSkippedExpiry(run, server, content.database(), key));
         // An absolute time already contains the lead.
         if (isAbsolute) run.keys.delete(key);
@@ -248,8 +246,11 @@ export class SharedClock {
   }
 
   #mayWait(run: RunClock, ms: number): boolean {
-    this.hasGivenUp ||= run.waitedMs + ms > this.waitMsMax;
-    return !this.hasGivenUp;
+    // After one run has given up, only a confirmation in real time is worth a wait.
+    if (run.hasGivenUp || this.abandonedWaits > (run.world.isRealTime ? 1 : 0)) return false;
+    run.hasGivenUp = run.waitedMs + ms > this.waitMsMax;
+    if (run.hasGivenUp) this.abandonedWaits++;
+    return !run.hasGivenUp;
   }
 
   #countWait(run: RunClock, ms: number): void {

@@ -10,7 +10,7 @@ import { realNow } from '../../engine/real-calls.ts';
 import type { Cells, Select, Statement } from './sql.ts';
 import { SqlStore, Table, WRITE_VERBS } from './sql.ts';
 import type { Source, Watch } from './store.ts';
-import { ROWS_MAX, getOrCreate } from './store.ts';
+import { ROWS_MAX, WATCHES_MAX, getOrCreate } from './store.ts';
 
 const SYSTEM_SCHEMAS = "('information_schema', 'performance_schema', 'sys', 'mysql')";
 
@@ -23,6 +23,12 @@ const CATALOG = `select routine_name, routine_definition, 'routine' from informa
 
 const TABLES = `select table_schema, table_name, table_rows from information_schema.tables
   where table_type not like '%VIEW' and table_type <> 'SEQUENCE' and table_schema not in ${SYSTEM_SCHEMAS} order by 1, 2`;
+
+const MAY_LIST = `privilege_type = 'TRIGGER' and replace(grantee, '''', '') = current_user()`;
+/** The catalog omits the triggers of these databases. */
+const OPAQUE_SCHEMAS = `select schema_name from information_schema.schemata
+  where not exists (select 1 from information_schema.user_privileges where ${MAY_LIST})
+    and not exists (select 1 from information_schema.schema_privileges where ${MAY_LIST} and schema_name like table_schema)`;
 
 /** A table must change with a statement in this many consecutive runs. Each of them repeats the first. */
 const SIGHTINGS = 4;
@@ -57,7 +63,10 @@ class MysqlTable extends Table {
   protected describe(): Promise<Cells> {
     return this.select(`select column_name, nullif(extra like '%auto_increment%', 0),
         (select min(referenced_table_name) from information_schema.key_column_usage
-          ${this.#where} and column_name = c.column_name)
+          ${this.#where} and column_name = c.column_name),
+        nullif(lower(column_default) like '%connection_id(%' or exists (select 1 from information_schema.triggers
+          where trigger_schema = ${quoteText(this.schema)} and lower(action_statement) like '%connection_id(%'
+            and instr(concat(event_object_table, action_statement), ${quoteText(this.name)})), 0)
       from information_schema.columns c ${this.#where} and extra not like '%invisible%' order by ordinal_position`);
   }
 
@@ -72,12 +81,14 @@ class MysqlTable extends Table {
 export class MysqlStore extends SqlStore {
   protected readonly catalogQuery = CATALOG;
   readonly #tables = new Map<string, MysqlTable>();
+  #opaqueSchemas: readonly unknown[] = [];
   #run = 0;
 
   override async load(): Promise<void> {
     for (const [schema, name, rows] of await this.select(TABLES))
       this.#tableOf(String(schema), String(name)).isLarge = Number(rows) > CHECKSUM_ROWS_MAX;
     await super.load();
+    this.#opaqueSchemas = (await this.select(OPAQUE_SCHEMAS)).flat();
   }
 
   async beginCalls(): Promise<Source[]> {
@@ -108,7 +119,16 @@ export class MysqlStore extends SqlStore {
     const { words, tables, effects } = statement;
     if (isConcurrent || !(statement.isIndirect || WRITE_VERBS.some((verb) => words.has(verb))))
       return null;
-    if (!this.needsWatch(statement)) return null;
+    const mayHaveTriggers = [...tables].some(
+      (table) => table instanceof MysqlTable && this.#opaqueSchemas.includes(table.schema),
+    );
+    if (mayHaveTriggers)
+      this.recording.untraced.set(
+        this.service,
+        'its user lacks the TRIGGER privilege, which shows the tables that triggers write',
+      );
+    if (!this.needsWatch(statement) && !(mayHaveTriggers && statement.watchCount < WATCHES_MAX))
+      return null;
     const isNamed = ({ name }: Table): boolean => words.has(name.toLowerCase());
     return async (session, send) => {
       const others = [...this.#tables.values()].filter(

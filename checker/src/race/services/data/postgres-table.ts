@@ -14,6 +14,8 @@ export const IS_USER_TABLE =
 export const IS_RESTRICTED = `(row_security_active(c.oid) or not has_table_privilege(c.oid, 'select')
   or not has_schema_privilege(c.relnamespace, 'usage'))`;
 
+const CONNECTION = "'inet_client_port|pg_backend_pid'";
+
 /** A session can write rows that it cannot read, through a wider policy or with the rights of a function's owner. */
 const HIDES_WRITES = `row_security_active(c.oid) and (
   select not 'true' = any(readable) and (
@@ -116,7 +118,10 @@ export class PostgresTable extends Table {
         case when attidentity <> '' then format('nextval(pg_get_serial_sequence(%L, %L))', ${TABLE_ID}, attname)
           else substring(pg_get_expr(adbin, adrelid) from 'nextval[(][^()]*[)]') end as counter,
         (select min(relname::text) from pg_constraint join pg_class target on target.oid = confrelid
-          where conrelid = c.oid and conkey = array[attnum] and not relispartition)
+          where conrelid = c.oid and conkey = array[attnum] and not relispartition),
+        case when pg_get_expr(adbin, adrelid) ~* ${CONNECTION} or exists (
+          select from pg_proc p where p.oid >= 16384 and prosrc ~* ${CONNECTION} and (strpos(lower(prosrc), lower(relname)) > 0
+            or p.oid in (select tgfoid from pg_trigger where tgrelid = c.oid))) then 1 end as connection
       from pg_class c join pg_attribute on attrelid = c.oid
       left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum)
       where relname = ${quoteText(this.name)} and ${TABLE_ID} = ${quoteText(this.id)} and attnum > 0 and not attisdropped

@@ -83,6 +83,11 @@ export class PostgresStore extends SqlStore {
     return table && !namesake ? getOrCreate(this.#tables, table.id, () => table) : undefined;
   }
 
+  isUnordered(content: Sql): boolean {
+    const { words, effects } = this.statementOf(content);
+    return !effects.isWrite && !(words.has('order') && words.has('by')) && !words.has('fetch');
+  }
+
   watch(content: Sql, isConcurrent: boolean): Watch | null {
     const statement = this.statementOf(content);
     const { isRecording, untraced } = this.recording;

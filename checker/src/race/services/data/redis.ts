@@ -1,9 +1,10 @@
 /** Asks Redis which keys a command writes. For a script, its MONITOR feed shows the commands that ran. */
 
 import { createHash } from 'node:crypto';
-import type { Commands, Monitor } from '../../../wire/protocol.ts';
+import type { Commands } from '../../../wire/protocol.ts';
 import type { CommandInfo, RedisMonitor } from '../../../wire/redis-monitor.ts';
 import type { Row } from '../../engine/changes.ts';
+import { outsideSimulation } from '../../engine/world.ts';
 import { QUEUE_KEY } from '../../libraries/bullmq.ts';
 import type { Effects } from '../effects.ts';
 import { NO_EFFECTS, REDIS_SCRIPT } from '../effects.ts';
@@ -29,25 +30,53 @@ const REDIS_READS: Readonly<Record<string, readonly [command: string, ...args: s
   list: ['lrange', '0', '-1'],
   set: ['smembers'],
   zset: ['zrange', '0', '-1', 'withscores'],
-  stream: ['xlen'],
 };
 
-async function readKey(monitor: Monitor, database: string, key: string): Promise<Row[]> {
+export const STREAM_FIELD = '(entries)';
+const EXPIRY_FIELD = '(expiry)';
+
+const pairsOf = (cells: readonly unknown[]): unknown[][] =>
+  cells.flatMap((cell, at) => (at % 2 === 0 ? [[cell, cells[at + 1]]] : []));
+
+/** Returns a Unix time in milliseconds, or a negative number if the key does not expire. */
+async function readExpiry(monitor: RedisMonitor, database: string, key: string): Promise<number> {
+  try {
+    return Number(await monitor.read(['pexpiretime', key], database));
+  } catch {
+    // That command needs Redis 7.
+    const ttlMs = Number(await monitor.read(['pttl', key], database));
+    return ttlMs < 0 ? ttlMs : outsideSimulation(() => Date.now()) + ttlMs;
+  }
+}
+
+/** Returns one row, or a list with a row for each member of a set. */
+async function readValue(
+  monitor: RedisMonitor,
+  database: string,
+  key: string,
+): Promise<Row | Row[]> {
   // Most keys are strings, which need no second round trip.
   const text = await monitor.read(['get', key], database).then(
     ([row]) => row?.[0],
     () => undefined,
   );
-  if (text !== undefined) return text === null ? [] : [{ value: parseCell(text) }];
+  if (text !== undefined) return text === null ? [] : { value: parseCell(text) };
   const type = String(await monitor.read(['type', key], database));
   if (type === 'none') return [];
+  if (type === 'stream') {
+    const entries = await monitor.readStream(database, key, ROWS_MAX + 1);
+    if (entries.length > ROWS_MAX) throw new Error(`it has more than ${ROWS_MAX} entries`);
+    return {
+      [STREAM_FIELD]: entries.map((cells) => Object.fromEntries(pairsOf(cells.map(parseCell)))),
+    };
+  }
   const [command, ...args] = REDIS_READS[type] ?? [];
   if (command === undefined) throw new Error(`it has the type ${type}`);
   const cells = ((await monitor.read([command, key, ...args], database))[0] ?? []).map(parseCell);
-  const pairs = cells.flatMap((cell, at) => (at % 2 === 0 ? [[cell, cells[at + 1]]] : []));
-  if (type === 'hash') return [Object.fromEntries(pairs) as Row];
+  const pairs = pairsOf(cells);
+  if (type === 'hash') return Object.fromEntries(pairs) as Row;
   if (type === 'zset') return pairs.map(([value, score]) => ({ value, score }));
-  if (type === 'list') return [{ value: cells }];
+  if (type === 'list') return { value: cells };
   return cells.map((value) => ({ value }));
 }
 
@@ -150,8 +179,25 @@ export class RedisStore implements Store<Commands> {
       id: `${database} ${name}`,
       name,
       isTable: false,
-      read: () => readKey(this.#monitor, database, name),
+      read: () => this.#read(database, name),
     };
+  }
+
+  async #read(database: string, key: string): Promise<Row[]> {
+    // In this order, a key that expires between the two reads is simply absent.
+    const [expiryMs, value] = await Promise.all([
+      readExpiry(this.#monitor, database, key),
+      readValue(this.#monitor, database, key),
+    ]);
+    if (STREAM_FIELD in value)
+      this.#recording.untraced.set(
+        `the streams of ${this.#service}`,
+        'entry IDs and consumer groups are not compared',
+      );
+    if (expiryMs < 0) return [value].flat();
+    const expiry = { [EXPIRY_FIELD]: new Date(expiryMs) };
+    if (!Array.isArray(value)) return [{ ...value, ...expiry }];
+    return value.length === 0 ? [] : [...value, expiry];
   }
 
   async #watchScript(database: string, words: Words): Promise<void> {

@@ -40,7 +40,7 @@ export abstract class Table implements Source {
   readonly id: string;
   readonly name: string;
   protected readonly select: Select;
-  /** For each column: its name, its counter or null, and the table that it refers to or null. */
+  /** For each column: its name, its counter, the table that it refers to, and whether it may name a connection. Null means none. */
   protected columns: Cells = [];
 
   /** `id` is the quoted name with its schema. */
@@ -50,6 +50,12 @@ export abstract class Table implements Source {
 
   get idColumns(): string[] {
     return this.columns.flatMap(([name, counter]) => (counter ? String(name) : []));
+  }
+
+  get connectionColumns(): string[] {
+    return this.columns.flatMap(([name, , , namesConnection]) =>
+      namesConnection ? String(name) : [],
+    );
   }
 
   get references(): Record<string, string> {

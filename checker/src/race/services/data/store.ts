@@ -10,7 +10,9 @@ export const ROWS_MAX = 5_000;
 export const WATCHES_MAX = 16;
 
 /** A table, collection, key or file. Its columns are known after the first read. */
-export interface Source extends Partial<Pick<Change, 'idColumns' | 'references'>> {
+export interface Source extends Partial<
+  Pick<Change, 'idColumns' | 'references' | 'connectionColumns'>
+> {
   /** Unlike the name, it is unique within its service. */
   readonly id: string;
   readonly name: string;
@@ -43,7 +45,7 @@ export type Watch = (
 
 /** The state that the stores share with the recorder of written data. */
 export interface Recording {
-  /** Whether the data of the current run is compared. */
+  /** Whether the data of the runs is compared. */
   readonly isRecording: boolean;
   /** A store raises it to have the run repeated, because it has found writes that it did not expect. */
   revision: number;
@@ -58,6 +60,8 @@ export interface Store<C extends Content = Content> {
   effectsOf(content: C): Effects;
   /** Resolves the predicted names. It is awaited before a request that may write is sent. */
   sourcesOf(content: C, use: 'named' | 'written'): Promise<readonly Source[]>;
+  /** Returns whether the server may answer a request with its rows in any order. */
+  isUnordered?(content: C): boolean;
   /** Returns null if the prediction needs no check. */
   watch?(content: C, isConcurrent: boolean): Watch | null;
   /** Returns further sources that must be read before the calls. */
@@ -73,8 +77,25 @@ export const unreadableSource = (name: string, reason: string): Source => ({
   read: () => Promise.reject(new Error(reason)),
 });
 
-export const parseCell = (cell: unknown): unknown =>
-  typeof cell === 'string' && /^\s*[[{]/.test(cell) ? parseBody(cell) : cell;
+const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/gi;
+/** A double holds any number with fewer digits. */
+const MANY_DIGITS = /[\d.]{16}/;
+
+function quoteIfInexact(token: string): string {
+  if (token.startsWith('"') || !MANY_DIGITS.test(token)) return token;
+  const value = Number(token);
+  return String(value) === token && Math.abs(value) <= Number.MAX_SAFE_INTEGER
+    ? token
+    : `"${token}"`;
+}
+
+/** Decodes a JSON object or array. A number that a double would round becomes a string. */
+export function parseCell(cell: unknown): unknown {
+  if (typeof cell !== 'string' || !/^\s*[[{]/.test(cell)) return cell;
+  const value = parseBody(cell);
+  if (value === cell || !MANY_DIGITS.test(cell)) return value;
+  return parseBody(cell.replaceAll(JSON_SCALAR, quoteIfInexact));
+}
 
 export function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => V): V {
   if (!map.has(key)) map.set(key, create());

@@ -47,9 +47,7 @@ function createStore(
 }
 
 export class WrittenData implements Recording {
-  /** Whether later runs record their data. */
-  isEnabled = false;
-  isRecording = false;
+  readonly isRecording: boolean;
   revision = 0;
   /** For each table, key or service that could not be read, the reason. */
   readonly unreadable = new Map<string, string>();
@@ -61,12 +59,19 @@ export class WrittenData implements Recording {
   readonly #entries = new Map<string, Entry>();
   #initialRevision = 0;
   #repeats = 0;
-  #hasRecorded = false;
 
-  constructor(directories: readonly DirectorySettings[], embedded: readonly Embedded[]) {
+  constructor(
+    directories: readonly DirectorySettings[],
+    embedded: readonly Embedded[],
+    isRecording: boolean,
+  ) {
+    this.isRecording = isRecording;
     this.#directories = directories;
     this.#embedded = embedded;
   }
+
+  readonly isReadable = ({ service, name }: Change): boolean =>
+    !this.unreadable.has(service) && !this.unreadable.has(name);
 
   get unchecked(): ServiceLimit[] {
     const [unseen, untraced] = [new Map<string, string>(), new Map(this.untraced)];
@@ -80,7 +85,7 @@ export class WrittenData implements Recording {
       code: ServiceLimit['code'],
       reasons: ReadonlyMap<string, string>,
     ): ServiceLimit[] => [...reasons].map(([name, detail]) => ({ code, names: [name], detail }));
-    return this.#hasRecorded
+    return this.isRecording
       ? [...list('unseen-writes', unseen), ...list('untraced-writes', untraced)]
       : [];
   }
@@ -110,8 +115,6 @@ export class WrittenData implements Recording {
 
   async beginCalls(): Promise<void> {
     this.#repeats = this.revision === this.#initialRevision ? 0 : this.#repeats + 1;
-    this.isRecording = this.isEnabled;
-    this.#hasRecorded ||= this.isEnabled;
     for (const [key, { service, source }] of this.#entries)
       if (source.isTable) this.#entries.set(key, { service, source });
       else this.#entries.delete(key);
@@ -173,6 +176,7 @@ export class WrittenData implements Recording {
         isTable,
         idColumns,
         references,
+        connectionColumns: source.connectionColumns ?? [],
         rowCount: after.length,
         added,
         removed,

@@ -1,0 +1,59 @@
+/**
+ * The exemptions of a test that does not set `compareData`. Correct code often writes data that no
+ * sequential order writes, such as a cache or a log of attempts. These rules only guess at such data,
+ * so all they can do is turn a failure into a warning.
+ */
+
+import { hasMode } from '../engine/plan.ts';
+import { parsePlan } from '../engine/replay-string.ts';
+import type { Run } from '../engine/run.ts';
+import type { AnyRaceOptions } from '../options.ts';
+import { STREAM_FIELD } from '../services/data/redis.ts';
+import type { DataCheck, DataScope } from './data-check.ts';
+import { excusing } from './data-check.ts';
+import type { DataUse } from './data-use.ts';
+import type { Mismatch } from './difference.ts';
+import type { RetryTraces } from './retry-traces.ts';
+import { hasFailedCall, hasFault } from './retry-traces.ts';
+
+export type Exemption = 'excused-data' | 'retry-traces' | 'fault-traces';
+
+interface Context {
+  readonly test: AnyRaceOptions;
+  readonly dataCheck: DataCheck;
+  readonly dataUse: DataUse;
+  readonly traces: RetryTraces;
+  /** The methods whose results vary. */
+  readonly varied: ReadonlySet<string>;
+}
+
+export const hasOwnCheck = (test: AnyRaceOptions): boolean =>
+  (test.then ?? test.invariant ?? test.reference ?? test.model) !== undefined;
+
+const isStreamOrder = ({ kind, place }: Mismatch): boolean =>
+  kind === 'order' && place.field === `.${STREAM_FIELD}`;
+
+/** Takes a run with wrong data. Returns the code of its warning, or the differences that still fail it. */
+export async function exempt(
+  run: Run,
+  fullScope: DataScope,
+  { test, dataCheck, dataUse, traces, varied }: Context,
+): Promise<Exemption | readonly Mismatch[]> {
+  if (hasFailedCall(run)) return hasFault(run) ? 'fault-traces' : 'excused-data';
+  let scope = excusing(fullScope, isStreamOrder);
+  // Correct results vouch for the data that they may depend on.
+  if (scope.withResults) {
+    const replaysResults = test.replay !== undefined && !hasMode(parsePlan(test.replay), 'data');
+    if (hasOwnCheck(test) || replaysResults) return 'excused-data';
+    const isHidden = dataUse.selectHidden(run, varied);
+    scope = { ...scope, select: (change) => fullScope.select(change) && isHidden(change) };
+  }
+  const hidden = await dataCheck.findDamage(run, scope);
+  if (hidden.length === 0) return 'excused-data';
+  if (hasFault(run)) {
+    const damage = await traces.checkFault(run, scope);
+    return damage.length === 0 ? 'fault-traces' : damage;
+  }
+  const damage = dataUse.hasRetried(run) ? await traces.checkRetry(run, scope) : hidden;
+  return damage.length === 0 ? 'retry-traces' : damage;
+}

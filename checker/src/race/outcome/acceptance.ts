@@ -1,0 +1,66 @@
+/** Tells the oracle which damage a test accepts, and records which of it has occurred. */
+
+import type { Run } from '../engine/run.ts';
+import type { Acceptance, Damage } from '../oracle/damage.ts';
+import { looksRejected } from '../search/coverage.ts';
+import type { AcceptedEntry } from './accepted.ts';
+import type { Accepted, Calls, Signature } from './signature.ts';
+import { accepts, callsOf, keyOf } from './signature.ts';
+
+export class AcceptedDamage {
+  readonly entries: Accepted[];
+  readonly recognized = new Map<string, Signature>();
+  /** The names in a committed file contain no passwords. */
+  readonly #redact: (text: string) => string;
+
+  constructor(entries: readonly AcceptedEntry[], redact: (text: string) => string) {
+    this.entries = entries.map((entry) =>
+      entry.replay && !entry.damage ? { ...entry, shown: [] } : entry,
+    );
+    this.#redact = redact;
+  }
+
+  add({ harm, damage, methods, trigger }: Signature): void {
+    const entry = { harm, damage: damage.map(this.#redact), methods, trigger };
+    this.entries.push(entry);
+    this.recognized.set(keyOf(entry), entry);
+  }
+
+  in(run: Run): Acceptance {
+    let calls: Calls | undefined;
+    const has: Acceptance['has'] = (harm, name) =>
+      this.entries.some((entry) =>
+        accepts(entry, { ...(calls ??= callsOf(run)), harm }, this.#redact(name)),
+      );
+    return {
+      isEmpty: this.entries.length === 0,
+      has,
+      subtract: ({ harm, damage }) => {
+        for (const name of damage.filter((each) => has(harm, each))) {
+          const signature = { ...callsOf(run), harm, damage: [this.#redact(name)] };
+          this.recognized.set(keyOf(signature), signature);
+        }
+        return [...new Set(damage)].filter((name) => !has(harm, name));
+      },
+    };
+  }
+
+  /**
+   * Lets an entry of version 0.5, which names no damage, cover what its replay shows. Returns false
+   * if the code now does a harm that the entry did not stand for.
+   */
+  addShown(index: number, { harm, damage }: Damage, { history }: Run): boolean {
+    const entry = this.entries[index];
+    if (entry?.shown === undefined) return false;
+    const isSameHarm =
+      harm === entry.harm ||
+      (entry.harm === 'invariant' && harm === 'data') ||
+      (entry.harm === 'rejection' && harm === 'result' && history.some(looksRejected));
+    const isNew = !entry.shown.some(
+      (each) => each.harm === harm && each.damage.join() === damage.join(),
+    );
+    if (!isSameHarm || !isNew) return false;
+    this.entries[index] = { ...entry, shown: [...entry.shown, { harm, damage }] };
+    return true;
+  }
+}
