@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Facts, Policy } from '../../src/race/outcome/decide.ts';
 import { decide } from '../../src/race/outcome/decide.ts';
 import type { Harm, Signature } from '../../src/race/outcome/signature.ts';
+import { accepts } from '../../src/race/outcome/signature.ts';
 import type { Code } from '../../src/race/outcome/unchecked.ts';
 
 /** Each letter of `methods` is a call. */
@@ -9,12 +10,13 @@ const finding = (
   harm: Harm,
   methods: string,
   trigger: Signature['trigger'] = 'overlap',
-  causes: string[] = [],
+  damage: string[] = ['x'],
 ) => ({
   harm,
   methods: methods.split(''),
   trigger,
-  causes,
+  damage,
+  causes: [],
 });
 
 const outcomeOf = (input: Partial<Facts<ReturnType<typeof finding>> & Policy>) =>
@@ -36,42 +38,51 @@ describe('the outcome of a race', () => {
     const input = { unchecked: codes.map((code) => ({ code })), ...policy };
     const findings = [finding('rejection', 'ab')];
     expect(outcomeOf(input).verdict).toBe(verdict);
-    expect(outcomeOf({ ...input, findings, accepted: findings }).verdict).toBe(verdict);
+    expect(outcomeOf({ ...input, recognized: findings, accepted: findings }).verdict).toBe(verdict);
     expect(outcomeOf({ ...input, findings }).verdict).toBe('failed');
   });
 
-  it('ranks findings by harm, groups them by cause, and drops those that another explains', () => {
+  it('ranks findings by harm, groups them by damage, and drops those that another explains', () => {
     const [rejection, hang] = [finding('rejection', 'rr'), finding('hang', 'xy')];
     const data = ['aa', 'ab'].map((methods) => finding('data', methods, 'overlap', ['a']));
-    const findings = [rejection, finding('data', 'aac'), finding('result', 'ab'), hang, ...data];
+    const findings = [
+      rejection,
+      finding('data', 'aac', 'overlap', ['a']),
+      finding('result', 'ab'),
+      hang,
+      ...data,
+    ];
     expect(outcomeOf({ findings }).groups).toEqual([data, [hang], [rejection]]);
   });
 
-  it.each([
-    ['the same finding', finding('result', 'ab'), 'passed'],
-    ['one with a further call', finding('result', 'abc'), 'passed'],
-    ['a milder one', finding('rejection', 'ab'), 'passed'],
-    ['a more harmful one', finding('data', 'ab'), 'failed'],
-    ['another harm of the same rank', finding('hang', 'ab'), 'failed'],
-    ['another pair', finding('result', 'aa'), 'failed'],
-    ['a sequential failure', finding('result', 'ab', 'sequence'), 'failed'],
-  ])('with an accepted wrong result judges %s', (_, found, verdict) => {
-    expect(outcomeOf({ findings: [found], accepted: [finding('result', 'ab')] }).verdict).toBe(
-      verdict,
-    );
+  it('reports other damage of the same calls separately', () => {
+    const findings = ['x', 'y'].map((name) => finding('data', 'aa', 'overlap', [name]));
+    expect(outcomeOf({ findings }).groups).toHaveLength(2);
   });
 
-  it.each([finding('data', 'aa'), finding('data', 'a', 'fault')])(
-    'does not let %j hide a race of a and b',
-    (entry) => {
-      expect(outcomeOf({ findings: [finding('data', 'ab')], accepted: [entry] }).verdict).toBe(
-        'failed',
-      );
-    },
-  );
+  it.each([
+    ['the same finding', finding('result', 'ab'), true, true],
+    ['one with a further call', finding('result', 'abc'), true, true],
+    ['a milder one', finding('rejection', 'ab'), false, true],
+    ['a more harmful one', finding('data', 'ab'), false, false],
+    ['another harm of the same rank', finding('hang', 'ab'), false, false],
+    ['another pair', finding('result', 'aa'), false, false],
+    ['a sequential failure', finding('result', 'ab', 'sequence'), false, false],
+  ])('with an accepted wrong result, new or of version 0.5, judges %s', (_, found, ...verdicts) => {
+    const { damage, ...old } = finding('result', 'ab');
+    expect([{ ...old, damage }, old].map((entry) => accepts(entry, found, 'x'))).toEqual(verdicts);
+  });
+
+  it.each([
+    [finding('data', 'aa'), true],
+    [finding('data', 'ab', 'overlap', ['y']), false],
+    [finding('data', 'a', 'fault'), false],
+  ])('lets %j accept the damage x in a race of a and b: %s', (entry, verdict) => {
+    expect(accepts(entry, finding('data', 'ab'), 'x')).toBe(verdict);
+  });
 
   it('calls an entry obsolete if only a milder finding remains', () => {
-    const [kept, fixed] = [finding('data', 'aa'), finding('data', 'bb')];
+    const [kept, fixed] = [finding('data', 'aa'), finding('data', 'bb', 'overlap', ['y'])];
     const recognized = [kept, finding('rejection', 'bb')];
     expect(outcomeOf({ recognized, accepted: [kept, fixed] })).toMatchObject({
       accepted: [kept],

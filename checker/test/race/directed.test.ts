@@ -167,15 +167,18 @@ describe('the planned orders of a pair', { tags: 'slow' }, () => {
           await execute(store, order, reads);
           missing.add(await outcome());
         }
-        const runner = new Runner({
-          reset,
-          object: (slow) => {
-            const db = slow(store);
-            return { a: () => execute(db, a, reads), b: () => execute(db, b, reads) };
+        const runner = new Runner(
+          {
+            reset,
+            object: (slow) => {
+              const db = slow(store);
+              return { a: () => execute(db, a, reads), b: () => execute(db, b, reads) };
+            },
+            calls: { a: [], b: [] },
+            invariant: () => true,
           },
-          calls: { a: [], b: [] },
-          invariant: () => true,
-        });
+          () => 0,
+        );
         const planner = new Planner({
           args: new Arguments(new Map()),
           clients: 2,

@@ -24,12 +24,15 @@ async function plan(
       Array.from({ length }, () => fc.constantFrom('a', 'b', 'c', 'd')),
     ]),
   );
-  const runner = new Runner({
-    seed: 1,
-    object: (slow) => create(slow(createStore(), { name: 'db', fails })),
-    calls,
-    invariant: (_, all) => all.filter(({ result }) => result === 'first').length < 2,
-  });
+  const runner = new Runner(
+    {
+      seed: 1,
+      object: (slow) => create(slow(createStore(), { name: 'db', fails })),
+      calls,
+      invariant: (_, all) => all.filter(({ result }) => result === 'first').length < 2,
+    },
+    () => 0,
+  );
   const cases = new CaseGenerator(calls, {}, []);
   const plannerStep = vi.spyOn(Planner.prototype, 'step');
   const learning = vi.spyOn(runner, 'executeSequence');

@@ -58,7 +58,7 @@ it('warns when too many calls overlap to be checked', { tags: 'slow' }, async ()
 
 it('calls a search partial when the default time limit allows only a few runs', async () => {
   let now = 0;
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 100));
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 50));
   const { runs: _, ...timeLimited } = shortSearch;
   const { unchecked } = await race({ object: (slow) => slow(new Counter()), ...timeLimited });
   clock.mockRestore();

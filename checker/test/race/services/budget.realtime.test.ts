@@ -34,6 +34,7 @@ function search(resetMs: number, op: App['op'], options: Partial<RaceOptions<App
     object: () => ({ op }),
     calls: { op: [fc.constantFrom('a', 'b')] },
     invariant: () => true,
+    compareData: false,
     ...options,
   });
 }

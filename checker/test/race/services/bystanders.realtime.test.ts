@@ -6,10 +6,12 @@ import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
+import { deepOnly, runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { LOCK_MS, WORKLOADS, counterRace, perform } from './bystanders.ts';
+import { useFewSamples } from './few-samples.ts';
 import { compileFixture } from './programs.ts';
-import { PASSED } from './search.ts';
+import { PASSED, sleep } from './search.ts';
 import type { TestServer } from './servers.ts';
 import {
   startCounters,
@@ -35,6 +37,11 @@ const SAMPLES = {
   endOnFailure: true,
   unbiased: true,
 };
+
+/** Without a rest between its rounds, a bystander uses more CPU time than the race. */
+const [REST_MS = 50] = deepOnly<number>(0);
+
+useFewSamples();
 
 for (const [name, start] of SERVERS) {
   describe.skipIf(name !== 'http' && missing(name))(`a bystander on ${name}`, () => {
@@ -65,7 +72,10 @@ for (const [name, start] of SERVERS) {
           const rounds: unknown[] = [];
           const progress = { isRacing: true };
           const bystander = (async () => {
-            while (progress.isRacing) rounds.push(await work());
+            while (progress.isRacing) {
+              rounds.push(await work());
+              await sleep(REST_MS);
+            }
             rounds.push(await work());
           })();
           try {
@@ -77,7 +87,7 @@ for (const [name, start] of SERVERS) {
               const options = {
                 ...counterRace(workload, server.url, client, passes),
                 seed,
-                runs: passes ? 20 : 200,
+                runs: passes ? 20 : runs(200, 20),
               };
               expect(await messageOf(race(options))).toMatch(passes ? PASSED : /^not linearizable/);
             }

@@ -261,7 +261,7 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
         /^the invariant does not hold[^]*\[4\] instance 0: update/,
       );
       const { limits } = await raceOn(withWorker(twoSteps), options);
-      expect(limits?.join()).toContain('`stalledInterval`');
+      expect(limits?.join()).toContain('ms to recover a job');
       expect(limits).toContain('crashes did not clear the variables of modules');
     });
   });

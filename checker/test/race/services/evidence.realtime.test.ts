@@ -4,9 +4,12 @@ import { createHash, randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
-import { PASSED, sleep } from './search.ts';
+import { runs } from '../../trust/runs.ts';
+import { PASSED, directed, sleep } from './search.ts';
 import { startPostgres } from './servers.ts';
 import { TWO_CALLS, WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
+
+const OVERLAP = directed(`${TWO_CALLS} @ data A1 B1 A1:pg.update.tally?`);
 
 describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
   let pool: pg.Pool;
@@ -33,8 +36,8 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
   it('tells a count from an ID that has the same values', async () => {
     const store = async (n: unknown) => void (await rows('update tally set n = $1', n));
     const count = async () => (await log(), store(Number(await value('table tally')) + 1));
-    expect(await search(count)).toMatch(WRONG_DATA);
-    expect(await search(() => log().then(store))).toBe(PASSED);
+    expect(await search(count, OVERLAP)).toMatch(WRONG_DATA);
+    expect(await search(() => log().then(store), OVERLAP)).toBe(PASSED);
   });
 
   it('renames the declared IDs of a counter in memory, and still finds a duplicate', async () => {
@@ -57,7 +60,7 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
         .digest('hex'),
       await add(),
     ];
-    expect(await search(op)).toBe(PASSED);
+    expect(await search(op, OVERLAP)).toBe(PASSED);
   });
 
   it.each<[string, () => Promise<unknown>, string]>([
@@ -114,6 +117,18 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
     expect(await search(op)).toBe(PASSED);
   });
 
+  it('compares the order of rows only if the query asks for one', async () => {
+    const options = {
+      reset: () => pool.query('update tally set n = null; delete from log'),
+      replay: `[["op",1]] [["op",1]] then [["read"]] @ A1 B1 A1:pg.update.tally?`,
+    };
+    const op = async () => ({ id: await log(), position: `${String(await add())}0` });
+    expect(await search(op, { ...options, read: () => rows('select * from log') })).toBe(PASSED);
+    expect(
+      await search(op, { ...options, read: () => rows('select * from log order by id') }),
+    ).toMatch(/^not linearizable/);
+  });
+
   it('passes errors that name their connection', async () => {
     const op = async () => {
       const [row] = await rows(
@@ -135,7 +150,7 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
       ['passes the partial writes of a call that throws', () => add().then(log), PASSED],
       ['finds a call that succeeds without any write', () => add().catch(() => {}), WRONG_DATA],
     ])('%s', async (_, work, verdict) => {
-      const options = { services: [{ url, fails: true }], runs: 60 };
+      const options = { services: [{ url, fails: true }], runs: runs(60, 20), clients: runs(2, 1) };
       expect(await search(async () => void (await work()), options)).toMatch(verdict);
     });
   });

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { race } from '../../../src/race/index.ts';
+import { deepOnly, runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH } from './search.ts';
 
@@ -19,6 +20,7 @@ function search(op: (execution: number, call: number) => unknown) {
   return messageOf(
     race({
       ...SEARCH,
+      clients: runs(3, 2),
       services: [directory],
       reset: () => (execution++, writeFileSync(file, '0')),
       object: () => ({ op: () => readFile(file).then(() => op(execution, call++)) }),
@@ -59,10 +61,10 @@ describe('race with results that depend on chance', () => {
     );
   });
 
-  it.each([3, 4, 5, 6, 7, 8])(
+  it.each([3, ...deepOnly(4, 5, 6, 7), 8])(
     'names a field, and reports no race, if the field differs in 1 of %i executions',
     async (period) => {
-      for (let phase = 0; phase < period; phase++)
+      for (let phase = 0; phase < runs(period, 3); phase++)
         expect(await search((execution) => ({ isSampled: execution % period === phase }))).toMatch(
           /op\.isSampled is \w+ in one execution|^race: .*inconclusive/,
         );

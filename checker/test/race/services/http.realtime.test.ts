@@ -14,17 +14,29 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
+import { runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, SMALL, key } from './search.ts';
+import { useFewSamples } from './few-samples.ts';
+import { PASSED, SEARCH, SMALL, directed, key } from './search.ts';
 import type { TestServer } from './servers.ts';
 import { startRedis } from './servers.ts';
 
 type Service = { op(id: string): unknown };
 
+const BOTH_CHECK = '[["op","a"]] [["op","a"]] @ A1 B1 A1:redis.exists= B1:redis.exists=';
+
 const bcrypt = createRequire(import.meta.url)('bcrypt');
 
 const search = (op: Service['op'], options: Partial<RaceOptions<Service>>) =>
-  messageOf(race({ ...SEARCH, object: () => ({ op }), calls: { op: [key] }, ...options }));
+  messageOf(
+    race({
+      ...SEARCH,
+      clients: runs(3, 2),
+      object: () => ({ op }),
+      calls: { op: [key] },
+      ...options,
+    }),
+  );
 
 async function listen(app: express.Express) {
   const server = app.listen(0, '127.0.0.1');
@@ -32,6 +44,8 @@ async function listen(app: express.Express) {
   onTestFinished(() => server.close().closeAllConnections());
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
+
+useFewSamples();
 
 describe.skipIf(missing('redis'))('race with a web application', () => {
   let server: TestServer;
@@ -73,13 +87,13 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
     const app = createApp(hash);
     const message = await search((name) => request(app).post('/racy').send({ name }), {
       ...options,
-      ...SMALL,
+      ...directed(BOTH_CHECK, SMALL),
     });
     expect(message).toMatch(/Expected \{"status":409.*, but got \{"status":201[^]*EXISTS a/);
     expect(
       await search((name) => request(app).post('/fixed').send({ name }), {
         ...options,
-        clients: 2,
+        ...directed(BOTH_CHECK, { clients: 2 }),
       }),
     ).toBe(PASSED);
   });
@@ -96,8 +110,7 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
       running--;
       return redis.incr(id);
     };
-    const replay = '[["op","a"]] [["op","a"]] @ A1 B1 A1:redis.exists= B1:redis.exists=';
-    expect([await search(op, { ...options, replay }), runningMax]).toEqual([PASSED, 1]);
+    expect([await search(op, { ...options, replay: BOTH_CHECK }), runningMax]).toEqual([PASSED, 1]);
   });
 
   it('calls a server that was listening before the race', async () => {
@@ -108,9 +121,17 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ name }),
       });
-    expect(await search(post('racy'), { ...options, ...SMALL })).toMatch(/^not linearizable/);
+    expect(await search(post('racy'), { ...options, ...directed(BOTH_CHECK, SMALL) })).toMatch(
+      /^not linearizable/,
+    );
     expect(await search(post('fixed'), { ...options, clients: 2 })).toBe(PASSED);
-    expect(await search(post('fixed'), { ...options, services: [url, server.url] })).toBe(PASSED);
+    expect(
+      await search(post('fixed'), {
+        ...options,
+        services: [url, server.url],
+        ...directed(BOTH_CHECK),
+      }),
+    ).toBe(PASSED);
   });
 
   it('treats status 500 as an unknown outcome after a fault, and as no evidence otherwise', async () => {

@@ -6,7 +6,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, SMALL, key } from './search.ts';
+import { useFewSamples } from './few-samples.ts';
+import { PASSED, SEARCH, SMALL, key, pausedAt } from './search.ts';
 import type { TestServer } from './servers.ts';
 import { startMariadb, startPostgres } from './servers.ts';
 import { MYSQL_LIBRARIES, POSTGRES_LIBRARIES, ROWS, SCHEMA } from './sql-libraries.ts';
@@ -25,6 +26,8 @@ const DATABASES = [
   ],
   ['mariadb', startMariadb, (url: string): Admin => createPool(url), MYSQL_LIBRARIES],
 ] as const;
+
+useFewSamples();
 
 for (const [name, start, connect, libraries] of DATABASES) {
   describe.skipIf(missing(name))(`SQL libraries on ${name}`, () => {
@@ -50,7 +53,10 @@ for (const [name, start, connect, libraries] of DATABASES) {
               reset: () => admin.query('update accounts set balance = 0'),
               object: () => ({ op: (id: string) => bank.deposit(id, locks) }),
               calls: { op: [key] },
-              ...(!locks && SMALL),
+              ...pausedAt(
+                `${name === 'postgres' ? 'pg' : 'mysql'}.update.accounts`,
+                locks ? {} : SMALL,
+              ),
             }),
           );
         const message = await search(false);

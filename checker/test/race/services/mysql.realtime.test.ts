@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
+import { runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key, unwrapped } from './search.ts';
 import type { TestServer } from './servers.ts';
@@ -22,6 +23,7 @@ describe.skipIf(missing('mariadb'))('race with MariaDB', () => {
     messageOf(
       race({
         ...SEARCH,
+        clients: runs(3, 2),
         services: [server.url],
         reset,
         object: () => ({ op }),

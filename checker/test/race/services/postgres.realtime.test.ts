@@ -9,13 +9,19 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceError, RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
+import { runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, SMALL, key, sleep, unwrapped } from './search.ts';
+import { DISGUISES } from './counters.ts';
+import { PASSED, SEARCH, SMALL, directed, key, pausedAt, sleep, unwrapped } from './search.ts';
 import type { TestServer } from './servers.ts';
 import { startPostgres } from './servers.ts';
 import { ROWS, SCHEMA, inTransaction, increment } from './sql-libraries.ts';
 
 type Service = { op(id: string): unknown };
+
+const LOST_UPDATE = pausedAt('pg.update.accounts');
+const OVERLAP = pausedAt('pg.update.accounts', {});
+const ONE_CALL = directed('[["op","a"]]');
 
 describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
   let server: TestServer;
@@ -28,6 +34,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
   const raceOn = (op: Service['op'], options: Partial<RaceOptions<Service>> = {}) =>
     race({
       ...SEARCH,
+      clients: runs(3, 2),
       services: [server.url],
       reset,
       object: () => ({ op }),
@@ -69,7 +76,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
         inTransaction(pool, (client) =>
           client.query(`select ${lock}`, [id]).then(() => increment(client, id)),
         );
-      expect(await search(op)).toBe(PASSED);
+      expect(await search(op, OVERLAP)).toBe(PASSED);
     });
 
     it('reports a deadlock, and passes when locks are taken in a fixed order', async () => {
@@ -81,7 +88,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
       expect(await search(transfer(false), { clients: 2 })).toMatch(
         /throws error: deadlock detected[^]*take locks in a fixed order/,
       );
-      expect(await search(transfer(true))).toBe(PASSED);
+      expect(await search(transfer(true), pausedAt('pg.commit', {}))).toBe(PASSED);
     });
 
     it('finds write skew under repeatable read, and passes serializable with retries', async () => {
@@ -145,7 +152,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
       const { rows } = await pool.query('select $1 <= now() as due, now()', [new Date()]);
       return rows[0].due && rows[0].now <= new Date() && Date.now() - before >= 15;
     };
-    expect(await search(op, { reference: () => ({ op: () => true }) })).toBe(PASSED);
+    expect(await search(op, { ...ONE_CALL, reference: () => ({ op: () => true }) })).toBe(PASSED);
   });
 
   describe('protocol features', () => {
@@ -190,16 +197,18 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
             balances.push(row);
           return balances;
         });
-      expect(await search(op)).toBe(PASSED);
+      expect(await search(op, pausedAt('pg.commit', {}))).toBe(PASSED);
       await sql.end();
     });
 
     it('schedules TLS connections', async () => {
       const secure = openPool({ ssl: { rejectUnauthorized: false } });
-      expect(await search((id) => increment(secure, id), SMALL)).toContain('Expected 2, but got 1');
+      const message = await search((id) => increment(secure, id), LOST_UPDATE);
+      expect(message).toContain('Expected 2, but got 1');
       expect(
-        await search((id) =>
-          inTransaction(secure, (client) => increment(client, id, ' for update')),
+        await search(
+          (id) => inTransaction(secure, (client) => increment(client, id, ' for update')),
+          OVERLAP,
         ),
       ).toBe(PASSED);
       await secure.end();
@@ -236,8 +245,9 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
     });
 
     it('passes serial numbers that have gaps only under concurrency', async () => {
-      expect(await search(async (name) => (await signUp(name)).number, restart)).toBe(PASSED);
-      expect(await search(async (name) => `/users/${(await signUp(name)).number}`, restart)).toBe(
+      const options = { ...restart, ...pausedAt('pg.insert.users', {}) };
+      expect(await search(async (name) => (await signUp(name)).number, options)).toBe(PASSED);
+      expect(await search(async (name) => `/users/${(await signUp(name)).number}`, options)).toBe(
         PASSED,
       );
     });
@@ -261,23 +271,13 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
             [name],
           )
         ).rows[0];
-      expect(await search(op, SMALL)).toMatch(/^not linearizable/);
+      expect(await search(op, pausedAt('pg.insert.users'))).toMatch(/^not linearizable/);
     });
 
-    const recentSeconds = Math.floor(Date.now() / 1e7) * 1e4;
-    it.each([
-      ['a number that looks like a Unix time', (n: number) => recentSeconds + n],
-      ['dates that are a second apart', (n: number) => new Date((recentSeconds + n) * 1000)],
-      ['text around a UUID', (n: number) => `invoice ${n}-${randomUUID()}`],
-      [
-        'the claims of a token',
-        (n: number) =>
-          `eyJhbGci.${Buffer.from(JSON.stringify({ n, jti: randomUUID() })).toString('base64url')}.x`,
-      ],
-    ])('finds a lost update in %s', async (_, format) => {
-      expect(
-        await search((id) => increment(pool, id).then((n): unknown => format(n)), SMALL),
-      ).toMatch(/^not linearizable/);
+    it.each(DISGUISES)('finds a lost update in %s', async (_, format) => {
+      expect(await search((id) => increment(pool, id).then(format), LOST_UPDATE)).toMatch(
+        /^not linearizable/,
+      );
     });
 
     it('passes timestamps in whole seconds', async () => {
@@ -285,7 +285,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
         (await add(pool, id)).rows,
         Math.floor(Date.now() / 1000) + 3600,
       ];
-      expect(await search(op, { runs: 200 })).toBe(PASSED);
+      expect(await search(op, { runs: runs(200, 20) })).toBe(PASSED);
     });
 
     it('shows an entity by its toJSON', async () => {
@@ -298,18 +298,19 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
           }
         })();
       };
-      expect(await search(op, SMALL)).toContain('Expected {"balance":2}, but got {"balance":1}');
+      const message = await search(op, LOST_UPDATE);
+      expect(message).toContain('Expected {"balance":2}, but got {"balance":1}');
     });
 
     it('does not take a fixed text for a generated one', async () => {
       const op = async (id: string) =>
         (await increment(pool, id)) === 1 ? randomUUID().slice(-8) : 'reserved';
-      expect(await search(op, SMALL)).toContain('Expected "reserved", but got');
+      expect(await search(op, LOST_UPDATE)).toContain('Expected "reserved", but got');
     });
 
     it('does not take a count for a serial number', async () => {
       const op = async (name: string) => (await signUp(name), increment(pool, name));
-      expect(await search(op, { ...restart, ...SMALL })).toContain('Expected 2, but got 1');
+      expect(await search(op, { ...restart, ...LOST_UPDATE })).toContain('Expected 2, but got 1');
     });
 
     it('names the value that `reset` does not restore', async () => {
@@ -327,7 +328,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
 
     it('finds a lost update that no result shows', async () => {
       const message = await search(async (id) => void (await increment(pool, id)), {
-        ...SMALL,
+        ...LOST_UPDATE,
         invariant,
       });
       expect(message).toMatch(/^the invariant does not hold: AssertionError: expected 1 to be 2/);
@@ -335,14 +336,16 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
     });
 
     it('does not compare results', async () => {
-      expect(await search((id) => add(pool, id).then(Math.random), { invariant })).toBe(PASSED);
+      expect(await search((id) => add(pool, id).then(Math.random), { ...OVERLAP, invariant })).toBe(
+        PASSED,
+      );
     });
   });
 
   describe('faults', () => {
     const failing = (...fails: ('refused' | 'lost' | 'unanswered')[]) => ({
       services: [{ url: server.url, fails }],
-      runs: 60,
+      runs: runs(60, 20),
     });
     const deposit = (db: pg.Pool) => (id: string) =>
       inTransaction(db, async (client) => (await add(client, id)).rows[0].balance);

@@ -7,10 +7,12 @@ import { connect } from 'node:net';
 import { text as readText } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
 import pg from 'pg';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
+import { Limits } from '../../../src/race/engine/limits.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
+import { deepOnly, runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH } from './search.ts';
 import type { TestServer } from './servers.ts';
@@ -34,6 +36,19 @@ function poll(step: () => Promise<unknown>, ms = 20) {
   let timer: NodeJS.Timeout | undefined = setTimeout(run, ms);
   return () => void (timer = void clearTimeout(timer));
 }
+
+// Most of the time goes to idle polling at the raised limit, so only the deep tier keeps all 200 steps.
+beforeEach(() => {
+  const raise = Reflect.get(Limits.prototype, 'raise');
+  const spy = vi.spyOn(Limits.prototype, 'raise').mockImplementation(function (
+    this: Limits,
+    limits,
+  ) {
+    raise.call(this, limits);
+    this.steps = { ...this.steps, idle: Math.min(this.steps.idle, runs(200, 20)) };
+  });
+  return () => spy.mockRestore();
+});
 
 describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
   let [database, cache]: TestServer[] = [];
@@ -65,6 +80,7 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
       object,
       close: (app) => app.stop(),
       calls: { op: [] },
+      compareData: false,
       invariant: async (_, calls) =>
         (await total()) >= calls.filter(({ status }) => status === 'returned').length,
       ...options,
@@ -154,10 +170,9 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     });
   });
 
-  describe.each([
-    ['new', 'taken', 'done'],
+  describe.each<[string, string, string]>([
     ['done', 'completed', 'pending'],
-    ['100', '200', '300'],
+    ...deepOnly<[string, string, string]>(['new', 'taken', 'done'], ['100', '200', '300']),
   ])('with the job states %s, %s and %s', (waiting, taken, finished) => {
     const withLease = (lease: string) => (): App => ({
       op: () => sql('insert into jobs (status) values ($1)', waiting),
@@ -184,9 +199,10 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     });
   });
 
-  it('waits for a job with a short delay', async () => {
+  it('waits for a job with a short delay, at the real idle limit and with its data', async () => {
+    vi.restoreAllMocks();
     const object = inTable({ delayMs: 600 });
-    expect(await search(object, ONE_CALL)).toBe(PASSED);
+    expect(await search(object, { ...ONE_CALL, compareData: true })).toBe(PASSED);
   });
 
   // On a slow machine, a delay passes in some runs and not in others. The fourth run confirms the

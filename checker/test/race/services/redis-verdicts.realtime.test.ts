@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
+import { runs } from '../../trust/runs.ts';
 import { PASSED, sleep } from './search.ts';
 import { startRedis } from './servers.ts';
 import type { Options } from './verdicts.ts';
@@ -59,13 +60,17 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
   });
 
   it('finds a hidden lost update among many methods that read the same key', async () => {
-    const names = Array.from({ length: 16 }, (_, index) => `has${index}`);
+    const names = Array.from({ length: runs(16, 4) }, (_, index) => `has${index}`);
     const forEach = <T>(value: T) => Object.fromEntries(names.map((name) => [name, value]));
     const op = async () => redis.set('n', Number(await redis.get('n')) + 1);
     const read = async () => (await redis.exists('n'), redis.incr('reads'));
     const calls: Options['calls'] = { op: [fc.constant(1)], ...forEach([]) };
     expect(
-      await search(op, { object: () => ({ op, read, ...forEach(read) }), calls, runs: 100 }),
+      await search(op, {
+        object: () => ({ op, read, ...forEach(read) }),
+        calls,
+        runs: runs(100, 30),
+      }),
     ).toMatch(WRONG_DATA);
   });
 

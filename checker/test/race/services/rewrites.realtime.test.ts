@@ -7,57 +7,12 @@ import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
-import type { RaceOptions } from '../../../src/race/index.ts';
-import { race } from '../../../src/race/index.ts';
 import { deepOnly } from '../../trust/runs.ts';
+import type { Counter } from './counters.ts';
+import { MODE, expectVerdicts, raceCounter } from './counters.ts';
+import { useFewSamples } from './few-samples.ts';
 import { sleep } from './search.ts';
 import { PASSWORD, startMariadb, startMongodb, startPostgres, startRedis } from './servers.ts';
-
-interface Counter {
-  readonly url: string;
-  reset(): unknown;
-  read(): Promise<unknown>;
-  write(n: number): Promise<unknown>;
-  /** Turns the new count into the outcome of the call. Without it, only the data shows a lost update. */
-  readonly finish?: (n: number) => unknown;
-}
-
-type Options = Partial<RaceOptions<{ add(): unknown }>>;
-
-function raceCounter(
-  { url, reset, read, write, finish }: Counter,
-  hasLock: boolean,
-  options: Options = {},
-) {
-  const add = async () => {
-    const n = Number(await read()) + 1;
-    // The other call reads meanwhile.
-    if (options.replay !== undefined) await sleep(1);
-    await write(n);
-    return finish?.(n);
-  };
-  const object = () => {
-    let last: Promise<unknown> = Promise.resolve();
-    return { add: hasLock ? () => (last = last.then(add, add)) : add };
-  };
-  return race({
-    services: [url],
-    reset,
-    object,
-    calls: { add: [] },
-    ...(options.replay === undefined && { clients: 2, seed: 1, runs: 20, keep: false }),
-    ...(!finish && { compareData: true }),
-    ...options,
-  });
-}
-
-/** Only the deep tier searches for each rewrite. The others replay two calls that overlap. */
-const [MODE = { replay: '[["add"]] [["add"]] @ A1 B1' }] = deepOnly<Options>({});
-
-async function expectVerdicts(counter: Counter, options: Options = MODE) {
-  await expect(raceCounter(counter, false, options)).rejects.toMatchObject({ name: 'RaceError' });
-  return raceCounter(counter, true, options);
-}
 
 /** Repeats `write` outside the race until the test ends. */
 function startBystander(write: () => Promise<unknown>, pauseMs: number) {
@@ -67,6 +22,8 @@ function startBystander(write: () => Promise<unknown>, pauseMs: number) {
   })();
   onTestFinished(() => ((state.isOver = true), loop));
 }
+
+useFewSamples();
 
 describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts', () => {
   let url: string;
@@ -188,6 +145,18 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     await expectVerdicts({ ...(await create({ schema: trigger(), write })), finish() {} }, {});
   });
 
+  it('in a JSON number that a double cannot hold', async () => {
+    const base = 10n ** 18n;
+    const counter = await create({
+      schema: "create table wallet as select '{}'::jsonb doc",
+      reset: `update wallet set doc = '{"wei": ${base}}'`,
+      write: `update wallet set doc = jsonb_build_object('wei', ${base} + $1)`,
+    });
+    const read = async () =>
+      (await admin.query(`select (doc->'wei')::bigint - ${base} n from wallet`)).rows[0].n;
+    await expectVerdicts({ ...counter, read });
+  });
+
   it('if a cascade of TRUNCATE is its only write', async () => {
     const counter = await create({
       schema: `create table a (k int unique); create table b (k int unique references a (k));
@@ -240,11 +209,11 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
         as 'begin update vault set n = new.n; return null; end';
       create trigger copy after update on tally for each row execute function copy()`;
     const counter = await create({ schema, user: 'app' });
-    await expect(raceCounter(counter, true)).rejects.toMatchObject({
+    await expect(raceCounter(counter, true, MODE)).rejects.toMatchObject({
       name: 'InconclusiveError',
       message: expect.stringMatching(reason),
     });
-    if (rule === '') await raceCounter(counter, true, { ignore: ['vault'] });
+    if (rule === '') await raceCounter(counter, true, { ...MODE, ignore: ['vault'] });
   });
 });
 
@@ -276,7 +245,21 @@ describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', (
     ['behind a trigger', 'update inbox set k = ?'],
   ])('%s', async (_, write) => void (await expectVerdicts(counter(write))));
 
-  it.each([5, 400])(
+  it('behind a conditional trigger that the user may not list', async () => {
+    await pool.query(
+      `grant select, update on shop.* to clerk@'127.0.0.1' identified by '${PASSWORD}'`,
+    );
+    const own = url.replace('//admin', '//clerk').replace(/app$/, 'shop');
+    const clerk = mysql.createPool(own);
+    onTestFinished(() => clerk.end());
+    const store = (n: number) => clerk.query('update inbox set k = ?', [n]);
+    // The first execution of the statement changes nothing.
+    const write = (n: number) => store(0).then(() => store(n));
+    const { limits } = await expectVerdicts({ ...counter(''), url: own, write });
+    expect(String(limits)).toContain('TRIGGER privilege');
+  });
+
+  it.each([5, ...deepOnly(400)])(
     'behind dynamic SQL, while another program writes every %i ms',
     async (pauseMs) => {
       const other = await mysql.createConnection(url);
@@ -317,6 +300,24 @@ describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () =>
     ['in a command whose name resembles a read', (n) => redis.zremrangebyscore('übrig', 0, n)],
     ['in a transaction with a script', (n) => redis.multi().eval(SCRIPT, 0, 'übrig', n).exec()],
   ])('%s', async (_, write) => void (await expectVerdicts(counter(write))));
+
+  it('in the entries of a stream', async () => {
+    await expectVerdicts({
+      url,
+      reset: () => redis.del('events'),
+      read: () => redis.xlen('events'),
+      write: (n) => redis.xadd('events', '*', 'version', n),
+    });
+  });
+
+  it('in the time to live of a key', async () => {
+    await expectVerdicts({
+      url,
+      reset: () => redis.set('lease', 'held'),
+      read: async () => Math.round((await redis.ttl('lease')) / 3600),
+      write: (n) => redis.expire('lease', n * 3600),
+    });
+  });
 
   it('in a command whose key has no fixed position', async () => {
     const base = counter((n) => redis.sort('all', 'LIMIT', 0, n, 'ALPHA', 'STORE', 'taken'));

@@ -17,6 +17,7 @@ import { race } from '../../../src/race/index.ts';
 import type { ServerSettings } from '../../../src/race/services/options.ts';
 import { parseServices, resolveAddresses } from '../../../src/race/services/options.ts';
 import { createRedactor } from '../../../src/race/services/redact.ts';
+import { runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key } from './search.ts';
 import type { TestServer } from './servers.ts';
@@ -66,6 +67,7 @@ describe.skipIf(missing('redis'))('race with services', () => {
     messageOf(
       race({
         ...SEARCH,
+        clients: runs(3, 2),
         services: [server.url],
         reset,
         object: () => ({ op }),

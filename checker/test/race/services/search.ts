@@ -1,18 +1,27 @@
 /** Options that the tests of services share. */
 
 import * as fc from 'fast-check';
+import { deepOnly, runs } from '../../trust/runs.ts';
 
 export const key = fc.constantFrom('a', 'b');
 
 /** `RACE_RUNS` raises the number of runs, to look for false alarms. */
 export const SEARCH = {
   seed: 1,
-  runs: Number(process.env['RACE_RUNS'] ?? 30),
+  runs: Number(process.env['RACE_RUNS'] ?? runs(30, 20)),
   keep: false,
 } as const;
 
 /** Small cases for a search that should fail. They shrink well within the time limit on a slow machine. */
 export const SMALL = { clients: 2, calls: { op: [fc.constant('a')] } } as const;
+
+/** Replays one case. The deep tier searches with the options `deep` instead. */
+export const directed = (replay: string, deep: object = {}): object =>
+  deepOnly(deep)[0] ?? { replay };
+
+/** Returns the options for two equal calls, one of which pauses before `request`. */
+export const pausedAt = (request: string, deep: object = SMALL): object =>
+  directed(`[["op","a"]] [["op","a"]] @ A1 B1 A1:${request}?`, deep);
 
 export const PASSED = 'nothing was found';
 

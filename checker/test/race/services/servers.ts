@@ -99,7 +99,7 @@ export const startMariadb = () =>
   start('mysql://admin', '/app', /ready for connections/, (directory, port) => {
     const script = join(directory, 'init.sql');
     const grant = (user: string, scope: string) =>
-      `grant all on ${scope}.* to ${user}@'127.0.0.1' identified by '${PASSWORD}';\n`;
+      `grant all on ${scope}.* to ${user}@'127.0.0.1' identified by '${PASSWORD}' with grant option;\n`;
     writeFileSync(script, `create database app;\n${grant('admin', '*')}${grant('limited', 'app')}`);
     const flags = ['--no-defaults', `--datadir=${directory}/data`, '--innodb-log-file-size=8M'];
     execFileSync('mariadb-install-db', [...flags, '--skip-test-db'], {

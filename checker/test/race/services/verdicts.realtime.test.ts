@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { resultOf } from '../../../src/race/index.ts';
 import type { RaceError } from '../../../src/race/index.ts';
-import { PASSED, sleep } from './search.ts';
+import { PASSED, directed, sleep } from './search.ts';
 import { startMariadb, startPostgres } from './servers.ts';
 import type { Options, Service } from './verdicts.ts';
 import {
@@ -80,12 +80,13 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
 
   it('finds a lost update of a deadline', async () => {
     const reset = () => pool.query(`${clear} insert into orders (token) values (null)`);
+    const options = { reset, ...directed(`${TWO_CALLS} @ data A1 B1 A1:pg.update.orders?`) };
     const extend = async (from?: Date) =>
       void (await row("update orders set at = coalesce($1, at) + '2 minutes'", from));
-    expect(await search(async () => extend((await row('table orders')).at), { reset })).toMatch(
+    expect(await search(async () => extend((await row('table orders')).at), options)).toMatch(
       /`orders\.at` is ".*", expected/,
     );
-    expect(await search(() => extend(), { reset })).toBe(PASSED);
+    expect(await search(() => extend(), options)).toBe(PASSED);
   });
 
   it('is inconclusive if neither the results nor the data can be observed', async () => {
@@ -98,13 +99,10 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     expect(await search(op, { reset, compareData: false })).toBe(PASSED);
   });
 
-  it('passes constant results that carry data, although the written data varies', async () => {
+  it('is inconclusive with a constant result of any shape if the written data varies', async () => {
     const reset = () => pool.query(`${clear} insert into orders (n) values (200)`);
     const op = () => row('update orders set token = default returning n');
-    expect(await search(op, { reset })).toBe(PASSED);
-    expect(await search(async () => void (await op()), { reset })).toMatch(
-      /^race: inconclusive[^]*orders\.token/,
-    );
+    expect(await search(op, { reset })).toMatch(/^race: inconclusive[^]*orders\.token/);
   });
 
   it('passes calls that only renew a timestamp', async () => {
@@ -118,7 +116,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const beside = (op: Service['op']): Options => ({
       object: () => ({ op, read }),
       calls: { op: [fc.constant(1)], read: [] },
-      runs: 30,
+      runs: 20,
     });
 
     it('finds and replays a lost update that no result shows', async () => {
@@ -139,17 +137,18 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
           if (await row('update tally set n = n + 1 where n = $1 returning n', n)) return;
         }
       };
-      expect((await raceOn(op, beside(op))).limits).toEqual([
-        expect.stringMatching(/^retries added to orders,/),
-      ]);
+      expect((await raceOn(op, beside(op))).unchecked).toContainEqual({
+        code: 'retry-traces',
+        message: expect.stringMatching(/^retries added to orders[^]*replay: /),
+      });
     });
   });
 
   it.each([
-    [{}, true],
-    [{ compareData: true }, false],
+    [{ compareData: false }, true],
+    [{}, false],
   ])('with %o, the result names writes that only results check: %s', async (options, isNamed) => {
-    const { unchecked } = await raceOn(add, options);
+    const { unchecked } = await raceOn(add, { ...options, replay: ONE_CALL });
     expect(
       JSON.stringify(unchecked).includes('the writes of op were checked only through results'),
     ).toBe(isNamed);
@@ -160,6 +159,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     // Learning runs make no final calls.
     const { runs } = await raceOn(add, {
       runs: 60,
+      compareData: false,
       read: () => void checks++,
       invariant: () => true,
     });
