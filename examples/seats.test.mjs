@@ -19,6 +19,8 @@ const service = {
     await db.query('delete from example_tickets');
   },
   object: () => seats,
+  // The stored rows must also equal those of some sequential order.
+  compareData: true,
   // A fixed budget and seed give every machine the same search. Raise `runs` as you add methods.
   runs: 60,
   seed: 1,

@@ -14,6 +14,7 @@ import {
   LINLAB_API,
 } from './entry-points.ts';
 import { code, paragraphs, section, table } from './markdown.ts';
+import { raceCodesPage } from './race-codes.ts';
 
 const CLI = 'docs/reference/cli';
 const NOTICE = '<!-- Generated from the source by `npm run tool -- docs`. Do not edit. -->';
@@ -108,6 +109,7 @@ export async function referencePages(): Promise<Map<string, string>> {
     [`${CLI}/linlab.md`, linlabCliPage()],
     [`${CLI}/kvpaxos.md`, kvpaxosCliPage()],
     [`${CLI}/porcupine-ts.md`, checkerCliPage()],
+    ['checker/docs/race-codes.md', raceCodesPage()],
     ['checker/docs/cli.md', checkerCliPage()],
   ];
   return new Map(pages.map(([path, text]) => [path, markAsGenerated(text)]));
