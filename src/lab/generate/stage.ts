@@ -1,4 +1,4 @@
-// Describes a cluster of servers to every kind of case, and decides which faults it may suffer.
+// Describes a cluster of servers to every kind of case, and decides which faults apply to it.
 
 import type { Fault, FaultKind, Target } from '../faults/fault.ts';
 import { CRASH_KINDS, targetOf } from '../faults/fault.ts';

@@ -19,7 +19,7 @@ interface GuessedPoint {
   readonly occurrences: readonly CrashPoint[];
 }
 
-/** A power loss needs several attempts, because its seed decides what is lost. */
+/** A power loss needs several attempts, because its seed selects the lost data. */
 function scriptOf(
   stage: Stage,
   kind: CrashKind,
