@@ -87,7 +87,7 @@ function describeProblems(status: ReplicaStatus): string[] {
   if (!hasDiverged(status)) return lines;
   const reason =
     status.isDiverged === true
-      ? 'a majority of the voters has other data'
+      ? 'a majority or a recomputation contradicts its data'
       : 'its data is disputed and no majority has confirmed it';
   const finding =
     comparison?.matches !== false

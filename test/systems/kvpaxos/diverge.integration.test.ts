@@ -16,17 +16,30 @@ import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
 import { KVPAXOS_DIRECTORY } from '../../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
 
-function divergenceCases(replicas: number, length: number) {
+function divergenceCase(replicas: number, seed: number, index: number) {
   const faults = [...FAULT_KINDS, 'diverge'] as const;
   const generator = newGenerator({ ...DEFAULT_LIMITS, ...EXTENDED_STORE_CASES, replicas, faults });
-  return Array.from({ length }, (_, index) => generateScenario(generator, 1, index));
+  return generateScenario(generator, seed, index);
 }
+
+const divergenceCases = (replicas: number, length: number) =>
+  Array.from({ length }, (_, index) => divergenceCase(replicas, 1, index));
 
 it('the store passes divergence cases with three and five voters', () => {
   for (const scenario of [...divergenceCases(3, 60), ...divergenceCases(5, 20)]) {
     const outcome = simulate(scenario, CORRECT_STORE.code, { hash: false });
     expect([checkRun(outcome).verdict, outcome.failures]).toEqual(['linearizable', []]);
   }
+});
+
+it.each([
+  ['only a replaced voter has the commands that the candidate lacks', 9107, 757],
+  ['the winner of a dispute loses its disk', 1, 242],
+  ['an empty replica installs the wrong state and is outvoted at once', 1, 395],
+  ['a leader loses its disk after a match, and copies the wrong state', 4242, 416],
+])('the store passes a case in which %s', (_, seed, index) => {
+  const scenario = divergenceCase(3, seed, index);
+  expect(simulate(scenario, CORRECT_STORE.code, { hash: false }).failures).toEqual([]);
 });
 
 const BUGS = [
@@ -43,7 +56,7 @@ it('divergence cases detect the bugs that let a disputed state spread', async ()
     return { name, path, start, end: start + expression.length, text };
   });
   // These are the first cases that reveal each bug.
-  const cases = divergenceCases(3, 79).filter((_, index) => [0, 24, 78].includes(index));
+  const cases = [0, 4, 24, 165].map((index) => divergenceCase(3, 1, index));
   const signatures = [];
   for await (const result of searchMutants(mutants, cases.length, cases))
     signatures.push(result.as);

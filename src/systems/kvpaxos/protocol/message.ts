@@ -46,6 +46,8 @@ export interface Provenance {
   readonly agreedUpTo: Slot;
   /** The latest slot at which the sender's state matched a heartbeat of the receiver, or 0. */
   readonly matchedUpTo: Slot;
+  /** The digest that matched at that slot. */
+  readonly matchedDigest: number;
 }
 
 export type PeerMessage =

@@ -73,7 +73,7 @@ export interface DiskContents {
   readonly chosen?: ChosenRange;
   /** The settings with which this replica executes the slots before format 4, which record none. */
   readonly settings?: ClusterSettings;
-  /** Set if a majority of the voters had contradicted the replica's state when it stopped. */
+  /** Set if a majority or a recomputation had contradicted the replica's state when it stopped. */
   readonly isDiverged?: boolean;
   /** The latest slot at which the state was disputed, unless a majority has confirmed it. */
   readonly disputedSlot?: Slot | undefined;

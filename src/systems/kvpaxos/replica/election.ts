@@ -19,7 +19,7 @@ import {
   stepDown,
   observeBallot,
 } from './campaign.ts';
-import { startComparison } from './compare-states.ts';
+import { hasDivergedPeer, startComparison } from './compare-states.ts';
 import type { Effect } from './io.ts';
 import type { CoveragePoint } from './coverage-points.ts';
 import { broadcastJoin, sendDecided, sendLatestDecisions } from './send-catch-up.ts';
@@ -214,6 +214,9 @@ export function onPrepare(step: Step, from: ReplicaId, message: MessageOf<'prepa
   replica.heardAtMs = step.nowMs;
   persist(step, records);
   sendPromise(step, from, message);
+  // A diverged voter refuses a candidate that is behind its log, and cannot send it a snapshot.
+  if (hasDivergedPeer(replica) && message.fromSlot >= replica.log.base)
+    sendDecided(step, from, message.fromSlot);
 }
 
 /**

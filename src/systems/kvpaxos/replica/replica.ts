@@ -148,16 +148,22 @@ export interface DigestTally {
   isRequested: boolean;
   /** Whether this replica has sent its digest to the other voters. */
   isShared: boolean;
+  /** The time at which a mismatch makes this replica recompute its state. Infinite afterward. */
+  recomputeAtMs: number | null;
+  /** An opponent's digest, if this replica got it by recomputing its own state. */
+  conceded: number | null;
 }
 
 /** The results of exchanging digests that outlast a tally. */
 interface DigestExchange {
-  /** For each leader, the latest slot at which this replica's state matched its heartbeat. */
-  readonly matchedSlots: Map<ReplicaId, Slot>;
+  /** For each leader, the latest digest in its heartbeats that this replica's state matched. */
+  readonly matchedStates: Map<ReplicaId, StateDigest>;
   /** The provenance that each peer reported last under the current configuration. */
   readonly peerProvenance: Map<ReplicaId, Provenance>;
   /** The time at which the replica loaded `copy`, or last asked the voters to confirm it. */
   copyCheckedAtMs: number;
+  /** The slot at which recomputing last failed to end a tie. A second attempt would fail too. */
+  recomputedUpTo: Slot;
 }
 
 /** An earlier snapshot and the log after it, from which a peer can compute the state itself. */
@@ -191,7 +197,7 @@ export interface Replica extends ReplicatedState {
   contestedSlot: Slot | null;
   /** The latest slot at which the state was disputed. While set, the replica does not lead. */
   disputedSlot: Slot | null;
-  /** Whether a majority of the voters has contradicted the state. It implies a dispute. */
+  /** Whether a majority or a recomputation has contradicted the state. It implies a dispute. */
   isDiverged: boolean;
   /** The latest slot at which the state was confirmed. It is durable only while that is contested. */
   agreedUpTo: Slot;
@@ -303,6 +309,13 @@ const initialCapacity = (settings: Settings): Capacity => ({
   clientBytes: Infinity,
 });
 
+const newExchange = (): DigestExchange => ({
+  matchedStates: new Map(),
+  peerProvenance: new Map(),
+  copyCheckedAtMs: 0,
+  recomputedUpTo: slotAt(0),
+});
+
 /** Creates a replica. Its first input must be `start`. */
 export function newReplica(
   id: ReplicaId,
@@ -338,7 +351,7 @@ export function newReplica(
     agreedUpTo: slotAt(0),
     contestedSlot: null,
     baseline: null,
-    exchange: { matchedSlots: new Map(), peerProvenance: new Map(), copyCheckedAtMs: 0 },
+    exchange: newExchange(),
     copy: null,
     disputedSlot: null,
     isDiverged: false,

@@ -50,7 +50,7 @@ export class ClusterLogger {
   #logComparison({ comparison, isDiverged }: Replica): void {
     if (isDiverged && !this.#isOutOfService)
       this.#log(
-        'a majority of the voters has other data, so this replica is out of service; see "Repair a diverged replica" in the runbook',
+        'a majority or a recomputation contradicts this replica\'s data, so it is out of service; see "Repair a diverged replica" in the runbook',
         'error',
       );
     this.#isOutOfService = isDiverged;

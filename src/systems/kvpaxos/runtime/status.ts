@@ -89,7 +89,7 @@ export interface ReplicaStatus {
   readonly pendingSettings?: Partial<ClusterSettings>;
   /** The latest comparison of this follower's state with the leader's. Omitted if there is none. */
   readonly comparison?: StateComparison;
-  /** Set while the replica is out of service, because a majority of the voters has other data. */
+  /** Set while the replica is out of service, because a majority or a recomputation contradicts its data. */
   readonly isDiverged?: true;
   /** Set while the replica serves no client, until a majority confirms its data. */
   readonly isDisputed?: true;

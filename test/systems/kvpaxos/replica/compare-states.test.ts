@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { clientId, replicaId } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import { clientId, replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import { decodeMessage } from '../../../../src/systems/kvpaxos/protocol/codec/message.ts';
 import { encodePart } from '../../../../src/systems/kvpaxos/runtime/frame-parts.ts';
-import type { Settings } from '../../../../src/systems/kvpaxos/protocol/settings.ts';
-import { strayDigest, addStrayKey } from '../../../../src/systems/kvpaxos/testing/stray-key.ts';
+import { addStrayKey } from '../../../../src/systems/kvpaxos/testing/stray-key.ts';
 import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import type { SmallCluster } from './small-cluster.ts';
 import {
@@ -11,27 +10,27 @@ import {
   feed,
   fireTimer,
   settle,
-  newWriter,
   isolate,
   replicaOf,
   restart,
   sendRequest,
-  smallCluster,
   startEmpty,
 } from './small-cluster.ts';
+import {
+  COMPACTING,
+  disputed,
+  leaders,
+  outOfService,
+  readStray,
+  runOnly,
+  startCluster,
+  wrong,
+} from './disputes.ts';
 
-function startCluster(voters = 3, settings: Partial<Settings> = {}) {
-  const cluster = smallCluster(voters, { settings });
-  cluster.invariants.injectedDigest = strayDigest();
-  fireTimer(cluster, 0, 'election');
-  const { write } = newWriter(cluster, 0, true);
-  const runForASecond = () => {
-    for (let count = 0; count < 21; count++) {
-      write({ kind: 'append', key: 'log', value: '.' });
-      fireTimer(cluster, 0, 'heartbeat');
-    }
-  };
-  return { cluster, runForASecond };
+/** Damages a state like a bug that recurs in every execution, so that recomputing does not help. */
+function damageForGood({ store, exchange }: Replica) {
+  addStrayKey(store);
+  exchange.recomputedUpTo = slotAt(1_000_000);
 }
 
 const matches = ({ replicas }: SmallCluster) =>
@@ -56,17 +55,9 @@ function divergedCluster(
 ) {
   const { cluster, runForASecond } = startCluster(voters);
   cluster.route = route;
-  for (const id of ids) addStrayKey(replicaOf(cluster, id).store);
+  for (const id of ids) damageForGood(replicaOf(cluster, id));
   runForASecond();
   return { cluster, runForASecond };
-}
-
-const outOfService = ({ replicas }: SmallCluster) =>
-  replicas.filter(({ isDiverged }) => isDiverged).map(({ id }) => id);
-
-function readStray(cluster: SmallCluster, id: number, mode: 'here' | 'stale') {
-  sendRequest(cluster, id, { kind: 'read', client: clientId(7), request: 1, key: 'stray', mode });
-  return cluster.replies.at(-1);
 }
 
 it.each([
@@ -123,35 +114,13 @@ it('a lagging follower compares its state when it reaches the slot of the digest
   expect(comparison?.slot).toBeLessThan(replicaOf(cluster, 2).log.nextToApply);
 });
 
-const idsWhere = ({ replicas }: SmallCluster, test: (replica: Replica) => boolean) =>
-  replicas.filter(test).map(({ id }) => id);
-const leaders = (cluster: SmallCluster) => idsWhere(cluster, ({ role }) => role.kind === 'leader');
-const disputed = (cluster: SmallCluster) =>
-  idsWhere(cluster, ({ disputedSlot }) => disputedSlot !== null);
-const wrong = (cluster: SmallCluster) =>
-  idsWhere(cluster, ({ store }) => store.values.has('stray'));
-
-/** Connects only the given replicas, and fires their timers in that order for six seconds. */
-function runOnly(cluster: SmallCluster, ...ids: number[]) {
-  const others = idsWhere(cluster, ({ id }) => !ids.includes(id));
-  cluster.route = isolate(...others);
-  for (let count = 0; count < 60; count++) {
-    cluster.nowMs += 100;
-    for (const id of [...ids, ...others]) {
-      const timer = replicaOf(cluster, id).role.kind === 'leader' ? 'heartbeat' : 'election';
-      feed(cluster, id, { kind: 'timer', timer });
-      settle(cluster);
-    }
-  }
-}
-
 describe('a tie between the leader 0 and the follower 2, while replica 1 lags behind the log', () => {
   function tie(wrongId: number) {
     const started = startCluster(3, { snapshotEverySlots: 4, keepSlots: 2 });
     const { cluster, runForASecond } = started;
     cluster.route = isolate(1);
     runForASecond();
-    addStrayKey(replicaOf(cluster, wrongId).store);
+    damageForGood(replicaOf(cluster, wrongId));
     runForASecond();
     runForASecond();
     expect([leaders(cluster), disputed(cluster)]).toEqual([[0], [2]]);
@@ -224,8 +193,6 @@ describe('a tie between the leader 0 and the follower 2, while replica 1 lags be
   });
 });
 
-const COMPACTING = { snapshotEverySlots: 4, keepSlots: 2 };
-
 it('a replica keeps its baseline only while there is room', () => {
   const { cluster, runForASecond } = startCluster(3, COMPACTING);
   const follower = replicaOf(cluster, 1);
@@ -245,7 +212,7 @@ describe('replica 1 copies the state of the leader 0 before replica 2 has compar
   function copied(...wrongIds: number[]) {
     const started = startCluster(3, COMPACTING);
     const { cluster, runForASecond } = started;
-    for (const id of wrongIds) addStrayKey(replicaOf(cluster, id).store);
+    for (const id of wrongIds) damageForGood(replicaOf(cluster, id));
     cluster.route = (envelope) => ('state' in envelope.message ? null : isolate(1)(envelope));
     runForASecond();
     runOnly(cluster, 0, 1);

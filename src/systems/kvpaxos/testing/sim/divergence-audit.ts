@@ -53,6 +53,8 @@ export class DivergenceAudit {
   readonly #contested = new Set<number>();
   /** The replicas that have the wrong state, and have seen that the leader or a majority differs. */
   readonly #warned = new Set<number>();
+  /** Whether each replica was contested after its previous step. */
+  readonly #wasContested = new Map<number, boolean>();
   readonly #comparisons = new Map<number, StateComparison | null>();
 
   constructor(world: World, replicas: readonly (Replica | undefined)[]) {
@@ -80,6 +82,7 @@ export class DivergenceAudit {
       if (isMismatch || isDiverged) this.#warned.add(id);
     }
     this.#comparisons.set(id, comparison);
+    this.#wasContested.set(id, isContested(replica));
     if (isContested(replica) && !isDiverged && this.#isTied())
       markDisrupted(this.#world, this.#world.nowMs);
   }
@@ -93,7 +96,8 @@ export class DivergenceAudit {
 
   /**
    * Returns whether a dispute is open and the healed voters cannot settle it: too few of them have
-   * computed the right state independently, or can still get the commands to do so.
+   * computed the right state independently, or can still get the commands to do so. A settled
+   * dispute counts only if no voter in service can get the right state any longer.
    */
   #isTied(): boolean {
     const { nodes, healedQuorum } = this.#world;
@@ -106,8 +110,10 @@ export class DivergenceAudit {
       );
     const { length } = configuration.voters;
     if (length === 1) return voters.some(({ disputedSlot }) => disputedSlot !== null);
-    if (!voters.some((voter) => isContested(voter) && !voter.isDiverged)) return false;
+    if (!voters.some(isContested)) return false;
     const witnesses = voters.filter((voter) => !isWrong(voter) && canCatchUp(voter, voters));
+    if (voters.every((voter) => voter.isDiverged || !isContested(voter)))
+      return witnesses.every(({ isDiverged }) => isDiverged);
     const sourceOf = (id: ReplicaId): ReplicaId | undefined => {
       const voter = voters.find((each) => each.id === id);
       return voter?.copy?.source ?? voter?.id;
@@ -133,8 +139,8 @@ export class DivergenceAudit {
   #violationOf(replica: Replica, effects: readonly Effect[]): string | null {
     const { id, isDiverged } = replica;
     if (!this.#affected.has(id)) {
-      if (isDiverged) return 'is out of service although its state is right';
-      if (isWrong(replica) && isContested(replica))
+      if (isDiverged && !isWrong(replica)) return 'is out of service although its state is right';
+      if (isWrong(replica) && this.#wasContested.get(id) === true)
         return 'replaces its right state with the wrong one during a dispute';
     }
     if (this.#warned.has(id) && effects.some(({ kind }) => kind === 'lead'))
