@@ -16,6 +16,7 @@ import {
   DOWN_MS,
   firstNodes,
   takesDown,
+  withinDownLimit,
 } from '../generate/stage.ts';
 import type { Script } from '../generate/steady-load.ts';
 import { finalRestart, MANY_WRITES, partsOfScript, WARM_MS } from '../generate/steady-load.ts';
@@ -211,7 +212,7 @@ function sequencesOf(settings: CaseSettings): Row[] {
   const lag = outage(1, 0, IDLE_MS).at(-1);
   if (servers > 2 && lag !== undefined)
     add(scopeOf(1), `${lag.kind} during many writes`, () => ({
-      faults: [lag, ...outage(0, IDLE_MS + outageMs, outageMs).slice(0, 1)],
+      faults: withinDownLimit(stage, [lag, ...outage(0, IDLE_MS + outageMs, outageMs).slice(0, 1)]),
       writes: MANY_WRITES,
     }));
   for (const target of targets) {

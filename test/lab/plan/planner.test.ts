@@ -93,12 +93,20 @@ it('the opening table has each fault on each scope', { tags: 'slow' }, async () 
       );
 });
 
-it('a cluster that fails the trial restart loses only a minority, and the plan says so', async () => {
-  const { scenarios, planner } = await plan(8, { nodesDownMax: undefined, faults: ['crash'] });
-  for (const scenario of [...scenarios('opening'), ...scenarios('storm')])
-    expect(crashedIn(scenario).size).toBeLessThan(2);
-  expect(planner.coverage().gaps.join()).toContain('nodesDownMax');
-});
+it(
+  'a cluster that fails the trial restart loses only a minority, and the plan says so',
+  { tags: 'slow' },
+  async () => {
+    const { scenarios, planner } = await plan(
+      20,
+      { nodesDownMax: undefined, faults: ['crash'] },
+      'live',
+    );
+    for (const scenario of [...scenarios('opening'), ...scenarios('storm')])
+      expect(crashedIn(scenario).size).toBeLessThan(2);
+    expect(planner.coverage().gaps.join()).toContain('nodesDownMax');
+  },
+);
 
 describe('storms', () => {
   it('mix different subsets of the enabled faults', { tags: 'slow' }, async () => {
