@@ -172,7 +172,8 @@ function singleNodeClients(
   { write, read }: { readonly write: NextOperation; readonly read: NextOperation },
   { kind, atMs, forMs }: Fault,
 ): ClientPlan[] {
-  const [duringFaultMs, healedMs] = [atMs + SETTLE_MS, atMs + forMs + 1];
+  const duringFaultMs = atMs + SETTLE_MS;
+  const healedMs = Math.max(atMs + forMs + 1, duringFaultMs + SETTLE_MS);
   const during = (fromMs: number, toMs: number, next: NextOperation) => ({
     ...next(fromMs),
     span: { fromMs, toMs },

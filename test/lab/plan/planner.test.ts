@@ -6,6 +6,7 @@ import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/index.ts';
 import { DEFAULT_LIMITS, defineSystem, fc, fresh } from '../../../src/index.ts';
 import { CRASH_KINDS, targetOf } from '../../../src/lab/faults/fault.ts';
+import { newDice } from '../../../src/lab/generate/dice.ts';
 import { generateScenario, newGenerator } from '../../../src/lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import type { Step } from '../../../src/lab/plan/observation.ts';
@@ -14,6 +15,7 @@ import type { PlannedCase } from '../../../src/lab/plan/planner.ts';
 import { plannerFor } from '../../../src/lab/plan/prepare.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
 import { PROCESS_FAULTS } from '../../../src/systems/process/definition.ts';
+import { assertSupported } from '../../../src/systems/process/run.ts';
 import { operationsIn } from '../../../src/systems/shared/probes.ts';
 
 const node = { entry: 'server.mjs' };
@@ -107,6 +109,22 @@ it(
     expect(planner.coverage().gaps.join()).toContain('nodesDownMax');
   },
 );
+
+it.each([
+  { nodes: 1, leader: undefined },
+  { nodes: 2, failover: () => null, failoverMs: 0.5, roles: { db: { node } } },
+])('every variation of a case is a valid scenario, with %j', { tags: 'slow' }, async (options) => {
+  const { cases, planner } = await plan(50, { faults: PROCESS_FAULTS, ...options }, 'live');
+  const entries = [
+    ...cases.flatMap(({ entry }) => entry ?? []),
+    ...planner.settings.storms.slice(-10),
+  ];
+  for (const [nth, entry] of entries.entries()) {
+    const scenario = entry.scenario(newDice(1, nth));
+    assertSupported(scenario);
+    expect(parseScenario(formatScenario(scenario), 'case.json')).toEqual(scenario);
+  }
+});
 
 describe('storms', () => {
   it('mix different subsets of the enabled faults', { tags: 'slow' }, async () => {
