@@ -207,3 +207,11 @@ it('ZeroMQ drops a connection whose data outlasts tcpMaxRetransmitTimeout', asyn
   );
   expect(results[1]).toBeCloseTo(700, -1);
 });
+
+it('a reset during the TCP handshake refuses the connection', async () => {
+  const faults = [
+    ...partition({ kind: 'one-way', target: 0, direction: 'in' }, 'hold').faults,
+    { kind: 'partition', atMs: 500, forMs: 100, shape: ISOLATE, connections: 'reset' },
+  ];
+  expect((await runAgents([[200, 'connect']], { faults })).results).toEqual(['ECONNREFUSED']);
+});

@@ -106,6 +106,8 @@ export class Connection {
   /** The event in which the retransmission of the oldest packet gives up. */
   #lastAttempt: Event | null = null;
   #connectTimeout: Event | null = null;
+  /** Ends the attempt to connect. Null once it has ended. */
+  #endDial: ((error: ConnectError | null) => void) | null = null;
   #hasGivenUp = false;
   /** Whether this end disappeared without telling its peer. */
   #hasVanished = false;
@@ -152,13 +154,15 @@ export class Connection {
     aimAt(network.destinationOf(host));
     client.destinations = [client.remoteIp];
     const recordResult = process.environment.recorder?.connect(process, machine);
+    client.#endDial = (error) => {
+      client.#endDial = null;
+      if (client.isClosed) return;
+      if (error !== null) client.close();
+      recordResult?.(error);
+      onResult(error);
+    };
     const report = (error: ConnectError | null, afterMs: number): Event =>
-      world.schedule(world.nowMs + afterMs, process, () => {
-        if (client.isClosed) return;
-        if (error !== null) client.close();
-        recordResult?.(error);
-        onResult(error);
-      });
+      world.schedule(world.nowMs + afterMs, process, () => client.#endDial?.(error));
     client.#connectTimeout = report('ETIMEDOUT', GIVE_UP_MS.connect);
     client.#enqueue(() => {
       const ip = client.destinations.find((one) => network.listenerFor(machine, address, one));
@@ -337,6 +341,7 @@ export class Connection {
     if (sent) this.process.afterCall('send', sent.stack, { request: sent.request, reply: true });
     world.schedule(world.nowMs, this.process, () => {
       if (this.isClosed) return;
+      if (segment === 'reset' && this.#endDial !== null) return this.#endDial('ECONNREFUSED');
       if (typeof segment !== 'string') this.#bytes.delivered += sizeOf(segment);
       else if (segment !== 'end') this.close(segment === 'reset' ? null : 'reset');
       this.onSegment(segment);
