@@ -21,7 +21,7 @@ it.skipIf(missing('zookeeper')).each([
     const { findings, verdicts, unknowns } = await runCampaign({
       system,
       seed: 1,
-      casesMax: 2,
+      casesMax: 3,
       findingsMax: 1,
       shrink: false,
       limits,
