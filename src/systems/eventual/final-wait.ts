@@ -10,6 +10,9 @@ const PAUSE = { minMs: 100, factor: 3 } as const;
 /** Results that change more often than this are assumed never to settle. */
 const CHANGES_MAX = { base: 100, perOperation: 10 } as const;
 
+/** After a power loss, each pooled connection of a client fails once. These limits outlast a pool. */
+const ERROR_RETRIES = { count: 32, withinMs: 1000 } as const;
+
 /** A timer of more than a day usually just keeps a process alive. */
 const TIMER = { maxMs: 86_400_000, periods: 2.5 } as const;
 
@@ -48,6 +51,7 @@ export class FinalWait {
   readonly #seen = new Set<string>();
   #changedMs = 0;
   #changesLeft = 0;
+  #errorRetries = 0;
 
   /** `configuredMs` is the definition's `settleMs`. */
   constructor(host: SettlingHost, configuredMs: number | undefined) {
@@ -86,6 +90,13 @@ export class FinalWait {
     }
     this.#seen.add(text);
     this.quietMs = Math.max(0, startMs - this.#changedMs);
+  }
+
+  /** Counts an error at the end of a wait of `neededMs`, and returns whether to try once more. */
+  retriesError(neededMs: number): boolean {
+    this.#errorRetries++;
+    const { count, withinMs } = ERROR_RETRIES;
+    return this.#errorRetries <= count && this.quietMs < neededMs + withinMs;
   }
 
   /** Returns the pause before the next round of a wait that needs `neededMs` without a change. */

@@ -114,7 +114,7 @@ export class SettlingPhase {
       const gap = this.#findMissingEvidence(view);
       const isComplete = isCorrect && (gap === null || !view.writes.some(isAcknowledged));
       const neededMs = isComplete ? this.#stableMs : wait.fullMs();
-      if (wait.quietMs >= neededMs) {
+      if (wait.quietMs >= neededMs && (failure === null || !wait.retriesError(neededMs))) {
         this.#decide(
           statuses.map((status) => status ?? gap),
           neededMs,

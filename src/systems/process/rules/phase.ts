@@ -117,7 +117,8 @@ export class RulePhase {
       const neededMs = wait.fullMs(violation === undefined ? 1 : backlog);
       if (wait.quietMs >= neededMs) {
         if (violation !== undefined) return this.#judge(violation, neededMs);
-        return error === undefined ? null : { undecided: describeError(error) };
+        if (error === undefined) return null;
+        if (!wait.retriesError(neededMs)) return { undecided: describeError(error) };
       }
       const current = violation ? describeViolation(violation) : error && describeError(error);
       suspicion = current ?? suspicion;
