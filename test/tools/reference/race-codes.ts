@@ -32,7 +32,7 @@ const toSentence = (template: string): string =>
 export const raceCodesPage = (): string =>
   paragraphs(
     '# Outcome codes of `race`',
-    'A result and an `InconclusiveError` list what the test left unchecked in `unchecked`. Each entry has a `code`, a `message` and an `effect`. This page groups the codes by effect. See also the [race reference](race-reference.md).',
+    'A result and an `InconclusiveError` list the omitted checks in `unchecked`. Each entry has a `code`, a `message` and an `effect`. This page groups the codes by effect. See also the [race reference](race-reference.md).',
     ...(Object.keys(CODES) as Effect[]).map((effect) =>
       section(
         `## ${code(effect)}`,

@@ -46,7 +46,7 @@ export class AcceptedDamage {
   }
 
   /**
-   * Lets an entry of version 0.5, which names no damage, cover what its replay shows. Returns false
+   * Lets an entry of version 0.5, which names no damage, cover that of its replay. Returns false
    * if the code now does a harm that the entry did not stand for.
    */
   addShown(index: number, { harm, damage }: Damage, { history }: Run): boolean {

@@ -130,7 +130,7 @@ export class Triage {
     return { ...failure, ...callsOf(failure.run), harm, damage, runNumber };
   }
 
-  /** Returns null if the findings, or what the oracle has learned since, account for a failure. */
+  /** Returns null if the findings, or newly learned variations, account for a failure. */
   async #reassess({ run, runNumber }: Suspect): Promise<Suspect | null> {
     const fault = await this.#runner.check(run);
     if (fault === null) await this.#warnIfExempted(run);

@@ -75,7 +75,7 @@ export class SharedClock {
   isShared = false;
   /** Whether the application has skipped time in any run. */
   hasSkipped = false;
-  /** The number of runs that needed to wait for longer than `waitMsMax`, and went on with a lead instead. */
+  /** The number of runs that needed to wait for longer than `waitMsMax`, and ran ahead of the server instead. */
   abandonedWaits = 0;
   /** The real time that all runs have spent waiting. */
   waitedMs = 0;
