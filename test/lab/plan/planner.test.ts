@@ -197,3 +197,11 @@ it('a worker crashes twice at a request, and pauses briefly at its reply', async
     { afterMs: 0, operation: { kind: 'put' } },
   ]);
 });
+
+it('the shortest variation of a fault on one node keeps its spans in order', async () => {
+  const { cases } = await plan(1, { nodes: 1, leader: undefined });
+  const dice = { ...newDice(1, 0), oneOf: <T>(...choices: readonly T[]) => choices[0] as T };
+  const scenario = cases[0]?.entry?.scenario(dice) as Scenario;
+  expect(scenario.faults).toMatchObject([{ forMs: 30 }]);
+  expect(() => assertSupported(scenario)).not.toThrow();
+});
