@@ -4,7 +4,7 @@
 // Usage: node cluster-server.mjs HTTP_PORT PEER_PORT DIRECTORY ENDPOINT_OF_EVERY_NODE...
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { Dealer, Router } from 'zeromq';
@@ -13,6 +13,7 @@ const [httpPort, peerPort, directory, ...endpoints] = process.argv.slice(2);
 const MAJORITY_TIMEOUT_MS = 200;
 
 const file = `${directory}/entries.json`;
+const folder = openSync(directory);
 const entries = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 const entryOf = (key) => entries[key] ?? { value: null, version: 0, writer: '' };
 const compare = (a, b) => a.version - b.version || a.writer.localeCompare(b.writer);
@@ -21,6 +22,7 @@ function store(key, entry) {
   if (compare(entry, entryOf(key)) <= 0) return;
   writeFileSync(`${file}.new`, JSON.stringify({ ...entries, [key]: entry }), { flush: true });
   renameSync(`${file}.new`, file);
+  fsyncSync(folder); // Without this, a power loss can undo the rename.
   entries[key] = entry;
 }
 

@@ -1,17 +1,19 @@
 // A job queue in a file. It hands a job out again unless a worker acknowledges it within 30 seconds.
 // It also stores the results of the jobs.
 
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 
 const VISIBILITY_MS = 30_000;
 const [port, dir] = process.argv.slice(2);
 const file = `${dir}/queue.json`;
+const folder = openSync(dir);
 const state = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : { jobs: [], results: [] };
 
 function save(changes) {
   writeFileSync(`${file}.new`, JSON.stringify(Object.assign(state, changes)), { flush: true });
   renameSync(`${file}.new`, file);
+  fsyncSync(folder); // Without this, a power loss can undo the rename.
 }
 
 const actions = {

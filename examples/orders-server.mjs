@@ -1,6 +1,6 @@
 // A shop that stores its orders in a file, and charges and refunds them in the background.
 
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,12 +10,14 @@ const FINISH_CHARGES = false;
 
 const [port, dir, provider] = process.argv.slice(2);
 const file = `${dir}/orders.json`;
+const folder = openSync(dir);
 const orders = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 
 function save(id, changes) {
   orders[id] = { ...orders[id], ...changes };
   writeFileSync(`${file}.new`, JSON.stringify(orders), { flush: true });
   renameSync(`${file}.new`, file);
+  fsyncSync(folder); // Without this, a power loss can undo the rename.
 }
 
 function nextPayment({ canceled, charge, refund }) {

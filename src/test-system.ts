@@ -343,7 +343,7 @@ export async function testSystem(
   const partial = describePartialPass({ ...result, allowInconclusive: options.allowInconclusive });
   if (partial !== null)
     process.emitWarning(
-      `testSystem: ${system.name}: ${partial}. Use \`until: 'plan'\` in place of other limits`,
+      `testSystem: ${system.name}: ${partial}. ${result.evidence?.plan ? "Use `until: 'plan'` in place of other limits" : 'Run more cases'}`,
       'LinlabWarning',
     );
   for (const gap of result.evidence?.plan?.gaps.slice(0, 3) ?? [])

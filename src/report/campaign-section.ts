@@ -2,7 +2,7 @@
 // statistics.
 
 import { formatDecimal } from '../base/numbers.ts';
-import { describeUncovered } from '../lab/campaign/reach.ts';
+import { describeExits, describeUncovered } from '../lab/campaign/reach.ts';
 import {
   corpusResultsWith,
   campaignVerdict,
@@ -151,11 +151,14 @@ function renderEvidence(campaign: CampaignSummary): Markup {
   const items = describeGaps(campaign).map((gap) => html`<li>${escapeInvisible(gap)}</li>`);
   if (items.length === 0) {
     if (evidence === undefined || verdicts.violation > 0) return NOTHING;
+    const exits = describeExits(evidence.reach).map(
+      (exit) => html`<p class="note">${escapeInvisible(exit)}</p>`,
+    );
     const uncovered = describeUncovered(evidence).map(
       (item) => html`<p class="note">Not covered: ${escapeInvisible(item)}.</p>`,
     );
     return html`<p class="note">Evidence: ${describeEvidence(evidence)}.</p>
-      ${uncovered}`;
+      ${exits} ${uncovered}`;
   }
   return html`<p class="note">This campaign is inconclusive:</p>
     <ul>

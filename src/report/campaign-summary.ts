@@ -93,6 +93,8 @@ export interface UnknownCaseSummary {
   readonly case: number;
   readonly why: string;
   readonly command: string;
+  /** The saved logs and data directories of the nodes, as paths relative to the page. Default: none. */
+  readonly nodeFiles?: readonly string[];
 }
 
 export interface CampaignFinding {

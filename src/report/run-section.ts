@@ -6,6 +6,7 @@ import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts'
 import { splitExplanation } from '../lab/narrative/transactions.ts';
 import { summarizeVerdict } from '../lab/narrative/summary.ts';
 import { buildNarrative, explainViolation } from '../lab/narrative/narrative.ts';
+import { describeLosses } from '../lab/narrative/untraced.ts';
 import { latencyMarkup } from './charts/latency.ts';
 import { embedRunData } from './data-script.ts';
 import { guaranteesMarkup } from './guarantees-section.ts';
@@ -46,6 +47,8 @@ export interface RunReportOptions {
   readonly sound?: RunRecord;
   /** The source of replica states for the step-by-step view. Default: the view is omitted. */
   readonly states?: ReplicaStateSource;
+  /** The saved logs and data directories of the nodes, as paths relative to the page. Default: none. */
+  readonly nodeFiles?: readonly string[];
 }
 
 /** A label and its value in a report's metadata list. */
@@ -80,6 +83,17 @@ export function commandBox(command: string): Markup {
   return html`<p class="command">
     <code>${spans}</code><button type="button" class="copy">Copy</button>
   </p>`;
+}
+
+export function nodeFileLinks(paths: readonly string[] = []): Markup {
+  if (paths.length === 0) return NOTHING;
+  const links = paths.map((path, index) => {
+    const address = path.split('/').map(encodeURIComponent).join('/');
+    return html`${index === 0 ? '' : ', '}<a href="${address}"
+        >${path.replace(/^.*\/(?=.)/, '')}</a
+      >`;
+  });
+  return html`<p class="note">Logs and data of the nodes: ${links}</p>`;
 }
 
 /**
@@ -173,7 +187,7 @@ function explainUnknownVerdict({ isCutShort, undecided }: ReportedRun): string {
  * for it.
  */
 function renderCause(record: ReportedRun): Markup {
-  const lines = explainViolation(record);
+  const lines = [...explainViolation(record), ...describeLosses(record)];
   if (lines.length === 0) return NOTHING;
   return html`<ul class="why">
     ${lines.map((line) => html`<li>${escapeInvisible(line)}</li>`)}
@@ -410,7 +424,7 @@ export function runSection(
     <div class="told">
       ${record.cause ? NOTHING : renderNarrative(buildNarrative(record, narrativeLineLimit(record)))}
       <h2>Reproduce</h2>
-      ${commandBox(extra.command)}
+      ${commandBox(extra.command)} ${nodeFileLinks(extra.nodeFiles)}
     </div>
     <div class="known">${ruleMarkup(record, extra, views, run)}</div>
   </div>`;

@@ -30,6 +30,10 @@ export const evidenceSchema = z
         timers: counts.describe('For each line that set a timer, 1 if the timer fired.'),
         idleMs: count('The longest idle period.'),
         unobserved: z.array(z.string()).readonly().describe('What the host could not observe.'),
+        exits: z
+          .record(z.string(), z.string())
+          .optional()
+          .describe('The error of each exit after which a node was restarted.'),
       })
       .optional()
       .describe('The crash points and timers of servers.'),

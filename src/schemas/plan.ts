@@ -1,7 +1,7 @@
 // Schemas for a campaign's plan: how much of it ran, and the observations from which it grew.
 
 import * as z from 'zod';
-import { crashPointSchema, diskLossSchema } from '../lab/faults/server-faults.ts';
+import { crashPointSchema, tornStateSchema } from '../lab/faults/server-faults.ts';
 import { PHASES } from '../lab/plan/observation.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 
@@ -31,7 +31,7 @@ const stepSchema = z.strictObject({
   operations: count('Operations that had started.'),
   shape: z.string(),
   request: z.strictObject({ peer: count('The receiver.'), label: z.string() }).optional(),
-  lost: diskLossSchema.optional(),
+  lost: tornStateSchema.optional(),
 });
 
 export const observationSchema = z.strictObject({

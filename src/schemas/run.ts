@@ -35,7 +35,11 @@ const failureSchema = z.discriminatedUnion('kind', [
     id: invariantId,
     ...locationFields,
   }),
-  z.strictObject({ kind: z.literal('crash'), ...locationFields }),
+  z.strictObject({
+    kind: z.literal('crash'),
+    ...locationFields,
+    isRestarted: z.exactOptional(z.literal(true)).describe('The server was restarted.'),
+  }),
   z.strictObject({
     kind: z.literal('liveness'),
     atMs: locationFields.atMs,
@@ -110,6 +114,7 @@ const periodSchema = z.strictObject({
     .describe('End time in milliseconds, or null if the fault lasted until the end of the run.'),
   replica: z.exactOptional(count('Replica that the fault affected.').nullable()),
   point: z.exactOptional(crashPointSchema).describe('System call after which the node crashed.'),
+  losses: z.exactOptional(z.array(z.string())).describe("What the fault did to the node's files."),
 });
 
 const logLineSchema = z.strictObject({
@@ -231,7 +236,7 @@ const MULTILINE_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Serializes a run record as JSON, with one line per field, history event and trace step. */
-export function formatRun(record: RunRecord): string {
+export function formatRun({ nodeFiles: _, ...record }: RunRecord): string {
   const lines = Object.entries(record).map(([key, value]: [string, unknown]) => {
     const isMultiline = MULTILINE_FIELDS.has(key) && Array.isArray(value);
     if (!isMultiline || value.length === 0) return `  "${key}": ${JSON.stringify(value)}`;

@@ -26,7 +26,9 @@ export function serverSystem(definition: ProcessDefinition): SystemUnderTest {
   const live = processSystem(definition);
   if (nodeRolesOf(definition).some(({ node, database }) => (node ?? database) === undefined))
     return live;
-  const faults = definition.faults ?? [...new Set<FaultKind>([...live.faults, 'silent-crash'])];
+  const faults = definition.faults
+    ? live.faults
+    : [...new Set<FaultKind>([...live.faults, 'silent-crash'])];
   const hasPeers = nodeRolesOf(definition).length > 1;
   const simulatedFaults = faults.filter((kind) => hasPeers || !PEER_FAULTS.includes(kind));
   let needsNamespaces = false;

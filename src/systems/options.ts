@@ -44,6 +44,7 @@ export const PROCESS_OPTIONS: readonly string[] = Object.keys({
   failoverMs: true,
   failover: true,
   nodesDownMax: true,
+  customFaults: true,
   reset: true,
   guarantees: true,
   settleMs: true,

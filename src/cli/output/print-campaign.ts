@@ -1,7 +1,7 @@
 // Prints a campaign's result as text.
 
 import { pluralize, formatDecimal } from '../../base/numbers.ts';
-import { describeUncovered } from '../../lab/campaign/reach.ts';
+import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
 import {
   corpusResultsWith,
   campaignVerdict,
@@ -164,7 +164,9 @@ function printEvidence(io: Io, output: CampaignOutput): void {
   const { evidence, verdicts, allowInconclusive = false } = output;
   if (verdicts.violation > 0) return;
   if (evidence !== undefined) print(io, `  evidence: ${describeEvidence(evidence)}`);
-  if (describePartialPass(output) !== null)
+  for (const exit of describeExits(evidence?.reach).slice(0, GAPS_MAX))
+    print(io, `  note: ${exit}`);
+  if (evidence?.plan && describePartialPass(output) !== null)
     print(io, '  to finish the plan, use --until plan in place of other limits');
   for (const item of evidence ? describeUncovered(evidence).slice(0, GAPS_MAX) : [])
     print(io, `  not covered: ${item}`);

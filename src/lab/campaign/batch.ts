@@ -310,7 +310,7 @@ export async function executeBatch(
       const assigned = plans?.[position]?.assigned;
       const outcome = await running.execute(scenario, {
         hash: false,
-        ...(assigned && { callSites: assigned.isProbe }),
+        ...(assigned && { callSites: assigned.isProbe, keepsFiles: true }),
       });
       if (assigned)
         feedback = {

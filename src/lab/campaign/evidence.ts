@@ -1,6 +1,7 @@
 // Counts the evidence behind a campaign's verdict: completed operations, overlaps and applied faults.
 
 import { kvModel } from 'linlab/porcupine';
+import { listedKindOf } from '../faults/fault.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { SystemUnderTest } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -53,7 +54,7 @@ export interface Evidence {
   readonly plan?: PlanCoverage | undefined;
 }
 
-const zeros = (names: readonly string[]): Counts =>
+export const zeros = (names: readonly string[]): Counts =>
   Object.fromEntries(names.map((name) => [name, 0]));
 
 /** Returns zero counts for every operation type and fault that a system declares. */
@@ -89,7 +90,8 @@ function faultEvidence(
   scenario: Scenario,
   { faultPeriods, ineffectiveFaults = [] }: RunOutcome,
 ): Pick<Evidence, 'faults' | 'ineffectiveFaults'> {
-  const kindOf = (fault: number): string => scenario.faults[fault]?.kind ?? 'unknown';
+  const kinds = scenario.faults.map(listedKindOf);
+  const kindOf = (fault: number): string => kinds[fault] ?? 'unknown';
   const faults: Record<string, number> = {};
   for (const { fault } of faultPeriods) {
     if (!ineffectiveFaults.some((miss) => miss.fault === fault))

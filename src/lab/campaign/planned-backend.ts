@@ -10,14 +10,16 @@ import { rowOf } from '../plan/planner.ts';
 import type { Backend } from './backend.ts';
 import type { BatchResult } from './batch.ts';
 import type { Evidence } from './evidence.ts';
+import { zeros } from './evidence.ts';
 
 /** Real servers have no plan that could be finished, so they report only its gaps. */
-export const planEvidence = (planner: Planner): Pick<Evidence, 'plan' | 'reach'> => {
-  const { hasProbes, gaps } = planner.settings;
-  if (hasProbes) return { plan: planner.coverage() };
+export const planEvidence = (planner: Planner): Pick<Evidence, 'faults' | 'plan' | 'reach'> => {
+  const { hasProbes, gaps, stage } = planner.settings;
+  const faults = zeros(stage.faults);
+  if (hasProbes) return { faults, plan: planner.coverage() };
   return gaps.length === 0
-    ? {}
-    : { reach: { crashPoints: {}, timers: {}, idleMs: 0, unobserved: gaps } };
+    ? { faults }
+    : { faults, reach: { crashPoints: {}, timers: {}, idleMs: 0, unobserved: gaps } };
 };
 
 interface Settings {

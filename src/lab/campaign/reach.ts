@@ -1,6 +1,7 @@
 // Tracks the crash points and timers that a campaign on servers has seen, and which of them it covered.
 
 import { describeCrashPoint } from '../faults/server-faults.ts';
+import type { Activity } from '../run/activity.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Counts } from './counts.ts';
@@ -18,6 +19,8 @@ export interface Reach {
   readonly idleMs: number;
   /** Gaps in the host's coverage. */
   readonly unobserved: readonly string[];
+  /** The error of each exit after which a node was restarted. Default: none. */
+  readonly exits?: Activity['exits'];
 }
 
 export function reachOf(
@@ -42,6 +45,7 @@ export function reachOf(
     ),
     idleMs: Math.max(0, ...started.map(({ kind, forMs }) => (kind === 'idle' ? forMs : 0))),
     unobserved: activity.unobserved,
+    ...(activity.exits && { exits: activity.exits }),
   };
 }
 
@@ -54,7 +58,10 @@ const largestOf = (left: Counts, right: Counts): Counts =>
 
 export function addReach(left?: Reach, right?: Reach): Reach | undefined {
   if (left === undefined || right === undefined) return left ?? right;
+  // The order makes the merged error independent of the order of the cases.
+  const exits = [left, right].flatMap((reach) => Object.entries(reach.exits ?? {})).sort();
   return {
+    ...(exits.length > 0 && { exits: Object.fromEntries(exits) }),
     crashPoints: largestOf(left.crashPoints, right.crashPoints),
     timers: largestOf(left.timers, right.timers),
     idleMs: Math.max(left.idleMs, right.idleMs),
@@ -62,7 +69,7 @@ export function addReach(left?: Reach, right?: Reach): Reach | undefined {
   };
 }
 
-const missingIn = (counts: Counts): string[] =>
+export const missingIn = (counts: Counts): string[] =>
   Object.keys(counts).filter((name) => counts[name] === 0);
 
 /** Returns phrases such as `7 of 9 crash points tried`. */
@@ -82,6 +89,12 @@ export function describeReach(
     ...(idleMs === 0 ? [] : [`idle for up to ${Math.round(idleMs / 1000).toLocaleString('en')} s`]),
   ];
 }
+
+/** Returns a sentence for each kind of exit that a pass includes, because a supervisor hides such exits. */
+export const describeExits = (reach: Reach | undefined): string[] =>
+  Object.entries(reach?.exits ?? {}).map(
+    ([exit, error]) => `${exit} and was restarted${error && `: ${error}`}`,
+  );
 
 const LISTED_MAX = 3;
 

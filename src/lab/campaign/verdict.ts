@@ -1,7 +1,9 @@
 // Decides whether a campaign passed. Exit codes, errors and reports only display this decision.
 
+import { joinWithAnd } from '../faults/describe.ts';
 import type { Verdict } from '../run/check-run.ts';
 import type { Assessment } from './inconclusive.ts';
+import { missingIn } from './reach.ts';
 import { describePlanShare, describeTimeLeft, isPlanFinished } from '../plan/coverage.ts';
 
 interface ScenarioVerdict {
@@ -71,14 +73,19 @@ export function campaignVerdict(
 
 /**
  * Returns a phrase such as `partial pass: 40 of 95 planned cases ran, about 20 s to finish`, or null
- * unless the campaign passed before the end of its plan. Such a campaign still counts as a pass.
+ * unless the campaign passed before the end of its plan. Real servers have no plan to finish, so they
+ * need to have had each enabled fault. A partial pass still counts as a pass.
  */
 export function describePartialPass(
   campaign: CampaignFacts & { readonly cases: number; readonly casesPerSecond: number },
 ): string | null {
-  const plan = campaign.evidence?.plan;
-  if (plan === undefined || isPlanFinished(plan) || campaignVerdict(campaign) !== 'linearizable')
-    return null;
+  const { plan, reach, faults = {} } = campaign.evidence ?? {};
+  if (campaignVerdict(campaign) !== 'linearizable') return null;
+  if (plan === undefined) {
+    const missing = reach === undefined ? [] : missingIn(faults);
+    return missing.length === 0 ? null : `partial pass: never applied ${joinWithAnd(missing)}`;
+  }
+  if (isPlanFinished(plan)) return null;
   const timeLeft = describeTimeLeft(plan, campaign.cases / campaign.casesPerSecond);
   return `partial pass: ${describePlanShare(plan)}${timeLeft === null ? '' : `, ${timeLeft}`}`;
 }

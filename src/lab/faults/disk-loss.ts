@@ -1,7 +1,7 @@
 // Enumerates the states in which a power loss can leave a disk. A disk writes each sector atomically,
 // and in any order. The file system keeps a prefix of appended data, and of directory changes.
 
-import type { DiskLoss } from './fault.ts';
+import type { DiskLoss, DiskModel } from './fault.ts';
 
 /** The data on a node's disk that a power loss could destroy. */
 export interface Unsynced {
@@ -10,6 +10,8 @@ export interface Unsynced {
   /** The files with unsynced sectors, oldest first. `overwrites` is false if a file has only grown. */
   readonly files: readonly { readonly sectors: number; readonly overwrites: boolean }[];
 }
+
+export type TornState = DiskLoss & Pick<DiskModel, 'zeros'>;
 
 /** A write of up to 4 KiB is cut at every sector. A longer one is cut at this many, evenly spaced. */
 const CUTS_MAX = 8;
@@ -36,12 +38,16 @@ function sectorLossesOf({ files }: Unsynced): DiskLoss[] {
   return total === 0 ? [] : [[0, total] as const, ...ranges].map((sectors) => ({ sectors }));
 }
 
-function lossesOf(unsynced: Unsynced): DiskLoss[] {
+function lossesOf(unsynced: Unsynced): TornState[] {
   const losses = sectorLossesOf(unsynced);
   const undone = cutsUpTo(unsynced.changes).flatMap((changes) =>
     [{}, ...losses.slice(0, 1)].map((loss) => ({ changes, ...loss })),
   );
-  return [...losses, ...undone];
+  // A tail of zeros may follow a whole record, or a part of one.
+  const { files } = unsynced;
+  const hasAppend = files.some(({ overwrites }) => !overwrites);
+  const zeroed = hasAppend ? losses.slice(0, files.length === 1 ? 2 : 1) : [];
+  return [...losses, ...zeroed.map((loss) => ({ ...loss, zeros: true as const })), ...undone];
 }
 
 /** Calls of the same shape permit the same kinds of damage. */
@@ -56,7 +62,7 @@ function shapeOf({ changes, files }: Unsynced): string {
  */
 export function tornStatesOf(
   states: readonly Unsynced[],
-): { readonly occurrence: number; readonly lost: DiskLoss }[] {
+): { readonly occurrence: number; readonly lost: TornState }[] {
   const shapes = new Set<string>();
   return states.flatMap((unsynced, occurrence) => {
     if (shapes.has(shapeOf(unsynced))) return [];

@@ -160,6 +160,14 @@ export interface DiskLoss {
   readonly sectors?: readonly [from: number, to: number];
 }
 
+/** The behavior of a server's file system at a power loss. Releases up to 0.5.0 modeled neither of these. */
+export interface DiskModel {
+  /** Files keep their size, so a lost append leaves a tail of zeros. All directory changes then survive. */
+  readonly zeros?: true;
+  /** For `tear`: an `fdatasync` that only stored overwritten data has not made directory changes durable. */
+  readonly strict?: true;
+}
+
 interface PointField {
   /**
    * For servers: the fault waits from `atMs` until the target has made this system call. If the call
@@ -188,9 +196,14 @@ export interface Faults {
     readonly silent?: true;
     readonly seed?: number;
     readonly lost?: DiskLoss;
-  } & CrashFields;
+  } & DiskModel &
+    CrashFields;
   /** A silent `tear` that keeps renames and all other changes to directories. */
-  readonly 'power-loss': { readonly seed?: number; readonly lost?: DiskLoss } & CrashFields;
+  readonly 'power-loss': { readonly seed?: number; readonly lost?: DiskLoss } & Pick<
+    DiskModel,
+    'zeros'
+  > &
+    CrashFields;
   /** A server's machine stops without closing its connections. Its completed writes survive. */
   readonly 'silent-crash': CrashFields;
   /** A server receives SIGTERM, and starts again once it has exited and the fault has ended. */
@@ -209,6 +222,8 @@ export interface Faults {
     PointField;
   /** A server stops reading from its connections, and the senders' buffers are full. */
   readonly 'slow-reader': ReplicaFaultFields;
+  /** An action from the `customFaults` of a server's definition. Its `undo` runs when the fault ends. */
+  readonly custom: { readonly name: string } & ReplicaFaultFields;
   /** Clients start no operation, while the servers keep running. */
   readonly idle: FaultTiming;
   /**
@@ -261,6 +276,18 @@ export type Fault = {
 
 /** The name of a kind of fault, such as `crash` or `partition`. */
 export type FaultKind = Fault['kind'];
+
+const CUSTOM_PREFIX = 'custom:';
+
+/** In lists and counts of fault kinds, each custom fault is a kind of its own, such as `custom:compact`. */
+export const customKind = (name: string): FaultKind => (CUSTOM_PREFIX + name) as FaultKind;
+
+/** Returns the name in a result of `customKind`, or null for any other kind. */
+export const customNameOf = (kind: string): string | null =>
+  kind.startsWith(CUSTOM_PREFIX) ? kind.slice(CUSTOM_PREFIX.length) : null;
+
+export const listedKindOf = (fault: Fault): FaultKind =>
+  fault.kind === 'custom' ? customKind(fault.name) : fault.kind;
 
 /** A fault that drops, delays, duplicates or reorders messages. */
 export type LinkFault = Extract<Fault, { readonly perMille: number }>;

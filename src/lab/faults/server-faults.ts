@@ -3,7 +3,7 @@
 
 import * as z from 'zod';
 import { boundedInt, count, replica } from '../scenario/schema-parts.ts';
-import { COMMON_FAULTS, PAUSE } from './common.ts';
+import { COMMON_FAULTS, PAUSE, recentSectorSchema } from './common.ts';
 import type { FaultDescriptor, FaultDescriptors } from './descriptor.ts';
 import { describeDiskLoss } from './disk-loss.ts';
 import type { CrashPoint } from './fault.ts';
@@ -42,7 +42,12 @@ const sectors = z
 const changes = z.exactOptional(
   count('How many directory changes to undo, newest first. Default: 0.'),
 );
-export const diskLossSchema = z.strictObject({ changes, sectors });
+const diskLossSchema = z.strictObject({ changes, sectors });
+const zeros = z
+  .exactOptional(z.literal(true))
+  .describe('Files keep their size, so a lost append leaves zeros. Directory changes survive.');
+export const tornStateSchema = diskLossSchema.extend({ zeros });
+const ZEROS = ', with zeros in place of lost appends';
 const LOST = 'The unsynced data that is lost. Default: the seed decides.';
 
 const point = z
@@ -140,11 +145,15 @@ export const SERVER_FAULTS = {
         silent: z.exactOptional(z.literal(true)).describe('Leave the connections half open.'),
         seed,
         lost: z.exactOptional(diskLossSchema).describe(LOST),
+        zeros,
+        strict: z
+          .exactOptional(z.literal(true))
+          .describe('An fdatasync of overwritten data does not make directory changes durable.'),
       },
       isWorseCrash: true,
       state: 'down',
       tell: (fault, targetName) =>
-        `${targetName} loses power${momentOf(fault)}, and ${fault.lost ? describeDiskLoss(fault.lost) : 'each unsynced write may be kept, lost or torn'}`,
+        `${targetName} loses power${momentOf(fault)}, and ${fault.lost ? describeDiskLoss(fault.lost) : 'each unsynced write may be kept, lost or torn'}${fault.zeros ? ZEROS : ''}`,
     },
   ),
   'power-loss': defineReplicaFault(
@@ -152,11 +161,16 @@ export const SERVER_FAULTS = {
     NO_BIT,
     'A silent crash that may lose unsynced file contents, but keeps changes to directories.',
     {
-      fields: { point, seed, lost: z.exactOptional(z.strictObject({ sectors })).describe(LOST) },
+      fields: {
+        point,
+        seed,
+        lost: z.exactOptional(z.strictObject({ sectors })).describe(LOST),
+        zeros,
+      },
       isWorseCrash: true,
       state: 'down',
       tell: (fault, targetName) =>
-        `${targetName} loses power${momentOf(fault)}, and ${fault.lost ? describeDiskLoss(fault.lost) : 'unsynced file contents may be lost'}`,
+        `${targetName} loses power${momentOf(fault)}, and ${fault.lost ? describeDiskLoss(fault.lost) : 'unsynced file contents may be lost'}${fault.zeros ? ZEROS : ''}`,
     },
   ),
   'silent-crash': defineReplicaFault(
@@ -210,4 +224,23 @@ export const SERVER_FAULTS = {
     },
   ),
   idle,
+  custom: {
+    ...defineReplicaFault('custom', NO_BIT, "An action from the definition's `customFaults`.", {
+      fields: { name: z.string().describe('The key in `customFaults`.') },
+      tell: ({ name }, targetName) => `the custom fault "${name}" strikes ${targetName}`,
+    }),
+    label: ({ name }, targetName) => `${name} ${targetName}`,
+  },
+  damage: defineReplicaFault(
+    'damage',
+    COMMON_FAULTS.damage.bit,
+    'A crash that also corrupts synced data, on a minority of the nodes.',
+    {
+      fields: { recent: recentSectorSchema },
+      isWorseCrash: true,
+      state: 'down',
+      tell: ({ recent }, targetName) =>
+        `${targetName} crashes, and its ${recent ? 'newest ' : ''}data is corrupted`,
+    },
+  ),
 } as const satisfies FaultDescriptors;

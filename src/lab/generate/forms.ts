@@ -1,6 +1,7 @@
 // The one list of the forms that each kind of fault takes on a server.
 
 import type { Fault, FaultKind, FaultTiming, Target } from '../faults/fault.ts';
+import { customNameOf } from '../faults/fault.ts';
 
 /** Clients read their writes back before messages with this delay arrive. */
 const DELAY_MS = 200;
@@ -31,6 +32,14 @@ const FORMS: Partial<Record<FaultKind, Forms>> = {
   reorder: (target, timing) => [
     { kind: 'reorder', maxMs: DELAY_MS, ...linksOf(target), ...timing },
   ],
+  'power-loss': (target, timing) => [
+    { kind: 'power-loss', target, ...timing },
+    { kind: 'power-loss', target, zeros: true, ...timing },
+  ],
+  damage: (target, timing) => [
+    { kind: 'damage', target, ...timing },
+    { kind: 'damage', target, recent: true, ...timing },
+  ],
   clock: (target, timing) => [{ kind: 'clock', target, byMs: 60_000, ...timing }],
   'io-error': (target, timing) =>
     (['write', 'fsync'] as const).map((call) => ({ kind: 'io-error', target, call, ...timing })),
@@ -47,8 +56,11 @@ const FORMS: Partial<Record<FaultKind, Forms>> = {
 };
 
 /** Returns the forms of a fault on one node at full severity, with the most promising one first. */
-export const formsOf = (kind: FaultKind, target: Target, timing: FaultTiming): Fault[] =>
-  FORMS[kind]?.(target, timing) ?? [{ kind, target, ...timing } as Fault];
+export function formsOf(kind: FaultKind, target: Target, timing: FaultTiming): Fault[] {
+  const name = customNameOf(kind);
+  if (name !== null) return [{ kind: 'custom', name, target, ...timing }];
+  return FORMS[kind]?.(target, timing) ?? [{ kind, target, ...timing } as Fault];
+}
 
 /** Directs a generated fault at one node, at full severity. */
 export function aimFault(fault: Fault, target: Target): Fault {

@@ -4,6 +4,7 @@
 import { hashNumber, mix, newHash } from '../../base/hash.ts';
 import { COMMON_FAULTS } from '../faults/common.ts';
 import type { Fault, TriggerKind } from '../faults/fault.ts';
+import { customNameOf, listedKindOf } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type {
@@ -234,7 +235,7 @@ export function denseScenario(
 /** Gives the disk faults of a generated case the form that they have on servers. */
 function withServerDisks(scenario: Scenario): Scenario {
   const faults = scenario.faults.map((fault): Fault => {
-    if (fault.kind === 'tear') return { seed: scenario.seed, ...fault, silent: true };
+    if (fault.kind === 'tear') return { seed: scenario.seed, ...fault, silent: true, strict: true };
     if (fault.kind === 'power-loss') return { seed: scenario.seed, ...fault };
     if (fault.kind !== 'disk-full') return fault;
     const { io: _, ...full } = fault;
@@ -246,11 +247,7 @@ function withServerDisks(scenario: Scenario): Scenario {
 /** Turns the clients and faults of a case into a scenario for the given workload. */
 export function completeScenario(workload: WorkloadSettings, parts: ScenarioParts): Scenario {
   const { operations, progressWithinMs = null, hasServerFaults = false } = workload;
-  const stage = stageOf(
-    workload,
-    parts.replicas,
-    parts.faults.map(({ kind }) => kind),
-  );
+  const stage = stageOf(workload, parts.replicas, parts.faults.map(listedKindOf));
   const faults = withinDownLimit(
     stage,
     parts.faults.filter((fault) => allowsFault(stage, fault)),
@@ -262,6 +259,9 @@ export function completeScenario(workload: WorkloadSettings, parts: ScenarioPart
   return hasServerFaults ? withServerDisks(scenario) : scenario;
 }
 
+const isAdded = (kind: string): boolean =>
+  kind === 'client-link' || kind === 'slow-reader' || customNameOf(kind) !== null;
+
 /** Adds the faults that only servers have to half of the random cases, so that they occur in combinations. */
 function withServerFaults(stage: Stage, scenario: Scenario, hasPoints: boolean): Scenario {
   const dice = newDice(scenario.seed, 0xfa17);
@@ -270,8 +270,10 @@ function withServerFaults(stage: Stage, scenario: Scenario, hasPoints: boolean):
   const silentKinds = crashKindsOf(stage).filter((kind) => !(kind in COMMON_FAULTS));
   const faults = scenario.faults.map((fault): Fault => {
     if (fault.kind !== 'crash' && fault.kind !== 'tear') return fault;
-    if (fault.kind === 'crash' && silentKinds.length > 0 && dice.chance(0.4))
-      return { ...fault, kind: dice.oneOf(...silentKinds) };
+    if (fault.kind === 'crash' && silentKinds.length > 0 && dice.chance(0.4)) {
+      const { kind: _, target, ...timing } = fault;
+      return dice.oneOf(...formsOf(dice.oneOf(...silentKinds), target, timing));
+    }
     // This also reaches calls that no probe has seen.
     const point = { nth: Math.ceil(30 ** dice.random()) - 1 || 1 };
     return hasPoints ? { ...fault, point } : fault;
@@ -281,7 +283,7 @@ function withServerFaults(stage: Stage, scenario: Scenario, hasPoints: boolean):
     forMs: dice.oneOf(30, 150, 600, 1500),
   };
   const forms = stage.faults
-    .filter((kind) => !hasCommonKinds || kind === 'client-link' || kind === 'slow-reader')
+    .filter((kind) => !hasCommonKinds || isAdded(kind))
     .flatMap((kind) => formsOf(kind, dice.oneOf(...stage.targets), timing));
   return { ...scenario, faults: forms.length === 0 ? faults : [...faults, dice.oneOf(...forms)] };
 }

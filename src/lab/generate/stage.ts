@@ -1,7 +1,7 @@
 // Describes a cluster of servers to every kind of case, and decides which faults apply to it.
 
 import type { Fault, FaultKind, Target } from '../faults/fault.ts';
-import { CRASH_KINDS, targetOf } from '../faults/fault.ts';
+import { CRASH_KINDS, customNameOf, cutsPower, listedKindOf, targetOf } from '../faults/fault.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { WorkloadSettings } from './interpreter-types.ts';
 
@@ -63,11 +63,15 @@ export const allowsKind = (
   (typeof target !== 'number' || (nodeFaults?.[target]?.includes(kind) ?? true));
 
 export const allowsFault = (allowed: AllowedFaults, fault: Fault): boolean =>
-  allowsKind(allowed, fault.kind, targetOf(fault));
+  allowsKind(allowed, listedKindOf(fault), targetOf(fault));
 
-/** A program may exit after a disk error. `restart` stops only one node at a time. */
+/** A program may exit after a disk error, and a custom fault may stop it. `restart` stops one node at a time. */
 export const takesDown = (kind: FaultKind): boolean =>
-  CRASH_KINDS.includes(kind) || kind === 'disk-full' || kind === 'io-error';
+  CRASH_KINDS.includes(kind) || ['disk-full', 'io-error', 'damage', 'custom'].includes(kind);
+
+/** No system keeps its data if most of its disks are erased or damaged, or most members are replaced. */
+export const strikesOneNode = (kind: FaultKind): boolean =>
+  kind === 'wipe' || kind === 'damage' || customNameOf(kind) !== null;
 
 /**
  * Removes the faults that would take down more than `downMax` nodes of a role. Nothing shows when a
@@ -95,6 +99,10 @@ export type CrashKind = (typeof CRASHES)[number];
 
 export const crashKindsOf = (stage: Stage, target: number | null = null): CrashKind[] =>
   CRASHES.filter((kind) => allowsKind(stage, kind, target));
+
+/** A power loss destroys the most data. */
+export const harshestCrash = (stage: Stage): CrashKind | undefined =>
+  crashKindsOf(stage).find(cutsPower) ?? crashKindsOf(stage)[0];
 
 export const DOWN_MS = 50;
 

@@ -11,6 +11,7 @@ import type {
   PartitionShape,
   Target,
 } from '../faults/fault.ts';
+import { customNameOf } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
@@ -82,7 +83,11 @@ function movesOf({ stage, unitMs }: StormSettings): Record<'network' | 'node', M
   const ifEnabled = (kind: FaultKind, ...moves: Move[]): Move[] =>
     stage.faults.includes(kind) ? moves : [];
   const crashKinds = crashKindsOf(stage);
-  const crash: Move = (strike) => onNode(pick(crashKinds, strike.variant, 'crash'))(strike);
+  const crash: Move = (strike) =>
+    onNode(pick(crashKinds, strike.variant, 'crash'))({
+      ...strike,
+      variant: Math.floor(strike.variant / crashKinds.length),
+    });
   const bounce: Move = (strike) =>
     crash({ ...strike, timing: { ...strike.timing, forMs: IMMEDIATE_MS } });
   const bounceSeveral: Move = (strike) =>
@@ -101,6 +106,7 @@ function movesOf({ stage, unitMs }: StormSettings): Record<'network' | 'node', M
       ...(['pause', 'client-link', 'clock'] as const).flatMap((kind) =>
         ifEnabled(kind, onNode(kind)),
       ),
+      ...stage.faults.filter((kind) => customNameOf(kind) !== null).map(onNode),
     ],
   };
 }

@@ -63,7 +63,12 @@ function withNamedSend({ cause }: NarratedRun, period: FaultPeriod): FaultPeriod
 export function faultEvents(record: NarratedRun): RunEvent[] {
   const { scenario, virtualMs, judgement } = record;
   const size = clusterSize(scenario);
-  const toEvent = (fault: Fault, target = targetOf(fault), planned = fault): RunEvent => {
+  const toEvent = (
+    fault: Fault,
+    target = targetOf(fault),
+    planned = fault,
+    losses: readonly string[] = [],
+  ): RunEvent => {
     const { after, atMs: delayMs } = planned;
     // A point prolongs the delay, and the end of the last operation cuts it short.
     const isOnTime = stopPointOf(fault) === undefined && (delayMs === 0 || fault.atMs < virtualMs);
@@ -81,7 +86,13 @@ export function faultEvents(record: NarratedRun): RunEvent[] {
       record,
       effect + describeFaultDuration(record.plugin, fault) + trigger,
     );
-    return { kind: 'other', atMs: fault.atMs, text, isFailure: false, isFault: true };
+    return {
+      kind: 'other',
+      atMs: fault.atMs,
+      text: [text, ...losses].join('; '),
+      isFailure: false,
+      isFault: true,
+    };
   };
   const periods = faultPeriodsOf(record);
   if (periods === undefined)
@@ -97,6 +108,7 @@ export function faultEvents(record: NarratedRun): RunEvent[] {
       { ...faultAsApplied(fault, withNamedSend(record, period)), atMs: fromMs, forMs },
       replica,
       fault,
+      period.losses,
     );
   });
   // A fault that did not occur plays no part in a violation.
@@ -105,6 +117,20 @@ export function faultEvents(record: NarratedRun): RunEvent[] {
     .filter((_, index) => !periods.some(({ fault }) => fault === index))
     .map((fault) => untimedEvent('skipped', withNodeNames(record, describeUnstartedFault(fault))));
   return [...skipped, ...started];
+}
+
+/** Each fault of a long scenario may have lost something, which the story shows. */
+const LOSSES_MAX = 3;
+
+/** Returns a sentence for each loss on a disk that preceded a violation. */
+export function describeLosses(record: NarratedRun): string[] {
+  const sentences = (record.faultPeriods ?? []).flatMap(({ fault, replica, losses = [] }) =>
+    losses.map(
+      (loss) =>
+        `The ${String(record.scenario.faults[fault]?.kind)} fault strikes ${nodeName(record, replica ?? 0)}, and ${loss}.`,
+    ),
+  );
+  return record.judgement.verdict === 'violation' ? sentences.slice(0, LOSSES_MAX) : [];
 }
 
 function leaderEvents(record: NarratedRun): RunEvent[] {

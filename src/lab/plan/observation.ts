@@ -1,8 +1,9 @@
 // Reduces a run to the facts from which the plan grows. They are plain data, so that a worker can send
 // them and a checkpoint can store them.
 
+import type { TornState } from '../faults/disk-loss.ts';
 import { isTooSmallToTear, tornStatesOf } from '../faults/disk-loss.ts';
-import type { CrashPoint, DiskLoss } from '../faults/fault.ts';
+import type { CrashPoint } from '../faults/fault.ts';
 import { CRASH_KINDS } from '../faults/fault.ts';
 import type { SeenCall, SeenRequest } from '../run/activity.ts';
 import type { Operation } from '../run/operations.ts';
@@ -26,7 +27,7 @@ export interface Step {
   readonly shape: string;
   readonly request?: SeenRequest | undefined;
   /** If present, the step stands for this one state in which a power loss can leave the disk. */
-  readonly lost?: DiskLoss | undefined;
+  readonly lost?: TornState | undefined;
 }
 
 export interface Observation {

@@ -50,10 +50,11 @@ function crashAt(
   goesOn: boolean,
 ): Treatment {
   const { node, atMs, point, timeMs, lost, phase } = step;
+  const { zeros, ...loss } = lost ?? {};
   const crash = {
     ...crashOf(kind, node, atMs, DOWN_MS),
     point,
-    ...(lost ? { lost } : totalLoss(kind)),
+    ...(lost ? { lost: loss, ...(zeros && { zeros }) } : totalLoss(kind)),
   };
   if (!goesOn) return { name: kind, rank, faults: [crash] };
   // The second crash interrupts the recovery from the first one.

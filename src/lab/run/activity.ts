@@ -44,6 +44,8 @@ export interface Activity {
   readonly timers: readonly SeenTimer[];
   /** Gaps in the host's coverage, as noun phrases. */
   readonly unobserved: readonly string[];
+  /** The error of each exit after which a node was restarted, by a phrase such as `n0 exited with exit code 1`. */
+  readonly exits?: Readonly<Record<string, string>>;
 }
 
 export const mergeActivities = (all: readonly Activity[]): Activity => ({

@@ -312,9 +312,15 @@ function checkRunGuarantees(
 
 const SEVERITY_ORDER: readonly RunFailure['kind'][] = ['crash', 'invariant', 'liveness'];
 
+/** Returns whether the results of the run are still meaningful after a failure. */
+const isOutlived = (failure: RunFailure): boolean =>
+  failure.kind === 'liveness' || 'isRestarted' in failure;
+
 function mostSevereFailure(failures: readonly RunFailure[]): RunFailure | undefined {
   return [...failures].sort(
-    (left, right) => SEVERITY_ORDER.indexOf(left.kind) - SEVERITY_ORDER.indexOf(right.kind),
+    (left, right) =>
+      Number(isOutlived(left)) - Number(isOutlived(right)) ||
+      SEVERITY_ORDER.indexOf(left.kind) - SEVERITY_ORDER.indexOf(right.kind),
   )[0];
 }
 
@@ -368,13 +374,13 @@ export function checkRun(
   statesMax: number | null = null,
 ): RunCheckResult {
   const failure = mostSevereFailure(outcome.failures);
-  if (failure !== undefined && failure.kind !== 'liveness') {
+  if (failure !== undefined && !isOutlived(failure)) {
     return violation(anomalyOf(failure), describeFailure(failure), []);
   }
   const { complaint } = outcome;
   const reported = complaint && violation(complaint.anomaly, complaint.sentence, complaint.core);
   if (reported !== undefined && reported.anomaly !== MESSAGE_STORM) return reported;
-  // A storm or a stall must not hide a wrong result.
+  // A storm, a stall or a restarted server must not hide a wrong result.
   const stall =
     reported ?? (failure && violation(anomalyOf(failure), describeFailure(failure), []));
   const checkResult = isLinearizabilityOnly(guarantees)

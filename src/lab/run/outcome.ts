@@ -39,6 +39,8 @@ export type RunFailure =
       readonly atMs: number;
       readonly step: number;
       readonly detail: string;
+      /** Present if the server was restarted, so that the rest of the run still counts. */
+      readonly isRestarted?: true;
     }
   /** The system made no progress after the faults had healed. */
   | { readonly kind: 'liveness'; readonly atMs: number; readonly detail: string };
@@ -88,6 +90,16 @@ export interface FaultPeriod {
   readonly replica?: number | null;
   /** The system call after which the fault started, if it waited for one. */
   readonly point?: Omit<CrashPoint, 'node'>;
+  /** What the fault did to a server's files, as clauses such as `it undoes the rename of …`. */
+  readonly losses?: readonly string[];
+}
+
+/** A log or a data file of a server. Its contents are in Base64, without their trailing zeros. */
+export interface NodeFile {
+  /** A relative path, such as `n0.log` or `n0/data/wal`. A directory's path ends with a slash. */
+  readonly path: string;
+  readonly size: number;
+  readonly base64: string;
 }
 
 /** A fault that the host injected and then found to have had no effect. */
@@ -192,6 +204,8 @@ export interface RunOutcome extends RunLog, Observations {
    * override that reproduces it. Null unless `RunOptions.deviations` is set.
    */
   readonly deviations: readonly Override[] | null;
+  /** The logs and data directories of servers, if the run has failed and `keepsFiles` was set. */
+  readonly nodeFiles?: readonly NodeFile[];
   /** Measurements and files to save with the campaign. Default: none. */
   readonly artifacts?: RunArtifacts;
 }
@@ -207,6 +221,8 @@ export interface RunOptions {
   readonly trace?: boolean;
   /** Records the steps and source lines of simulated servers, which is slow. Default: `false`. */
   readonly recording?: boolean;
+  /** Copies the logs and data of servers to `nodeFiles` if the run fails. Default: the value of `trace`. */
+  readonly keepsFiles?: boolean;
   /** Marks a run whose verdict is not reported. Real servers are replaced after it. Default: `false`. */
   readonly isTrial?: boolean;
   /** Ends the wait for real servers to settle after this long, without a verdict. Default: no limit. */

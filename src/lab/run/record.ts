@@ -2,7 +2,7 @@
 
 import { keyOrderOf } from '../scenario/key-order.ts';
 import type { Fault } from '../faults/fault.ts';
-import type { FaultPeriod, RunFailure, RunOutcome, TraceEntry } from './outcome.ts';
+import type { FaultPeriod, NodeFile, RunFailure, RunOutcome, TraceEntry } from './outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { RecordedMessage } from './recorded-message.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
@@ -13,7 +13,7 @@ import type { HostName, SystemUnderTest } from './system.ts';
 import type { Observations } from './observations.ts';
 import { observationsOf } from './observations.ts';
 import { versionOf } from './system.ts';
-import { listsFaults, unusedOverrides } from './unapplied.ts';
+import { listsFaults, periodsWithEffect, unusedOverrides } from './unapplied.ts';
 import type { Cause } from './cause.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
@@ -57,6 +57,8 @@ export interface RunRecord extends RunLog, Observations {
   readonly unusedOverrides?: readonly number[];
   /** The evidence for the cause of a shrunk failure of simulated servers. It contains source code. */
   readonly cause?: Cause;
+  /** The logs and data of servers. A campaign saves them as files, apart from the record. */
+  readonly nodeFiles?: readonly NodeFile[];
 }
 
 /** Identifies the system, host and protocol version that produced a run. */
@@ -86,7 +88,9 @@ export function runRecord(
   outcome: RunOutcome,
   judgement: RunCheckResult,
 ): RunRecord {
-  const { history, failures, traceHash, steps, virtualMs, trace, messages, faultPeriods } = outcome;
+  const { history, failures, traceHash, steps, virtualMs, trace, messages, nodeFiles } = outcome;
+  const faultPeriods =
+    judgement.verdict === 'violation' ? periodsWithEffect(scenario, outcome) : outcome.faultPeriods;
   const isAsPlanned = ({ after }: Fault, index: number): boolean =>
     after === undefined &&
     faultPeriods.some(({ fault, replica }) => fault === index && replica === undefined);
@@ -109,6 +113,7 @@ export function runRecord(
     ...(messages === undefined ? {} : { messages }),
     ...(includesFaultPeriods ? { faultPeriods } : {}),
     ...(unused.length > 0 ? { unusedOverrides: unused } : {}),
+    ...(nodeFiles && ['violation', 'unknown'].includes(judgement.verdict) && { nodeFiles }),
     ...observationsOf(outcome),
     ...truncateRunLog(outcome, judgement.core),
   };

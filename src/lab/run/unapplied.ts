@@ -1,7 +1,7 @@
 // Compares the faults that a scenario plans with those that a run had.
 
 import type { Fault } from '../faults/fault.ts';
-import { stopPointOf, withStopPoint } from '../faults/fault.ts';
+import { CRASH_KINDS, stopPointOf, withStopPoint } from '../faults/fault.ts';
 import type { MessageAddress, Scenario } from '../scenario/scenario.ts';
 import type { FaultPeriod, RunOutcome } from './outcome.ts';
 
@@ -21,6 +21,20 @@ export function unappliedFaults({ faults }: Scenario, outcome: RunOutcome): numb
       !ineffectiveFaults.some(({ fault }) => fault === index);
     return isApplied ? [] : index;
   });
+}
+
+/**
+ * Leaves out the faults that cannot have caused a failure. A crash counts even if its disk was empty, and
+ * a custom action may have had an effect before it failed.
+ */
+export function periodsWithEffect(
+  { faults }: Scenario,
+  { faultPeriods, ineffectiveFaults = [] }: RunOutcome,
+): FaultPeriod[] {
+  const harmless = ineffectiveFaults
+    .map(({ fault }) => fault)
+    .filter((index) => ![...CRASH_KINDS, 'custom'].includes(faults[index]?.kind ?? ''));
+  return faultPeriods.filter(({ fault }) => !harmless.includes(fault));
 }
 
 const keyOf = (kind: string, { from, to, message, about, occurrence }: MessageAddress): string =>

@@ -1,10 +1,10 @@
 // Lists the cases that the checker could not decide, each with the reason and a command that
-// rechecks it with a larger budget.
+// repeats it. The command has a larger budget if one ran out.
 
 import type { CampaignSummary } from '../campaign-summary.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
-import { commandBox } from '../run-section.ts';
+import { commandBox, nodeFileLinks } from '../run-section.ts';
 import { asSentence } from '../verdict.ts';
 import { count } from '../view/format.ts';
 
@@ -18,17 +18,17 @@ function describeUnknownCases({ verdicts, unknowns = [], broken = [] }: Campaign
   const savedCount = unknowns.length;
   const savedNote =
     undecidedCount > savedCount ? ` The first ${String(savedCount)} were saved.` : '';
-  return `The checker could not reach a verdict for ${count(undecidedCount, 'case')}.${savedNote} Retry with a larger check budget:`;
+  return `There is no verdict for ${count(undecidedCount, 'case')}.${savedNote}`;
 }
 
 export function unknownsSection(campaign: CampaignSummary): Markup {
   const { unknowns = [] } = campaign;
   if (unknowns.length === 0) return NOTHING;
   const items = unknowns.map(
-    ({ case: index, why, command }) =>
+    ({ case: index, why, command, nodeFiles }) =>
       html`<li>
         <p><strong>Case ${index.toLocaleString('en')}</strong> ${asSentence(why)}</p>
-        ${commandBox(command)}
+        ${commandBox(command)} ${nodeFileLinks(nodeFiles)}
       </li>`,
   );
   return html`<h2>Undecided cases</h2>

@@ -1,7 +1,7 @@
 // Formats a campaign as Markdown for a pull request or a CI job summary.
 
 import { printable } from 'linlab/porcupine';
-import { describeUncovered } from '../../lab/campaign/reach.ts';
+import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
 import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { narrateRun } from '../../lab/narrative/narrative.ts';
@@ -89,7 +89,7 @@ function findingTable(findings: readonly FindingWithReport[]): string[] {
  */
 function unknownLines({ unknowns = [] }: CampaignSummary): string[] {
   return unknowns.flatMap(({ case: index, why: reason, command }) => [
-    `Case ${index.toLocaleString('en')} has no verdict: ${escapeMarkdown(reason)}. Retry with a larger check budget:`,
+    `Case ${index.toLocaleString('en')} has no verdict: ${escapeMarkdown(reason)}. To retry it, run:`,
     '',
     ...codeBlock([command]),
     '',
@@ -115,6 +115,7 @@ export function formatCampaignMarkdown(
       ? []
       : [
           `Evidence: ${describeEvidence(evidence)}.\n`,
+          ...describeExits(evidence.reach).map((exit) => `Note: ${escapeMarkdown(exit)}\n`),
           ...describeUncovered(evidence).map((item) => `Not covered: ${escapeMarkdown(item)}.\n`),
         ]),
     ...describeGaps(campaign).map((reason) => `> Inconclusive: ${escapeMarkdown(reason)}.\n`),

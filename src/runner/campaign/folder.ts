@@ -29,6 +29,7 @@ import { groupHostErrors } from './host-errors.ts';
 import { makeFolder, numberedName, readText, displayPath, writeText } from '../files.ts';
 import { withCommit } from '../commit.ts';
 import { detectFileKind } from '../load/load-file.ts';
+import { nodeFolderOf, saveNodeFiles } from './node-files.ts';
 import { otherFailureFiles, otherFailureOutputs, otherFailurePath } from './other-failures.ts';
 import { keepPreviousFindings } from './previous.ts';
 import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
@@ -151,15 +152,17 @@ function removePreviousFiles(io: Workspace, path: string, previous: CampaignOutp
   const files = previous.findings.flatMap(({ scenario }) => [
     join(path, 'findings', basename(scenario)),
     runPathOf(path, scenario),
+    nodeFolderOf(join(path, 'findings', basename(scenario))),
   ]);
   for (const { case: index } of previous.unknowns ?? []) {
-    files.push(...Object.values(unknownFiles(path, index)));
+    const { scenario, run } = unknownFiles(path, index);
+    files.push(scenario, run, nodeFolderOf(scenario));
   }
   for (const { scenario } of previous.others ?? []) files.push(otherFailurePath(path, scenario));
   for (const { scenario } of previous.broken ?? [])
     files.push(join(path, 'broken', basename(scenario)));
   for (const file of [...files, join(path, HOST_ERRORS_FILE)]) {
-    rmSync(resolve(io.cwd, file), { force: true });
+    rmSync(resolve(io.cwd, file), { force: true, recursive: true });
   }
 }
 
@@ -202,6 +205,7 @@ function saveFinding(io: Workspace, folder: CampaignFolder, index: number): void
   writeText(io, path, formatScenario(finding.scenario));
   writeText(io, runPathOf(folder.path, path), formatRun(withCommit(io, finding.record)));
   folder.unsaved.delete(index);
+  saveNodeFiles(io, path, finding.record);
 }
 
 /**

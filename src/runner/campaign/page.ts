@@ -8,6 +8,7 @@ import type { FindingOutput, CampaignOutput } from '../../schemas/output.ts';
 import { formatReplayCommand } from '../replay-command.ts';
 import { findingReport } from '../report-parts.ts';
 import type { Workspace } from '../workspace.ts';
+import { listNodeFiles } from './node-files.ts';
 import { formatRetryCommand } from './unknown-cases.ts';
 import { VERSION } from '../version.ts';
 
@@ -48,7 +49,8 @@ export function buildReportData(io: Workspace, page: CampaignPage): CampaignRepo
   const findings = records.map((record, index) => {
     const scenario = campaign.findings[index]?.scenario ?? '';
     if (record === null) return null;
-    const report = findingReport(io, record, scenario, systemGiven);
+    const found = findingReport(io, record, scenario, systemGiven);
+    const report = { ...found, extra: { ...found.extra, nodeFiles: listNodeFiles(io, scenario) } };
     if (campaign.findings[index]?.rate === undefined) return report;
     const { system, host } = record;
     const command = formatReplayCommand(io, scenario, { system, host, isFlaky: true }, systemGiven);
@@ -61,6 +63,7 @@ export function buildReportData(io: Workspace, page: CampaignPage): CampaignRepo
   const unknowns = (campaign.unknowns ?? []).map((unknown) => ({
     ...unknown,
     command: formatRetryCommand(io, unknown, campaign, systemGiven),
+    nodeFiles: listNodeFiles(io, unknown.scenario),
   }));
   return { campaign: { ...campaign, ...countsField, unknowns, findings: confirmed }, findings };
 }

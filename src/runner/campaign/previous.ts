@@ -12,6 +12,7 @@ const KEPT = [
   'findings',
   'others',
   'runs',
+  'nodes',
   'campaign.json',
   'counts.json',
   'again.txt',

@@ -18,6 +18,7 @@ import {
   quoteArgument,
   exhaustedBudgetOf,
 } from '../replay-command.ts';
+import { saveNodeFiles } from './node-files.ts';
 import type { Workspace } from '../workspace.ts';
 
 /**
@@ -37,6 +38,7 @@ export function saveUnknown(io: Workspace, folder: string, unknown: UnknownCase)
   const { scenario, run } = unknownFiles(folder, unknown.case);
   writeText(io, scenario, formatScenario(unknown.scenario));
   writeText(io, run, formatRun(withCommit(io, unknown.record)));
+  saveNodeFiles(io, scenario, unknown.record);
   return displayPath(io, resolve(io.cwd, scenario));
 }
 

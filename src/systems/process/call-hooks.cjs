@@ -7,6 +7,7 @@ const fs = require('node:fs');
 const { Socket } = require('node:net');
 const { join, relative } = require('node:path');
 const { fileURLToPath } = require('node:url');
+const { isMainThread } = require('node:worker_threads');
 const { countCall } = require('./call-points.cjs');
 
 const { folder, cwd, framesMax } = JSON.parse(process.env.LINLAB_CALLS ?? '{}');
@@ -151,7 +152,15 @@ function hookBackPressure() {
   };
 }
 
+function reportCrash(error) {
+  if (process.listenerCount('uncaughtException') > 0) return;
+  if (process.hasUncaughtExceptionCaptureCallback()) return;
+  isNested = true;
+  attempt(() => fs.writeFileSync(join(folder, 'crashed'), String(error?.stack ?? error)));
+}
+
 if (folder !== undefined) {
+  if (isMainThread) process.on('uncaughtExceptionMonitor', reportCrash);
   attempt(() => fs.appendFileSync(join(folder, 'seen'), ''));
   hookFileHandles();
   hookBackPressure();

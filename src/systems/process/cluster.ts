@@ -22,7 +22,7 @@ import { whyNotReady } from './readiness.ts';
 import { openRealPlatform } from './real-platform.ts';
 import { nodeRolesOf } from './roles.ts';
 
-const READY_WITHIN_MS = 20_000;
+export const READY_WITHIN_MS = 20_000;
 const POLL_INTERVAL_MS = 10;
 
 const LEADER_WITHIN_MS = 5000;
@@ -33,7 +33,7 @@ const labelOf = ({ role, name, address }: RunningNode): string =>
   role === null ? String(address.id) : name;
 
 /** Waits until a node that has just been launched for the first time is ready. */
-type UntilReady = (cluster: Cluster, node: RunningNode) => Promise<void>;
+export type UntilReady = (cluster: Cluster, node: RunningNode) => Promise<void>;
 
 export class Cluster {
   readonly nodes: readonly RunningNode[];
@@ -49,6 +49,8 @@ export class Cluster {
   readonly mainCount: number;
   /** Called with each line of output and the scenario index of its node. */
   onLine: ((index: number, line: string) => void) | null = null;
+  /** Called with the scenario index of a node whose program has exited by itself. */
+  onExit: ((index: number) => void) | null = null;
   /** The result of `setup`. Null until the cluster has started, and after `teardown`. */
   #setup: { readonly context: unknown } | null = null;
   /** The ID of the node that has index 0 in the scenario. */
@@ -76,11 +78,11 @@ export class Cluster {
         id,
         role,
         network,
-        describe: (dir) => this.#withPeers({ address, dir }),
+        describe: (dir) => this.withPeers({ address, dir }),
         onChange: () => this.#onChange(id),
         onLine: (line) => this.onLine?.(this.#scenarioIndexOf(id), line),
       });
-      return { ...role, ...parts, address, hasForeignServer: false };
+      return { ...role, ...parts, address, hasForeignServer: false, isDamaged: false };
     });
   }
 
@@ -140,6 +142,11 @@ export class Cluster {
     return this.#platform.isSimulated === true;
   }
 
+  /** Call this before using timers in `onExit`. */
+  leaveNode(): Promise<void> {
+    return this.#platform.leaveNode?.() ?? Promise.resolve();
+  }
+
   get context(): unknown {
     return this.#setup?.context;
   }
@@ -167,7 +174,7 @@ export class Cluster {
     );
   }
 
-  #withPeers({ address, dir }: Pick<RunningNode, 'address' | 'dir'>): ClusterNode {
+  withPeers({ address, dir }: Pick<RunningNode, 'address' | 'dir'>): ClusterNode {
     const peersOf = (role: string | null): NodeAddress[] =>
       this.network.peerAddresses.filter(({ id }) => this.nodes[id]?.role === role);
     const roles = Object.keys(this.#definition.roles ?? {}).map(
@@ -186,6 +193,8 @@ export class Cluster {
     if (this.nodes[id]?.program.group === null) this.network.ended?.(id);
     else this.network.started?.(id);
     this.#platform.track(this.#runningNodes().map(({ group }) => group));
+    const { exitReason = null, isStarting } = this.nodes[id]?.program ?? {};
+    if (exitReason !== null && !isStarting) this.onExit?.(this.#scenarioIndexOf(id));
   }
 
   /** Creates a node's data directory if necessary and starts its process. */
@@ -221,7 +230,7 @@ export class Cluster {
       notReadyReason = await withCallbackTimeout(
         readyWithinMs + PROBE_TIMEOUT_MS,
         '`ready`',
-        whyNotReady(this.network, node, this.#withPeers(node)),
+        whyNotReady(this.network, node, this.withPeers(node)),
       ).catch(({ message }: Error) => message);
       if (notReadyReason === null) {
         // If the server runs as a daemon, it has detached by now. Find its PID, which the proxies
@@ -392,14 +401,16 @@ export class Cluster {
     return `node ${labelOf(dead)} exited unexpectedly ${String(program.exitReason)}; ${program.lastLines()}`;
   }
 
-  /** Kills all processes and deletes the cluster's directory. Safe to call twice. */
-  async stop(): Promise<void> {
+  /** Kills all processes, calls `inspect`, and deletes the cluster's directory. Safe to call twice. */
+  async stop(inspect?: () => void): Promise<void> {
+    this.onExit = null;
     await this.#runTeardown().catch((error: unknown) =>
       process.emitWarning(`${this.#definition.name}: \`teardown\` failed: ${String(error)}`),
     );
     for (const { clock } of this.nodes) clock?.close();
     await Promise.all(this.nodes.map(({ program }) => program.dispose()));
     this.#platform.track([]);
+    inspect?.();
     await this.disks?.unmount();
     await this.network.close();
     await this.#platform.release();

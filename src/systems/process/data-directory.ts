@@ -1,11 +1,99 @@
-// Inspects and empties a node's data directory. The directory may be a symbolic link, and a
+// Inspects, damages and empties a node's data directory. The directory may be a symbolic link, and a
 // simulated power failure may have removed it.
 
-import { closeSync, existsSync, fsyncSync, openSync, readdirSync, rmSync } from 'node:fs';
+import type { Stats } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { pluralize } from '../../base/numbers.ts';
 import { isWindows } from '../../platform/host.ts';
+import { createRandom } from './power/content.ts';
+
+const CHUNK_BYTES = 2 ** 20;
+
+/** `damage` leaves larger files alone. */
+const DAMAGED_BYTES_MAX = 2 ** 28;
+
+/** `damage` inverts this many bytes. With `recent`, they are within one sector of the end. */
+const [DAMAGE_BYTES, SECTOR] = [8, 512];
 
 export const hasFiles = (dir: string): boolean => existsSync(dir) && readdirSync(dir).length > 0;
+
+interface ListedFile {
+  /** The path below the directory. */
+  readonly path: string;
+  readonly stats: Stats;
+}
+
+/** Lists everything below a directory in a fixed order, and follows no links. */
+export const listFiles = (dir: string, prefix = ''): ListedFile[] =>
+  (existsSync(dir) ? readdirSync(dir).sort() : []).flatMap((name) => {
+    const file = { path: prefix + name, stats: lstatSync(`${dir}/${name}`) };
+    return file.stats.isDirectory()
+      ? [file, ...listFiles(`${dir}/${name}`, `${file.path}/`)]
+      : file;
+  });
+
+/** Returns a file's contents without their trailing zeros, or null if they are longer than `bytesMax`. */
+export function readUsedBytes(path: string, bytesMax: number): Buffer | null {
+  const descriptor = openSync(path, 'r');
+  try {
+    const chunk = Buffer.alloc(Math.min(CHUNK_BYTES, lstatSync(path).size));
+    const zeros = Buffer.alloc(chunk.length);
+    let usedBytes = 0;
+    for (
+      let at = 0, count;
+      (count = readSync(descriptor, chunk, 0, chunk.length, at)) > 0;
+      at += count
+    ) {
+      if (chunk.compare(zeros, 0, count, 0, count) === 0) continue;
+      usedBytes = at + chunk.subarray(0, count).findLastIndex(Boolean) + 1;
+      if (usedBytes > bytesMax) return null;
+    }
+    const bytes = Buffer.alloc(usedBytes);
+    return bytes.subarray(0, readSync(descriptor, bytes, 0, usedBytes, 0));
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/**
+ * Durably inverts a few bytes of one file. `isRecent` selects the end of the file that was changed last.
+ * Returns a clause that names the place, or null if there is no data.
+ */
+export function damage(dir: string, seed: number, isRecent: boolean): string | null {
+  const random = createRandom(seed);
+  const files = listFiles(dir)
+    .filter(({ stats }) => stats.isFile())
+    .map(({ path, stats }) => ({ path, rank: isRecent ? stats.mtimeMs : random(2 ** 30) }))
+    .sort((left, right) => right.rank - left.rank);
+  for (const { path } of files) {
+    const bytes = readUsedBytes(`${dir}/${path}`, DAMAGED_BYTES_MAX);
+    if (bytes === null || bytes.length === 0) continue;
+    const from = bytes.length - 1 - random(Math.min(bytes.length, isRecent ? SECTOR : Infinity));
+    // Most zeros are unused space.
+    const at = from + bytes.subarray(from).findIndex(Boolean);
+    const inverted = bytes.subarray(at, at + DAMAGE_BYTES).map((byte) => ~byte);
+    const descriptor = openSync(`${dir}/${path}`, 'r+');
+    try {
+      writeSync(descriptor, inverted, 0, inverted.length, at);
+      fsyncSync(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+    return `it inverts ${pluralize(inverted.length, 'byte')} of {dir}/${path} at offset ${String(at)}`;
+  }
+  return null;
+}
 
 /** Deletes the contents durably, so that a later power cut cannot restore them. */
 export function wipe(dir: string): void {

@@ -169,6 +169,29 @@ export interface Failover {
   readonly peers: readonly NodeAddress[];
 }
 
+/** The argument of the callbacks of a custom fault. */
+export interface FaultTools<Context = unknown> {
+  /** The node that the fault strikes, with its data directory and the peer addresses. */
+  readonly node: StartingNode & NodeWithContext<Context>;
+  /** The client addresses of all nodes that serve clients, by ID. */
+  readonly nodes: readonly NodeWithContext<Context>[];
+  /** Kills the node. It stays down until `start` is called or the fault has been undone. */
+  readonly stop: () => Promise<void>;
+  /** Starts the node after `stop`, and waits until it is ready. */
+  readonly start: () => Promise<void>;
+}
+
+/** A fault of your own, such as compacting a log or replacing a member. */
+export interface CustomFault<Context = unknown> {
+  /** Starts the fault. If it throws, for example because a node is down, the fault is not counted as applied. */
+  readonly apply: (tools: FaultTools<Context>) => unknown;
+  /**
+   * Ends the fault, even if `apply` has thrown. It is called again until it succeeds, for up to
+   * `readyWithinMs` after all other faults have ended. Default: none.
+   */
+  readonly undo?: (tools: FaultTools<Context>) => unknown;
+}
+
 /**
  * Throw this from `perform` when a node rejected an operation, so that the operation has not taken
  * effect and never will. The client then tries the next node. After other errors, except a refused
@@ -201,6 +224,7 @@ export const PROCESS_FAULTS = [
   'idle',
   'restart',
   'io-error',
+  'damage',
 ] as const satisfies readonly FaultKind[];
 
 export type ProcessFault = (typeof PROCESS_FAULTS)[number];
@@ -296,7 +320,7 @@ export interface ProcessDefinition<
   /**
    * How network faults are injected. `proxies` interrupts and delays TCP connections. `namespaces`
    * gives each node its own IP address and drops packets of any protocol, which requires nftables
-   * and `unshare -Urn`. Default: `proxies`.
+   * and `unshare -Urn`. Default: `proxies`, or `namespaces` if the nodes bypass the proxies.
    */
   readonly network?: 'proxies' | 'namespaces';
   /** The working directory of `command`. Default: the current working directory. */
@@ -307,7 +331,10 @@ export interface ProcessDefinition<
    * A function must return anything other than `false`. Default: only the port is checked.
    */
   readonly ready?: string | RegExp | ((node: StartingNode) => unknown);
-  /** The time limit for a node to become ready, in milliseconds. Default: `20000`. */
+  /**
+   * The time limit for a node to become ready, in milliseconds. A restart that keeps exiting for this
+   * long, or is not ready after twice as long, is a finding. Default: `20000`.
+   */
   readonly readyWithinMs?: number;
   /**
    * Prepares a new cluster once all nodes are ready, for example by creating tables. `connect`,
@@ -378,7 +405,12 @@ export interface ProcessDefinition<
   readonly progressWithinMs?: number;
   /**
    * The faults that the system should tolerate. Default: `crash`, `pause`, `client-link`, `slow-reader`
-   * and `idle` and, where the host has them, `power-loss`, `partition`, `drop`, `delay` and `silent-crash`.
+   * and `idle` and, where the host has them, `power-loss`, `tear`, `partition`, `drop`, `delay` and `silent-crash`.
    */
   readonly faults?: readonly ProcessFault[];
+  /**
+   * Your own faults by name, which are injected in addition to `faults`. Only one of them is active at
+   * a time. `--faults` selects one as `custom:NAME`. Default: none.
+   */
+  readonly customFaults?: Readonly<Record<string, CustomFault<Context>>>;
 }

@@ -1,14 +1,10 @@
 // The interface for per-node disks that support fault injection.
 
-import type { DiskLoss } from '../../lab/faults/fault.ts';
+import type { PowerCut } from './power/tree.ts';
 
-export interface PowerLossOptions {
+export interface PowerLossOptions extends PowerCut {
   /** Whether the seed selects the same data on every host. */
   readonly isPortable?: boolean;
-  /** Whether changes to directories survive. */
-  readonly keepsEntries?: boolean;
-  /** Selects the data in place of the seed. */
-  readonly lost?: DiskLoss | undefined;
 }
 
 export interface Disks {
@@ -26,9 +22,9 @@ export interface Disks {
   free(id: number): Promise<void>;
   /**
    * Simulates a power failure that loses some or all unsynced data, as determined by `seed`. The
-   * disk must not be in use.
+   * disk must not be in use. Resolves to clauses that describe the losses.
    */
-  cutPower?(id: number, seed: number, options?: PowerLossOptions): Promise<void>;
+  cutPower?(id: number, seed: number, options?: PowerLossOptions): Promise<readonly string[]>;
   /** Unmounts all disks. They must no longer be in use. */
   unmount(): Promise<void>;
 }

@@ -1,22 +1,32 @@
 // Applies each kind of fault to the nodes, disks and network of a cluster.
 
-import type { Fault } from '../../lab/faults/fault.ts';
+import type { Fault, Faults } from '../../lab/faults/fault.ts';
 import { createPartitionFilter, defaultConnectionMode } from '../../lab/faults/partition-filter.ts';
 import type { IneffectiveFault } from '../../lab/run/outcome.ts';
 import { ClientLink } from './client-link.ts';
 import type { Cluster } from './cluster.ts';
-import { hasFiles, wipe } from './data-directory.ts';
-import type { NodeAddress, ProcessFault } from './definition.ts';
+import { beginCustomFault } from './custom-faults.ts';
+import { damage, hasFiles, wipe } from './data-directory.ts';
+import type { CustomFault, NodeAddress, ProcessDefinition, ProcessFault } from './definition.ts';
 import { bypassesFaketime } from './faketime.ts';
 import { NodeFaultState, NO_EFFECT } from './node-faults.ts';
 import type { RunningNode } from './platform.ts';
+import type { Supervisor, SupervisorSettings } from './supervisor.ts';
+import { sleep } from './timeouts.ts';
 
-export type SupportedFault = Extract<Fault, { readonly kind: ProcessFault }>;
+export type SupportedFault = Extract<Fault, { readonly kind: ProcessFault | 'custom' }>;
 
 /** Ends a fault. It may return false to say that the fault never affected anything. */
 export type Heal = () => Promise<void> | void | boolean;
 
-const DISK_FAULTS: readonly ProcessFault[] = ['wipe', 'tear', 'disk-full', 'io-error'];
+/** The fault has not begun, because it would be too much for a correct system. */
+const SKIPPED = null;
+
+/** These faults are optional, so whoever enables them expects files. */
+const DISK_FAULTS: readonly string[] = ['wipe', 'disk-full', 'io-error'];
+
+/** A restarted program has recovered once it has been running for this long. */
+const STABLE_MS = 1000;
 
 /** Returns whether a fault leaves connections half open. */
 export const isSilent = (fault: Fault): boolean =>
@@ -33,12 +43,14 @@ export const loseUnsyncedWrites = (
   fault: Fault,
   id: number,
   seed: number,
-): Promise<void> | void =>
+): Promise<readonly string[]> | undefined =>
   fault.kind === 'tear' || fault.kind === 'power-loss'
     ? disks?.cutPower?.(id, fault.seed ?? seed, {
         isPortable: fault.seed !== undefined,
         keepsEntries: fault.kind === 'power-loss',
         lost: fault.lost,
+        ...(fault.zeros && { zeros: true }),
+        ...('strict' in fault && { strict: true }),
       })
     : undefined;
 
@@ -56,11 +68,52 @@ export class FaultEffects {
   /** Resolves when the node of the last graceful restart is ready again. */
   #lastRestart: Promise<unknown> = Promise.resolve();
 
-  constructor(cluster: Cluster, seed: number, hasActiveFaults: () => boolean) {
+  /** What each fault did to the files of its node, by fault index. */
+  readonly losses = new Map<number, readonly string[]>();
+  readonly #definition: ProcessDefinition;
+  readonly #settings: SupervisorSettings;
+  /** The restarts of programs that have exited by themselves. */
+  readonly #recoveries: Promise<unknown>[] = [];
+  /** The nodes whose data a fault has erased or damaged. */
+  readonly #harmed = new Set<RunningNode>();
+  #hasCustomFault = false;
+
+  constructor(
+    definition: ProcessDefinition,
+    cluster: Cluster,
+    seed: number,
+    settings: SupervisorSettings,
+  ) {
     [this.#cluster, this.#seed] = [cluster, seed];
+    this.#definition = definition;
+    this.#settings = settings;
     this.#nodeStates = cluster.nodes.map(
-      (_, index) => new NodeFaultState(cluster, cluster.nodeAt(index), hasActiveFaults),
+      (_, index) => new NodeFaultState(cluster, cluster.nodeAt(index), settings),
     );
+  }
+
+  /** The supervisor of each node, by scenario index. */
+  get supervisors(): Supervisor[] {
+    return this.#nodeStates.map(({ supervisor }) => supervisor);
+  }
+
+  /** Restarts a program that has exited by itself. `track` must handle a rejection. */
+  recover(index: number, track: (restart: Promise<void>) => Promise<unknown>): void {
+    const restart = this.#nodeStates[index]?.recover();
+    if (restart) this.#recoveries.push(track(restart));
+  }
+
+  /** Whether a program has exited since the last call of `untilRecovered`. */
+  get isRecovering(): boolean {
+    return this.#recoveries.length > 0;
+  }
+
+  /** Resolves when every program that has exited by itself is dead, or has been running for a while. */
+  async untilRecovered(): Promise<void> {
+    while (this.isRecovering) {
+      await Promise.all(this.#recoveries.splice(0));
+      await sleep(STABLE_MS);
+    }
   }
 
   /**
@@ -73,20 +126,32 @@ export class FaultEffects {
   }
 
   /** Applies a fault and returns a function that heals it. */
-  async begin(fault: SupportedFault, index: number, targetIndex: number): Promise<Heal> {
+  async begin(
+    fault: SupportedFault,
+    index: number,
+    targetIndex: number,
+  ): Promise<Heal | typeof SKIPPED> {
     const state = this.#nodeStates[targetIndex] as NodeFaultState;
     const node = this.#cluster.nodeAt(targetIndex);
     const reportNoEffect = (reason: string): void =>
       void this.#ineffective.push({ fault: index, reason });
-    if (DISK_FAULTS.includes(fault.kind) && !hasFiles(node.dir))
-      this.#emptyFolders.set(index, node);
+    // A campaign generates `tear` with `strict`, also for servers that keep no files.
+    const needsFiles =
+      DISK_FAULTS.includes(fault.kind) ||
+      (fault.kind === 'tear' && (!fault.strict || this.#definition.faults?.includes('tear')));
+    if (needsFiles && !hasFiles(node.dir)) this.#emptyFolders.set(index, node);
     switch (fault.kind) {
       case 'crash':
       case 'silent-crash':
       case 'power-loss':
       case 'tear':
         return this.#crash(fault, index, node.address.id, state);
+      case 'damage':
+        return this.#damage(fault, index, node, state);
+      case 'custom':
+        return this.#custom(fault.name, index, node, state);
       case 'wipe':
+        this.#harmed.add(node);
         await state.crash(() => wipe(node.dir));
         this.onWipe(targetIndex);
         return () => state.restart();
@@ -138,10 +203,58 @@ export class FaultEffects {
   async #crash(fault: Fault, index: number, id: number, state: NodeFaultState): Promise<Heal> {
     const { network } = this.#cluster;
     if (isSilent(fault)) await network.silence(index, id);
-    await state.crash(() => loseUnsyncedWrites(this.#cluster, fault, id, this.#seed));
+    await state.crash(() => {
+      const cut = loseUnsyncedWrites(this.#cluster, fault, id, this.#seed);
+      cut?.then((losses) => this.losses.set(index, losses)).catch(() => undefined);
+      return cut;
+    });
     return async () => {
       if (isSilent(fault)) await network.heal(index);
       await state.restart();
+    };
+  }
+
+  /** Only a minority may lose data, and a custom fault may be replacing another member. */
+  async #damage(
+    { recent }: Faults['damage'],
+    index: number,
+    node: RunningNode,
+    state: NodeFaultState,
+  ): Promise<Heal | typeof SKIPPED> {
+    const minority = (this.#cluster.mainCount - 1) >> 1;
+    if (minority === 0) this.#ineffective.push({ fault: index, reason: NO_EFFECT.minority });
+    if (this.#hasCustomFault || new Set([...this.#harmed, node]).size > minority) return SKIPPED;
+    this.#harmed.add(node);
+    await state.crash(() => {
+      const loss = damage(node.dir, this.#seed, recent === true);
+      node.isDamaged ||= loss !== null;
+      if (loss === null) this.#ineffective.push({ fault: index, reason: NO_EFFECT.disk });
+      else this.losses.set(index, [loss]);
+    });
+    return () => state.restart();
+  }
+
+  #custom(
+    name: string,
+    index: number,
+    node: RunningNode,
+    state: NodeFaultState,
+  ): Heal | typeof SKIPPED {
+    if (this.#hasCustomFault || this.#cluster.nodes.some(({ isDamaged }) => isDamaged))
+      return SKIPPED;
+    const fault = this.#definition.customFaults?.[name] as CustomFault;
+    const end = beginCustomFault(name, fault, {
+      cluster: this.#cluster,
+      node,
+      state,
+      settings: this.#settings,
+    });
+    this.#hasCustomFault = true;
+    return async () => {
+      const error = await end();
+      this.#hasCustomFault = false;
+      if (error !== null)
+        this.#ineffective.push({ fault: index, reason: `\`apply\` failed: ${error}` });
     };
   }
 

@@ -11,6 +11,8 @@ import type { FaultPeriod } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { SeenLeaders, beginPeriod } from '../shared/fault-tracking.ts';
 import type { Cluster } from './cluster.ts';
+import { READY_WITHIN_MS } from './cluster.ts';
+import type { ProcessDefinition } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
 import type { SupportedFault } from './fault-effects.ts';
 import { FaultEffects } from './fault-effects.ts';
@@ -22,17 +24,28 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { sleep } from './timeouts.ts';
 
 const isSupported = (fault: Fault): fault is SupportedFault =>
-  (PROCESS_FAULTS as readonly FaultKind[]).includes(fault.kind);
+  fault.kind === 'custom' || (PROCESS_FAULTS as readonly FaultKind[]).includes(fault.kind);
+
+/** The faults that stop a node at once. */
+const STOPPING_KINDS: readonly FaultKind[] = [...CRASH_KINDS, 'damage', 'restart'];
 
 /**
  * Returns the faults unchanged, or throws a HostError if any cannot be injected into external
  * processes.
  */
-export function requireSupportedFaults(faults: readonly Fault[]): readonly SupportedFault[] {
+export function requireSupportedFaults(
+  faults: readonly Fault[],
+  { name, customFaults = {} }: ProcessDefinition,
+): readonly SupportedFault[] {
   return faults.map((fault) => {
     if (!isSupported(fault)) {
       throw new HostError('unsupported', `process systems do not support the fault ${fault.kind}`);
     }
+    if (fault.kind === 'custom' && !Object.hasOwn(customFaults, fault.name))
+      throw new HostError(
+        'unsupported',
+        `${name} has no custom fault "${fault.name}". Add it to \`customFaults\`, or remove it from the scenario`,
+      );
     requireTriggers([fault], ['answers', 'leads', 'marks']);
     if (fault.kind === 'disk-full' && fault.io === true) {
       throw new HostError(
@@ -51,7 +64,7 @@ function isolatesLeader(
   { nodes, mainCount: size }: Cluster,
 ): boolean {
   if (fault.kind !== 'partition')
-    return targetIndex === 0 && [...CRASH_KINDS, 'pause', 'restart'].includes(fault.kind);
+    return targetIndex === 0 && [...STOPPING_KINDS, 'pause'].includes(fault.kind);
   const isCut = createPartitionFilter(fault.shape, targetIndex, nodes.length);
   const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
   return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
@@ -63,6 +76,13 @@ const FAULT_GRACE_MS = 3000;
 const STATEMENT_GRACE_MS = 5000;
 
 const LEADER_DURING_FAULT_MS = 200;
+
+interface InjectorTarget {
+  readonly definition: ProcessDefinition;
+  readonly cluster: Cluster;
+  /** Whether a program that exits by itself is restarted. */
+  readonly isSupervised: boolean;
+}
 
 export class FaultInjector {
   readonly periods: FaultPeriod[] = [];
@@ -78,6 +98,7 @@ export class FaultInjector {
   readonly #awaitsElections: boolean;
   /** The number of faults that have started and not yet begun to heal. */
   #activeCount = 0;
+  #hasBegun = false;
   /** The number of faults that have not ended, except those that wait for a crash point. */
   #unfinishedCount = 0;
   /** Aborts when neither a client nor a restart can reach a crash point anymore. */
@@ -87,7 +108,7 @@ export class FaultInjector {
   readonly #leaders = new SeenLeaders((leader) => (leader + 1) % this.#cluster.nodes.length);
 
   constructor(
-    cluster: Cluster,
+    { definition, cluster, isSupervised }: InjectorTarget,
     { seed, backgroundMs, pollMs }: Pick<Scenario, 'seed' | 'backgroundMs' | 'pollMs'>,
     nowMs: () => number,
     sequencer: Sequencer,
@@ -99,7 +120,16 @@ export class FaultInjector {
     this.#sequencer = sequencer;
     this.#cluster = cluster;
     this.#nowMs = nowMs;
-    this.effects = new FaultEffects(cluster, seed, () => this.#activeCount > 0);
+    this.effects = new FaultEffects(definition, cluster, seed, {
+      isSimulated: cluster.isSimulated,
+      isEnabled: isSupervised,
+      readyWithinMs: definition.readyWithinMs ?? READY_WITHIN_MS,
+      nowMs,
+      hasActiveFaults: () => this.#activeCount > 0,
+      hasFaultBegun: () => this.#hasBegun,
+    });
+    cluster.onExit = (index) =>
+      this.effects.recover(index, (restart) => this.#recordError(restart));
     // Each fault adds a listener, so disable the listener limit.
     setMaxListeners(0, this.#clientsDone.signal, this.#pointsClosed.signal);
   }
@@ -194,7 +224,7 @@ export class FaultInjector {
       site === undefined &&
       this.#backgroundMs === undefined &&
       this.#clientsDone.signal.aborted &&
-      ![...CRASH_KINDS, 'restart'].includes(kind);
+      !STOPPING_KINDS.includes(kind);
     const end = isTooLate ? null : await this.#recordError(this.#beginPeriod(fault, index, site));
     sequencer?.markDone(atMs);
     const disturbances = Number(end !== null && kind !== 'idle');
@@ -226,7 +256,7 @@ export class FaultInjector {
     }
   }
 
-  /** Starts a fault and records its period. Returns a function that ends it, or null if its target is exempt. */
+  /** Starts a fault and records its period. Returns a function that ends it, or null if it is skipped. */
   async #beginPeriod(
     fault: SupportedFault,
     index: number,
@@ -235,14 +265,21 @@ export class FaultInjector {
     const target = targetOf(fault);
     const targetIndex = await this.#resolveTarget(target ?? 0);
     if (target !== null && isExempt(this.#cluster.nodeAt(targetIndex), fault)) return null;
+    this.#hasBegun = true;
     const end = await this.effects.begin(fault, index, targetIndex);
+    if (end === null) return null;
+    const losses = this.effects.losses.get(index) ?? [];
     const endPeriod = beginPeriod(
       this.periods,
       index,
       target === null ? null : targetIndex,
       this.#nowMs,
     );
-    const period = Object.assign(this.periods.at(-1) as FaultPeriod, site && { point: site });
+    const period = Object.assign(
+      this.periods.at(-1) as FaultPeriod,
+      site && { point: site },
+      losses.length > 0 && { losses },
+    );
     const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster);
     const cancelFailover = isLeaderLost ? this.#cluster.scheduleFailover() : null;
     return async () => {

@@ -15,7 +15,10 @@ export const isInFirstStart = (fault: Fault): boolean => crashPointOf(fault)?.fi
 
 export class FirstStart {
   readonly #scenario: Scenario;
-  readonly #crashes: { readonly name: string; readonly period: Required<FaultPeriod> }[] = [];
+  readonly #crashes: {
+    readonly name: string;
+    readonly period: FaultPeriod & { readonly replica: number };
+  }[] = [];
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
@@ -37,10 +40,17 @@ export class FirstStart {
       const point = await stopped;
       if (point === null) continue;
       await node.program.kill();
-      await loseUnsyncedWrites(cluster, fault, id, seed);
+      const losses = (await loseUnsyncedWrites(cluster, fault, id, seed)) ?? [];
       this.#crashes.push({
         name: node.name,
-        period: { fault: index, replica: id, fromMs: 0, toMs: 0, point },
+        period: {
+          fault: index,
+          replica: id,
+          fromMs: 0,
+          toMs: 0,
+          point,
+          ...(losses.length > 0 && { losses }),
+        },
       });
       cluster.launch(node);
     }

@@ -63,6 +63,8 @@ export interface Network {
    * returns the addresses at which their writes should wait.
    */
   stopReading(fault: number, node: number): Promise<SlowPeers> | void;
+  /** Returns whether a node has a connection to another one that no fault can reach. */
+  isBypassed?(): Promise<boolean>;
   /** Returns whether nodes have used the network under an active fault. Call it before `heal`. */
   sawTraffic(fault: number): boolean;
   heal(fault: number): Promise<void> | void;

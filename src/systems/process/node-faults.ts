@@ -2,9 +2,12 @@
 
 import type { Cluster } from './cluster.ts';
 import type { RunningNode } from './platform.ts';
+import type { SupervisorSettings } from './supervisor.ts';
+import { Supervisor } from './supervisor.ts';
 import { sleep, rejectOnAbort } from './timeouts.ts';
 
-const RESTART_DELAY_MS = 200;
+/** A recovery may take longer than a first start, so it gets this many times `readyWithinMs`. */
+const READY_WAITS = 2;
 
 /** The time between SIGTERM and SIGKILL, which is the default of Kubernetes. */
 const TERMINATE_WITHIN_MS = 30_000;
@@ -15,16 +18,18 @@ export const NO_EFFECT = {
     "the process on the node's port is not a descendant of `command`; start the server directly, not through Docker or a service manager",
   disk: "the node's data directory is empty; store its data in {dir}, or leave this fault out",
   full: 'the node needed no new space in {dir} while its disk was full; run more cases, write larger values, or leave this fault out',
+  minority: 'a minority needs three nodes; raise `nodes`, or leave this fault out',
   clock:
     'the server has not loaded libfaketime; pass the environment on to it, or leave this fault out',
   network:
-    'no traffic between nodes passed through linlab; give each node the peer addresses from `nodes` in `command`, or leave this fault out',
+    'no traffic between nodes passed through linlab; give each node the peer addresses from `nodes` in `command`, set `network` to `namespaces` if the nodes discover each other, or leave this fault out',
 } as const;
 
 /**
  * Tracks overlapping faults on one node, so that the node recovers only when the last fault ends.
  */
 export class NodeFaultState {
+  readonly supervisor: Supervisor;
   readonly #cluster: Cluster;
   readonly #node: RunningNode;
   #crashes = 0;
@@ -40,10 +45,11 @@ export class NodeFaultState {
 
   /** Ends the wait for a starting node, so that a crash can interrupt its startup. */
   #startup = new AbortController();
-  readonly #hasActiveFaults: () => boolean;
+  readonly #settings: SupervisorSettings;
 
-  constructor(cluster: Cluster, node: RunningNode, hasActiveFaults: () => boolean) {
-    this.#hasActiveFaults = hasActiveFaults;
+  constructor(cluster: Cluster, node: RunningNode, settings: SupervisorSettings) {
+    this.#settings = settings;
+    this.supervisor = new Supervisor(settings, node);
     this.#cluster = cluster;
     this.#node = node;
   }
@@ -55,7 +61,7 @@ export class NodeFaultState {
   }
 
   /** Kills the node, then calls `damageDisk` while the node is down. */
-  crash(damageDisk: () => Promise<void> | void): Promise<void> {
+  crash(damageDisk: () => unknown): Promise<void> {
     this.#crashes++;
     this.#startup.abort();
     return this.#enqueue(async () => {
@@ -84,42 +90,63 @@ export class NodeFaultState {
     return this.#start();
   }
 
+  /** Restarts a program that has exited by itself. Returns null if it stays down. */
+  recover(): Promise<void> | null {
+    if (this.supervisor.death !== null || !this.supervisor.restartsRunning()) return null;
+    this.#node.program.isStarting = true;
+    return this.#cluster.leaveNode().then(() => this.#start(true));
+  }
+
+  /** A crash ends the delay. */
+  #backOff(signal: AbortSignal): Promise<void> {
+    const delay = sleep(this.supervisor.nextDelayMs());
+    if (!this.#settings.isEnabled) return delay;
+    return Promise.race([delay, rejectOnAbort(signal)]).catch(() => undefined);
+  }
+
   /**
    * Starts the program, unless it is already running or a crash or disk-full fault is still active.
    */
-  #start(): Promise<void> {
+  #start(backsOff = false): Promise<void> {
     return this.#enqueue(async () => {
       const { program } = this.#node;
       if (this.#crashes > 0 || this.#diskFullFaults > 0 || program.group !== null) return;
       const { signal } = (this.#startup = new AbortController());
-      while (!signal.aborted && !(await this.#launch(signal))) await sleep(RESTART_DELAY_MS);
+      if (backsOff) await this.#backOff(signal);
+      while (!signal.aborted && !(await this.#launch(signal))) await this.#backOff(signal);
       if (this.#pauses > 0) await this.#applyPauses();
     });
   }
 
   /**
-   * Returns false if the node failed to start while another fault was active. Many servers exit at
-   * startup if they cannot reach their database or their peers, and a supervisor then retries.
+   * Returns false if the start should be tried again. Many servers exit at startup if they cannot reach
+   * their database or their peers. A node with damaged data may refuse it, now or later.
    */
   async #launch(signal: AbortSignal): Promise<boolean> {
     const { program } = this.#node;
-    const isDisturbed = this.#hasActiveFaults();
+    const isDisturbed = this.#settings.hasActiveFaults();
     // A program that exited on its own may have left processes that are still terminating.
     await program.kill();
-    try {
-      program.isStarting = true;
-      this.#cluster.launch(this.#node);
-      await Promise.race([
-        this.#cluster.untilReady(this.#node, undefined, signal),
-        rejectOnAbort(signal),
-      ]);
-      program.isStarting = false;
-      return true;
-    } catch (error) {
-      if (signal.aborted) return true;
-      if (isDisturbed || this.#hasActiveFaults()) return false;
-      program.isStarting = false;
-      throw error;
+    program.isStarting = true;
+    for (let waits = 1; ; waits++) {
+      try {
+        if (waits === 1) this.#cluster.launch(this.#node);
+        await Promise.race([
+          this.#cluster.untilReady(this.#node, undefined, signal),
+          rejectOnAbort(signal),
+        ]);
+        program.isStarting = this.#node.isDamaged;
+        return true;
+      } catch (error) {
+        if (signal.aborted || this.#node.isDamaged) return true;
+        if (program.untilDrained) await program.untilDrained();
+        if (this.supervisor.retriesStart(isDisturbed)) return false;
+        const isHanging = this.#settings.isEnabled && program.group !== null;
+        if (isHanging && waits < READY_WAITS) continue;
+        if (isHanging) this.supervisor.giveUpOnStart(waits * this.#settings.readyWithinMs);
+        program.isStarting = false;
+        throw error;
+      }
     }
   }
 

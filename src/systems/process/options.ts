@@ -1,8 +1,10 @@
 // Validates the option values of a process system. Definitions are loaded without a type check.
 
 import { inspect } from 'node:util';
-import type { ProcessDefinition, Role } from './definition.ts';
+import type { CustomFault, ProcessDefinition, Role } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
+import type { FaultKind } from '../../lab/faults/fault.ts';
+import { customKind } from '../../lab/faults/fault.ts';
 import { warnUnknownOptions } from '../../lab/run/warnings.ts';
 import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
 import { NO_MODEL } from '../definition.ts';
@@ -78,6 +80,17 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
   roles: [
     "an object such as { db: { command: '…' } }, whose keys are names without digits",
     (value) => typeof value === 'object' && value !== null && Object.keys(value).every(isRoleName),
+  ],
+  customFaults: [
+    'an object such as { compact: { apply: ({ node }) => …, undo: … } }, whose keys have only letters, digits, `_` and `-`',
+    (value) =>
+      typeof value === 'object' &&
+      value !== null &&
+      !Array.isArray(value) &&
+      Object.entries(value).every(([name, fault]) => {
+        const { apply, undo = apply } = Object(fault) as Partial<CustomFault>;
+        return /^[\w-]+$/.test(name) && !isFunction(fault) && isFunction(apply) && isFunction(undo);
+      }),
   ],
   faults: [
     `a list of faults from ${PROCESS_FAULTS.join(', ')}`,
@@ -158,6 +171,9 @@ export function validateOptions(definition: ProcessDefinition): void {
       throw new TypeError(`${owner} has the same name as \`role\`. Rename one of them`);
   }
 }
+
+export const customKindsOf = ({ customFaults = {} }: ProcessDefinition): FaultKind[] =>
+  Object.keys(customFaults).map(customKind);
 
 export const hasRules = ({ rules = {} }: ProcessDefinition): boolean =>
   Object.keys(rules).length > 0;

@@ -16,7 +16,11 @@ const PARTIAL_LINE_MAX = 2 ** 16;
 /** The number of recent lines that are kept when the log is truncated. */
 const LINES_MAX = 5000;
 
+/** The whole log keeps this many of the latest characters. */
+const WHOLE_MAX = 2 ** 23;
+
 export class OutputLog {
+  #whole = '';
   lines: OutputLine[] = [];
   isTruncated = false;
   /** The incomplete last line of each stream. */
@@ -32,6 +36,8 @@ export class OutputLog {
   }
 
   append(stream: object, text: string): void {
+    this.#whole += text;
+    if (this.#whole.length > 2 * WHOLE_MAX) this.#whole = this.whole;
     const [last = '', ...completeLines] = ((this.#partialLines.get(stream) ?? '') + text)
       .split(/\r?\n/)
       .reverse();
@@ -48,7 +54,13 @@ export class OutputLog {
     this.isTruncated = true;
   }
 
-  /** Discards the output of earlier runs. */
+  /** The unchanged output of all starts and runs. */
+  get whole(): string {
+    if (this.#whole.length <= WHOLE_MAX) return this.#whole;
+    return `linlab: earlier output is left out\n${this.#whole.slice(-WHOLE_MAX)}`;
+  }
+
+  /** Discards the lines of earlier runs. */
   clear(): void {
     this.lines = [];
     this.isTruncated = false;

@@ -9,7 +9,8 @@ import type { Program } from './program.ts';
 import type { NodeRole } from './roles.ts';
 import type { NodeProcesses } from './socket-owners.ts';
 
-export type NodeProgram = Omit<Program, 'tag'>;
+export type NodeProgram = Omit<Program, 'tag' | 'untilDrained'> &
+  Partial<Pick<Program, 'untilDrained'>>;
 
 export interface NodeClock {
   /** Starts a fault. The returned function ends it, and returns whether the fault had an effect. */
@@ -59,6 +60,8 @@ export interface RunningNode extends NodeRole, NodeParts {
    * linlab cannot kill or pause such a server.
    */
   hasForeignServer: boolean;
+  /** Whether a `damage` fault has corrupted the node's data, so that it may stop serving. */
+  isDamaged: boolean;
 }
 
 export interface Platform {
@@ -73,6 +76,8 @@ export interface Platform {
   createNode(settings: NodeSettings): NodeParts;
   /** Checks that faults can reach the nodes, which have just started. `context` is the result of `setup`. */
   verify(nodes: readonly RunningNode[], context: unknown): Promise<void>;
+  /** Resolves in linlab's own process. A simulated node that has ended can run no timer. */
+  leaveNode?(): Promise<void>;
   /** Records the process groups to kill if linlab itself is killed. */
   track(groups: readonly number[]): void;
   /** Releases the ports and files. All programs must have ended. */

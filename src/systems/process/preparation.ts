@@ -12,6 +12,9 @@ import { FuseDisks } from './power/disks.ts';
 import { TmpfsDisks } from './tmpfs-disks.ts';
 import { nodeRolesOf } from './roles.ts';
 
+/** These faults need the same disks. */
+export const FUSE_FAULTS: readonly PreparedFault[] = ['tear', 'power-loss', 'io-error'];
+
 export interface Preparation {
   /** The libfaketime setup, or null if no clock faults are needed. */
   readonly faketime: Faketime | null;
@@ -51,8 +54,7 @@ export async function prepareFaults(
       )
     : null;
   // The disks that simulate power loss (`tear`) also support the other faults.
-  const fault =
-    (['tear', 'power-loss', 'io-error'] as const).find((kind) => faults.has(kind)) ?? 'disk-full';
+  const fault = FUSE_FAULTS.find((kind) => faults.has(kind)) ?? 'disk-full';
   if (!faults.has(fault)) return { faketime, disks: null, prefix: [] };
   let disks: Disks | undefined;
   try {

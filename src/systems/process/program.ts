@@ -22,9 +22,14 @@ export interface ProgramOptions {
   readonly environment: (commandLine: string) => NodeJS.ProcessEnv;
   /** Called when the process group starts or exits. */
   readonly onChange: () => void;
+  /** Returns the stack of the uncaught exception that has ended the program, if that is known. */
+  readonly takeCrashStack?: () => string | null;
   /** Called with each complete line of output. */
   readonly onLine?: (line: string) => void;
 }
+
+/** SIGILL, SIGABRT, SIGBUS, SIGFPE, SIGKILL and SIGSEGV on Linux. */
+const SIGNAL_EXIT_CODES = [4, 6, 7, 8, 9, 11].map((signal) => 128 + signal);
 
 export class Program {
   readonly #options: ProgramOptions;
@@ -41,9 +46,12 @@ export class Program {
   readonly outputLog: OutputLog;
   /** Describes an unexpected exit, or is null if there was none. */
   exitReason: string | null = null;
+  /** The stack of the uncaught exception that ended the last start, or null. */
+  crashStack: string | null = null;
+  hasExitedBySignal = false;
   /** Whether the program is currently allowed to exit, for example because its disk is full. */
   mayExit = false;
-  /** Whether a restart is in progress, which handles an exit itself. */
+  /** Whether an exit is no surprise, because a restart is in progress or the data is damaged. */
   isStarting = false;
 
   constructor(options: ProgramOptions) {
@@ -81,6 +89,8 @@ export class Program {
     const [file = '', ...args] = [...commandPrefix, ...argv];
     this.#startedAtMs = Date.now();
     this.exitReason = null;
+    this.crashStack = null;
+    this.#options.takeCrashStack?.();
     this.#isRunning = true;
     const child: Child = new Child(file, args, {
       cwd,
@@ -103,6 +113,10 @@ export class Program {
     // reused. The leader has only just exited, so killing the group here is safe.
     signalGroup(child.process.pid ?? null, 'SIGKILL');
     if (!this.mayExit) this.exitReason = child.exit;
+    const { signalCode, exitCode } = child.process;
+    // A shell reports the signal that has ended its command as an exit code above 128.
+    this.hasExitedBySignal = signalCode !== null || SIGNAL_EXIT_CODES.includes(exitCode ?? 0);
+    this.crashStack = this.#options.takeCrashStack?.() ?? null;
     this.#options.onChange();
   }
 
@@ -146,6 +160,11 @@ export class Program {
 
   resume(): void {
     if (this.#isRunning) this.#child?.resume();
+  }
+
+  /** Resolves when the output of a program that has exited has been read. */
+  async untilDrained(): Promise<void> {
+    if (!this.#isRunning) await this.#child?.ended;
   }
 
   /** Formats the last lines of output for an error message. */

@@ -9,7 +9,7 @@ import { mixInt, hashToUnitInterval } from '../../base/hash.ts';
 import { proxySockets, disturbSockets } from './client-link.ts';
 import { resetWhenNoticed } from './half-open.ts';
 import type { NodeProcesses } from './socket-owners.ts';
-import { connectionKey, findConnectionOwners } from './socket-owners.ts';
+import { connectionKey, destinationOf, findConnectionOwners } from './socket-owners.ts';
 import type { NodeAddress } from './definition.ts';
 import type {
   NetworkPartition,
@@ -312,6 +312,16 @@ export class ProxyNetwork implements Network {
   }
 
   readonly disturbClients = disturbSockets;
+
+  async isBypassed(): Promise<boolean> {
+    if (this.addresses.length === 1) return false;
+    const owners = await findConnectionOwners(this.#runningNodes());
+    return [...owners].some(([key, caller]) =>
+      this.addresses.some(
+        ({ id, ports }) => id !== caller && Object.values(ports).includes(destinationOf(key)),
+      ),
+    );
+  }
 
   sawTraffic(fault: number): boolean {
     return this.#effective.has(fault);

@@ -6,6 +6,7 @@
 //   stopped.ID    The call at which the server has stopped.
 //   counted.ID    The calls that a point with `distinct` has counted.
 //   blocked/ID    The hosts and ports of a slow reader.
+//   crashed       The stack of an uncaught exception.
 //   on-disk       Tells the disk to report the calls.
 
 import {
@@ -101,6 +102,14 @@ export class RealCalls implements CallWatcher {
 
   get isWatching(): boolean {
     return existsSync(join(this.#folder, 'seen'));
+  }
+
+  takeCrashStack(): string | null {
+    const file = join(this.#folder, 'crashed');
+    if (!existsSync(file)) return null;
+    const stack = readFileSync(file, 'utf8');
+    unlinkSync(file);
+    return stack;
   }
 
   #sitesIn(name: string): CallSite[] {

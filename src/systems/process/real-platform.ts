@@ -69,6 +69,7 @@ export async function openRealPlatform(
         cwd,
         onChange,
         onLine,
+        takeCrashStack: () => calls.takeCrashStack(),
       });
       [tags[id], clocks[id], watchers[id]] = [program.tag, clock, calls];
       databases?.watch(id, calls, program);

@@ -38,8 +38,9 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
 }
 
 /** Shrinking, replays and files may aim a fault at a role that the definition protects from it. */
-export const isExempt = ({ faults }: NodeRole, { kind }: Fault): boolean =>
-  faults?.every((allowed) => allowed !== kind) === true;
+export const isExempt = ({ faults, role }: NodeRole, { kind }: Fault): boolean =>
+  faults?.every((allowed) => allowed !== kind) === true ||
+  (role !== null && (kind === 'custom' || kind === 'damage'));
 
 /** Lists the nodes whose role is a `database`. */
 export const databaseRolesOf = (

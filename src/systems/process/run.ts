@@ -10,16 +10,19 @@ import { checkSpans } from '../../lab/scenario/span.ts';
 import { processStride } from '../../lab/scenario/size.ts';
 import { formatOperationCall } from '../definition.ts';
 import { ClientDriver, RunClock } from '../shared/clients.ts';
-import type { ProbeFailure } from '../shared/probes.ts';
+import type { Probe, ProbeFailure } from '../shared/probes.ts';
 import { finalReadsFor, operationsIn, progressWritesFor, runProbes } from '../shared/probes.ts';
 import { Triggers } from '../shared/triggers.ts';
 import { ProcessClients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import { Connections } from './connections.ts';
 import { hasFiles } from './data-directory.ts';
+import type { ServerOutcome } from './dead-nodes.ts';
+import { exitFailures } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { FaultInjector, requireSupportedFaults } from './faults.ts';
 import { ClusterObserver } from './observer.ts';
+import type { Supervisor } from './supervisor.ts';
 import { Sequencer } from './sequencer.ts';
 import { OPERATION_TIMEOUT_MS } from './timeouts.ts';
 import { isEventual, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
@@ -78,12 +81,15 @@ const backoffMsOf = ({ faults, backgroundMs }: Scenario): number =>
 interface FinalPhases {
   readonly settling: SettlingPhase | null;
   readonly rules: RulePhase | null;
+  /** The writes of the liveness check, whose values stay unique if the checks are repeated. */
+  readonly writes: readonly Probe[];
 }
 
 function finalPhasesFor(
   target: RuleTarget,
   scenario: Scenario,
   clients: Pick<SettlingHost, 'driver' | 'nowMs' | 'leftMs'>,
+  { effects }: FaultInjector,
 ): FinalPhases {
   const { definition, cluster } = target;
   const { guarantees = definition.guarantees ?? LINEARIZABLE } = scenario;
@@ -95,12 +101,14 @@ function finalPhasesFor(
     backoffMs: backoffMsOf(scenario),
     findObstacle: () =>
       cluster.describeUnexpectedExit() ??
+      (effects.isRecovering ? 'a node has exited' : null) ??
       (clients.leftMs() > 0 ? null : 'the final wait reached `waitMsMax`'),
   };
   return {
     settling: guarantees.some(isEventual) ? new SettlingPhase(definition, guarantees, host) : null,
     // A trial start has no guarantees, and checks nothing.
     rules: hasRules(definition) && guarantees.length > 0 ? new RulePhase(target, host) : null,
+    writes: scenario.progressWithinMs === null ? [] : progressWritesFor(definition.operations),
   };
 }
 
@@ -110,7 +118,7 @@ async function checkRecovery(
   scenario: Scenario,
   cluster: Cluster,
   [clients, driver]: readonly [ProcessClients, ClientDriver],
-  { settling, rules }: FinalPhases,
+  { settling, rules, writes }: FinalPhases,
 ): Promise<ProbeFailure | null> {
   const { progressWithinMs } = scenario;
   if (settling !== null && progressWithinMs === null) {
@@ -125,7 +133,8 @@ async function checkRecovery(
   const shouldRetry = (sentMs: number): boolean =>
     (progressWithinMs === null ? sentMs : clients.nowMs()) < untilMs &&
     cluster.describeUnexpectedExit() === null;
-  const options = { nodes: cluster.mainCount, shouldRetry };
+  const mayFail = (node: number): boolean => cluster.nodeAt(node).isDamaged;
+  const options = { nodes: cluster.mainCount, shouldRetry, mayFail };
   if (progressWithinMs !== null) clients.probeTimeoutMs = timeoutMs;
   const failure = await runProbes(
     driver,
@@ -139,7 +148,7 @@ async function checkRecovery(
   if (progressWithinMs === null) return null;
   untilMs = clients.nowMs() + leftMs;
   // The writes come last, because they would hide a lost write from the reads.
-  return runProbes(driver, progressWritesFor(operations), options);
+  return runProbes(driver, writes, options);
 }
 
 type Problem = Pick<RunOutcome, 'undecided' | 'mayBeDamaged'>;
@@ -169,7 +178,10 @@ function livenessFailure(
   return { kind: 'liveness', atMs, detail };
 }
 
-function describeNodes(cluster: Cluster): Pick<RunOutcome, 'nodeNames' | 'activity'> {
+function describeNodes(
+  cluster: Cluster,
+  supervisors: readonly Supervisor[] = [],
+): Pick<RunOutcome, 'nodeNames' | 'activity'> {
   const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
   const activities = nodes.map(({ calls }, index) => calls.activity(index));
   if (nodes.some(({ database }) => database !== undefined))
@@ -189,13 +201,23 @@ function describeNodes(cluster: Cluster): Pick<RunOutcome, 'nodeNames' | 'activi
       timers: [],
       unobserved: ["disk faults for files outside the node's `dir`"],
     });
-  return { nodeNames: nodes.map(({ name }) => name), activity: mergeActivities(activities) };
+  const exits = supervisors.flatMap((supervisor, index) =>
+    supervisor.exits.map(
+      ({ reason, error }) => [`${cluster.nodeAt(index).name} exited ${reason}`, error] as const,
+    ),
+  );
+  const activity = {
+    ...mergeActivities(activities),
+    ...(exits.length > 0 && { exits: Object.fromEntries(exits) }),
+  };
+  return { nodeNames: nodes.map(({ name }) => name), activity };
 }
 
 /** A run in progress, for a host that may end it early. */
 export interface StartedRun {
   readonly driver: ClientDriver;
   readonly outcomeSoFar: () => RunOutcome;
+  readonly supervisors: readonly Supervisor[];
 }
 
 /** Decides whether a failed probe is a liveness failure, or leaves the run without a verdict. */
@@ -225,6 +247,8 @@ async function judgeRecovery(
 interface ScenarioOptions extends Pick<RunOptions, 'waitMsMax'> {
   /** Called at the run's time 0. */
   readonly onStart?: (run: StartedRun) => void;
+  /** Whether a program that exits by itself is restarted. Default: `true`. */
+  readonly isSupervised?: boolean;
 }
 
 /** `prefix` is prepended to every key. */
@@ -233,15 +257,27 @@ export async function runScenario(
   cluster: Cluster,
   scenario: Scenario,
   prefix: string,
-  { onStart, waitMsMax = Infinity }: ScenarioOptions = {},
-): Promise<RunOutcome> {
-  const plannedFaults = requireSupportedFaults(scenario.faults);
+  { onStart, waitMsMax = Infinity, isSupervised = true }: ScenarioOptions = {},
+): Promise<ServerOutcome> {
+  const plannedFaults = requireSupportedFaults(scenario.faults, definition);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
   const connections = new Connections(definition, cluster.context);
   await connectClients(scenario, cluster, connections);
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
-  const faults = new FaultInjector(cluster, scenario, clock.nowMs, sequencer, triggers);
   const target = { definition, cluster, connections };
+  const faults = new FaultInjector(
+    { ...target, isSupervised },
+    scenario,
+    clock.nowMs,
+    sequencer,
+    triggers,
+  );
+  const { supervisors } = faults.effects;
+  const exits = (): ReturnType<typeof exitFailures> =>
+    exitFailures(
+      cluster.nodes.map((_, index) => cluster.nodeAt(index).name),
+      supervisors,
+    );
   const clients = new ProcessClients({
     ...target,
     sequencer,
@@ -256,15 +292,19 @@ export async function runScenario(
   faults.effects.onWipe = (index) => observer.forget(index);
   let healedMs = 0;
   const leftMs = (): number => healedMs + waitMsMax - clock.nowMs();
-  const phases = finalPhasesFor(target, scenario, { driver, nowMs: clock.nowMs, leftMs });
-  const outcomeSoFar = (): RunOutcome => ({
+  const phases = finalPhasesFor(target, scenario, { driver, nowMs: clock.nowMs, leftMs }, faults);
+  const outcomeSoFar = (): ServerOutcome => ({
+    ...exits(),
     history: driver.history as unknown as RunOutcome['history'],
-    failures: observer.monitor.failure === null ? [] : [observer.monitor.failure],
+    failures: [
+      ...exits().failures,
+      ...(observer.monitor.failure === null ? [] : [observer.monitor.failure]),
+    ],
     ...observer.outcome(),
     ...(phases.settling && { eventual: phases.settling.results }),
     ...phases.rules?.outcome,
     ...propertyField(definition),
-    ...describeNodes(cluster),
+    ...describeNodes(cluster, supervisors),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
     traceHash: null,
     steps: 0,
@@ -276,7 +316,7 @@ export async function runScenario(
     trace: null,
     deviations: null,
   });
-  onStart?.({ driver, outcomeSoFar });
+  onStart?.({ driver, outcomeSoFar, supervisors });
   observer.start(scenario.pollMs);
   const injection = faults.injectAll(plannedFaults);
   await driver.run({ ...scenario, replicas: cluster.nodes.length });
@@ -285,10 +325,16 @@ export async function runScenario(
   faults.windDown();
   await injection;
   healedMs = clock.nowMs();
-  const failed =
-    faults.firstError === null
-      ? await checkRecovery(definition, scenario, cluster, [clients, driver], phases)
-      : null;
+  let failed: ProbeFailure | null;
+  // A node that exits during the checks is restarted, and the checks then start again.
+  do {
+    if (faults.effects.isRecovering) await faults.effects.untilRecovered();
+    failed =
+      faults.firstError === null
+        ? await checkRecovery(definition, scenario, cluster, [clients, driver], phases)
+        : null;
+  } while (faults.effects.isRecovering);
+  cluster.onExit = null;
   const failedAtMs = clock.nowMs();
   await observer.stop();
   await connections.closeAll();

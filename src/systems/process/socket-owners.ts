@@ -52,14 +52,17 @@ export const connectionKey = (sourcePort: number, destinationPort: number): stri
  */
 const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'];
 
-/** Finds the nodes that currently own the given connections, keyed by `connectionKey`. */
+/** Returns the port that the connection with a `connectionKey` leads to. */
+export const destinationOf = (key: string): number => Number(key.split('>')[1]);
+
+/** Finds the nodes that own connections, keyed by `connectionKey`. With `keys`, it may find only those. */
 export async function findConnectionOwners(
   nodes: readonly NodeProcesses[],
-  keys: readonly string[],
+  keys?: readonly string[],
 ): Promise<ReadonlyMap<string, number>> {
   const nodeByConnection = new Map<string, number>();
   for (const file of TABLES) {
-    if (keys.every((key) => nodeByConnection.has(key))) break;
+    if (keys?.every((key) => nodeByConnection.has(key))) break;
     const table = await readFile(file, 'utf8').catch(() => '');
     const owners = ownersOf(nodes);
     for (const [, local = '', remote = '', inode = ''] of table.matchAll(CONNECTION_LINE)) {

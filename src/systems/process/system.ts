@@ -8,14 +8,20 @@ import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { unavailableAmong } from '../../platform/host.ts';
-import { Cluster } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
 import type { PreparedFault, ProcessDefinition, ProcessFault } from './definition.ts';
 import { FAILOVER_MS, PREPARED_FAULTS, PROCESS_FAULTS } from './definition.ts';
+import type { ServerOutcome } from './dead-nodes.ts';
+import { RestartControl } from './dead-nodes.ts';
+import { copyNodeFiles } from './node-files.ts';
+import { BYPASS_GAP, ClusterStarter } from './starter.ts';
+import { checkRun } from '../../lab/run/check-run.ts';
+import { sessionMapping } from '../../lab/run/guarantees.ts';
 import { isSilent } from './fault-effects.ts';
 import { isInFirstStart, FirstStart } from './first-start.ts';
 import { findHostLimit } from './host-limits.ts';
-import { hasRules, propertyField, validateOptions } from './options.ts';
-import { unsupportedFaultError } from './preparation.ts';
+import { customKindsOf, hasRules, propertyField, validateOptions } from './options.ts';
+import { FUSE_FAULTS, unsupportedFaultError } from './preparation.ts';
 import { declareChecks } from '../shared/checks.ts';
 import { hasKey, operationsIn, progressWritesFor } from '../shared/probes.ts';
 import { wasSkipped } from '../shared/results.ts';
@@ -58,12 +64,12 @@ class RunningProcesses implements RunningSystem {
   /** The operation kinds that have succeeded at least once. */
   readonly #succeededKinds = new Set<string>();
 
-  constructor(
-    definition: ProcessDefinition,
-    prepared: ReadonlySet<PreparedFault>,
-    cluster: Cluster,
-  ) {
-    this.#definition = definition;
+  readonly #starter: ClusterStarter;
+  readonly #restarts = new RestartControl((control) => this.#runOnCluster(control));
+
+  constructor(starter: ClusterStarter, prepared: ReadonlySet<PreparedFault>, cluster: Cluster) {
+    this.#starter = starter;
+    this.#definition = starter.definition;
     this.#prepared = prepared;
     this.#cluster = cluster;
     this.#hidesCalls = cluster.nodes.some(({ calls }) => !calls.isWatching);
@@ -83,7 +89,8 @@ class RunningProcesses implements RunningSystem {
     }
     const outcome = await this.#runOnCluster(scenario, options);
     if (options.isTrial) await this.#discard();
-    if (options.isTrial || outcome.undecided !== undefined) return outcome;
+    if (options.isTrial) return outcome;
+    if (outcome.undecided !== undefined) return this.#restarts.judge(scenario, outcome);
     if (this.#checkKindsSucceeded(outcome) !== null && scenario.faults.length > 0) {
       // On a busy machine, a fault may start before the first response. Rerun without faults to see
       // whether the adapter works.
@@ -98,7 +105,7 @@ class RunningProcesses implements RunningSystem {
     return { ...outcome, undecided };
   }
 
-  async #runOnCluster(scenario: Scenario, options: RunOptions = {}): Promise<RunOutcome> {
+  async #runOnCluster(scenario: Scenario, options: RunOptions = {}): Promise<ServerOutcome> {
     const { operations, reset } = this.#definition;
     const writes = scenario.progressWithinMs === null ? [] : progressWritesFor(operations);
     const hasKeys =
@@ -110,6 +117,7 @@ class RunningProcesses implements RunningSystem {
         ...(await this.#disksForPoints(scenario)),
       ];
       if (
+        this.#starter.switchesFor(scenario) ||
         needed.some((kind) => !this.#prepared.has(kind)) ||
         scenario.faults.some(isInFirstStart)
       ) {
@@ -131,20 +139,41 @@ class RunningProcesses implements RunningSystem {
       const isUnusable =
         outcome.undecided !== undefined || outcome.failures.length > 0 || hasFailedOver;
       const mayBeHalfOpen = nodes.length > 1 && scenario.faults.some(isSilent);
-      if (isUnusable || mayBeHalfOpen || (reset !== undefined && hasIndeterminate))
+      const isDamaged = nodes.some((node) => node.isDamaged);
+      const result = { ...(await this.#withBypassGap(outcome)), model: this.#definition.model };
+      if ((options.keepsFiles ?? options.trace) && this.#hasFailed(scenario, result))
+        await this.#discard(() => Object.assign(result, { nodeFiles: copyNodeFiles(nodes) }));
+      if (isUnusable || isDamaged || mayBeHalfOpen || (reset !== undefined && hasIndeterminate))
         await this.#discard();
-      return { ...outcome, model: this.#definition.model };
+      return result;
     } catch (error) {
       await this.#discard();
       throw error;
     }
   }
 
+  /** The caller's verdict comes too late to copy the files, because the next run may have changed them. */
+  #hasFailed(scenario: Scenario, outcome: RunOutcome): boolean {
+    const { guarantees = this.#definition.guarantees } = scenario;
+    return ['violation', 'unknown'].includes(
+      checkRun(outcome, guarantees, sessionMapping(scenario)).verdict,
+    );
+  }
+
+  async #withBypassGap(outcome: ServerOutcome): Promise<ServerOutcome> {
+    const { activity } = outcome;
+    if (!activity || !(await this.#cluster?.network.isBypassed?.())) return outcome;
+    return {
+      ...outcome,
+      activity: { ...activity, unobserved: [...activity.unobserved, BYPASS_GAP] },
+    };
+  }
+
   /** The calls of a server that does not run on Node.js are visible only on the disks of `power-loss`. */
   async #disksForPoints({ faults }: Scenario): Promise<readonly PreparedFault[]> {
     if (!this.#hidesCalls || faults.every((fault) => crashPointOf(fault) === undefined)) return [];
     this.#hidesCalls = false;
-    const obstacles = await findUnsupportedFaults(this.#definition, ['power-loss']);
+    const obstacles = await findUnsupportedFaults(this.#starter, ['power-loss']);
     return obstacles.length === 0 ? ['power-loss'] : [];
   }
 
@@ -158,7 +187,7 @@ class RunningProcesses implements RunningSystem {
     // Starting new processes is faster than waiting for a slow leader election.
     await this.#cluster?.prepareNextRun(REELECTION_TIMEOUT_MS).catch(() => this.#discard());
     if (this.#cluster === null) {
-      this.#cluster = await Cluster.start(this.#definition, this.#prepared, untilReady);
+      this.#cluster = await this.#starter.start(this.#prepared, untilReady);
       await this.#cluster.renumberFromLeader();
     }
     if (reset !== undefined && this.#runs > 0) await reset(this.#cluster.targets(RESET_WITHIN_MS));
@@ -167,8 +196,8 @@ class RunningProcesses implements RunningSystem {
     return this.#cluster;
   }
 
-  async #discard(): Promise<void> {
-    await this.#cluster?.stop();
+  async #discard(inspect?: () => void): Promise<void> {
+    await this.#cluster?.stop(inspect);
     this.#cluster = null;
     this.#runs = 0;
   }
@@ -225,8 +254,8 @@ const OPTIONAL_FAULTS: readonly ProcessFault[] = [
   'restart',
   'clock',
   'disk-full',
-  'tear',
   'io-error',
+  'damage',
 ];
 
 /**
@@ -234,9 +263,10 @@ const OPTIONAL_FAULTS: readonly ProcessFault[] = [
  * are tested by starting the system.
  */
 async function findUnsupportedFaults(
-  definition: ProcessDefinition,
+  starter: ClusterStarter,
   requested: readonly FaultKind[],
 ): Promise<readonly UnavailableFault[]> {
+  const { definition } = starter;
   const impossible: UnavailableFault[] = unavailableAmong(requested, (kind) =>
     findHostLimit(definition, kind),
   );
@@ -253,10 +283,13 @@ async function findUnsupportedFaults(
       why: `the fault ${fault} needs ${requirement}`,
     });
   }
+  let hasFuse = false;
   for (const fault of faultsNeedingPreparation(kinds)) {
+    if (hasFuse && FUSE_FAULTS.includes(fault)) continue;
     try {
-      const cluster = await Cluster.start(definition, new Set([fault]));
+      const cluster = await starter.start(new Set([fault]));
       await cluster.stop();
+      hasFuse ||= FUSE_FAULTS.includes(fault);
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
       if (error.code === 'unsupported') {
@@ -264,7 +297,7 @@ async function findUnsupportedFaults(
         continue;
       }
       // If the system also fails to start without this fault, throw that error instead.
-      await Cluster.start(definition).then((cluster) => cluster.stop());
+      await starter.start().then((cluster) => cluster.stop());
       const cause = `startup failed with this fault enabled: ${error.message.split('\n')[0] ?? ''}`;
       impossible.push({
         fault,
@@ -272,6 +305,11 @@ async function findUnsupportedFaults(
       });
     }
   }
+  if (kinds.includes('delay') && (await starter.choosesNamespaces()))
+    impossible.push({
+      fault: 'delay',
+      why: 'the nodes discover each other and bypass the proxies, so they run in network namespaces, which cannot delay packets',
+    });
   return impossible;
 }
 
@@ -283,6 +321,7 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
   const hasLeader = definition.leader !== undefined || definition.failover !== undefined;
   const roles = nodeRolesOf(definition);
   let prepared: ReadonlySet<PreparedFault> = new Set();
+  const starter = new ClusterStarter(definition);
   return {
     name,
     description,
@@ -319,15 +358,17 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     ),
     triggers: triggersFor(definition.sometimes, definition.leader !== undefined),
     failoverMs: definition.failoverMs ?? (hasLeader ? FAILOVER_MS : 0),
-    faults: definition.faults ?? supportedFaults.filter((kind) => !OPTIONAL_FAULTS.includes(kind)),
+    faults: [
+      ...(definition.faults ?? supportedFaults.filter((kind) => !OPTIONAL_FAULTS.includes(kind))),
+      ...customKindsOf(definition),
+    ],
     otherFaults: supportedFaults,
     async impossible(kinds) {
-      const impossible = await findUnsupportedFaults(definition, kinds);
+      const impossible = await findUnsupportedFaults(starter, kinds);
       const possible = kinds.filter((kind) => !impossible.some(({ fault }) => fault === kind));
       prepared = new Set(faultsNeedingPreparation(possible));
       return impossible;
     },
-    start: async () =>
-      new RunningProcesses(definition, prepared, await Cluster.start(definition, prepared)),
+    start: async () => new RunningProcesses(starter, prepared, await starter.start(prepared)),
   };
 }

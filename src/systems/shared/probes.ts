@@ -55,6 +55,8 @@ export interface ProbeOptions {
   readonly afterMs?: number;
   /** Returns whether to send a probe again after the attempt from `sentMs` has failed. */
   readonly shouldRetry: (sentMs: number) => boolean;
+  /** Returns whether a node need not answer. Its client then stops at the first failure. Default: none. */
+  readonly mayFail?: (node: number) => boolean;
 }
 
 /** A probe that never succeeded. `node` is the node that its client contacted first. */
@@ -68,7 +70,7 @@ export interface ProbeFailure {
 export async function runProbes(
   driver: ClientDriver,
   probes: readonly Probe[],
-  { nodes, afterMs = 0, shouldRetry }: ProbeOptions,
+  { nodes, afterMs = 0, shouldRetry, mayFail }: ProbeOptions,
 ): Promise<ProbeFailure | null> {
   let failure: ProbeFailure | null = null;
   function* attempts(node: number): Generator<PlannedOperation, void, CallOutcome> {
@@ -83,6 +85,7 @@ export async function runProbes(
         };
         delayMs = 0;
         if (outcome.type === 'ok' || wasSkipped(outcome)) break;
+        if (mayFail?.(node)) return;
         if (!shouldRetry(sentMs)) {
           failure ??= { node, operation, note: outcome.note };
           break;

@@ -14,7 +14,9 @@ import { SimulatedDatabase } from './database.ts';
 import { Disk } from './fs/disk.ts';
 import { SimulatedNetwork } from './net/network.ts';
 import type { Environment, Machine } from './process.ts';
+import { currentProcess } from './process.ts';
 import { SimulatedProgram } from './program.ts';
+import type { RandomInt } from '../process/power/content.ts';
 import { createRandom } from '../process/power/content.ts';
 
 const FIRST_PORT = 7000;
@@ -57,14 +59,12 @@ function disksOf({ world, machines }: Environment): Disks {
     fail: (id, call) => change(id, (disk) => (disk.failing = call)),
     free: (id) => change(id, (disk) => Object.assign(disk, { isFull: false, failing: null })),
     wasFullNoticed: (id) => Promise.resolve(machines[id]?.disk.wasFullNoticed === true),
-    cutPower(id, seed, { isPortable, keepsEntries, lost } = {}) {
-      if (lost) return change(id, ({ tree }) => tree.lose(lost));
-      if (isPortable === true)
-        return change(id, ({ tree }) => tree.cutPower(createRandom(seed), keepsEntries));
-      const random = world.randomFor('power');
-      return change(id, ({ tree }) =>
-        tree.cutPower((limit) => Math.floor(random() * limit), keepsEntries),
-      );
+    cutPower(id, seed, options = {}) {
+      const random = options.isPortable || options.lost ? null : world.randomFor('power');
+      const randomInt: RandomInt = random
+        ? (limit) => Math.floor(random() * limit)
+        : createRandom(seed);
+      return Promise.resolve((machines[id] as Machine).disk.tree.cutPower(randomInt, options));
     },
     unmount: () => Promise.resolve(),
   };
@@ -85,6 +85,7 @@ export class SimulatedPlatform implements Platform {
   readonly #definition: ProcessDefinition;
   readonly #scenario: Scenario;
   readonly #databases: Databases;
+  readonly #lab = currentProcess();
 
   constructor(
     environment: Environment,
@@ -138,6 +139,7 @@ export class SimulatedPlatform implements Platform {
     return { dir, program, calls, clock: clockOf(environment, machine) };
   }
 
+  leaveNode = (): Promise<void> => new Promise((resolve) => this.#lab?.after(0, resolve));
   verify = (): Promise<void> => Promise.resolve();
   track = (): void => undefined;
   release = (): Promise<void> => Promise.resolve();

@@ -13,6 +13,7 @@ import { createGlobals } from './runtime/globals.ts';
 import { ModuleLoader } from './loader/modules.ts';
 import type { Environment, Machine } from './process.ts';
 import { SimulatedProcess } from './process.ts';
+import { ENDLESS_LOOP } from '../process/supervisor.ts';
 import { sleep } from '../process/timeouts.ts';
 import { networkOf } from './net/network.ts';
 
@@ -22,9 +23,6 @@ const STARTUP_MS = 20;
 const OUTPUT_MAX = 64_000;
 const STACK_LINES = 10;
 const EXIT_POLL_MS = 10;
-
-/** The first line of the stack of a program that the watchdog stopped. */
-export const ENDLESS_LOOP = 'linlab stopped an endless loop';
 
 export interface SimulatedProgramOptions {
   readonly launch: () => NodeLaunch;
@@ -42,7 +40,7 @@ export class SimulatedProgram implements NodeProgram {
   exitReason: string | null = null;
   mayExit = false;
   isStarting = false;
-  /** The stack of the uncaught exception that ended the last start, or null. */
+  readonly hasExitedBySignal = false;
   crashStack: string | null = null;
   readonly #environment: Environment;
   readonly #machine: Machine;

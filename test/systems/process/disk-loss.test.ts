@@ -28,23 +28,27 @@ function statesAfter(synced: string, change: (tree: InodeTree) => unknown, kind 
   );
   return states.map(({ lost }) => {
     const tree = build();
-    tree.lose(lost);
+    tree.cutPower(() => 0, { lost, ...(lost.zeros && { zeros: true }) });
     expect(tree.unsynced()).toEqual({ changes: 0, files: [] });
     return [...tree.root.entries]
       .map(
         ([name, { content }]) =>
-          `${name}=${String(content.read(0, Infinity)).replaceAll(/(.)\1{255}/g, '$1')}`,
+          `${name}=${String(content.read(0, Infinity))
+            .replaceAll(/(.)\1{255}/g, '$1')
+            .replaceAll('\0', '0')}`,
       )
       .sort()
       .join(' ');
   });
 }
 
-it('an append is cut at each sector boundary, and never loses synced bytes', () => {
+it('an append is cut at each sector boundary or leaves zeros, and never loses synced bytes', () => {
   expect(statesAfter('ooo', (tree) => write(tree, 'a', 'NNNN', 3))).toEqual([
     'a=ooo',
     'a=oooN',
     'a=oooNNN',
+    'a=ooo0000',
+    'a=oooN000',
   ]);
 });
 
@@ -59,12 +63,13 @@ it('either of two files can reach the disk without the other', () => {
     'a=o b=',
     'a=o b=N',
     'a=N b=',
+    'a=o b=0',
   ]);
 });
 
 it.each([
-  ['power-loss', ['a=']],
-  ['tear', ['a=', 'a=o b=N', 'a=o b=', 'a=o']],
+  ['power-loss', ['a=', 'a=0']],
+  ['tear', ['a=', 'a=0', 'a=o b=N', 'a=o b=', 'a=o']],
 ])('%s after an unsynced rename leaves %j', (kind, expected) => {
   const replace = (tree: InodeTree) => {
     write(tree, 'b', 'N');
@@ -77,7 +82,7 @@ const appends = (...sizes: number[]) =>
   sizes.map((sectors) => ({ changes: 0, files: [{ sectors, overwrites: false }] }));
 
 it('small records are torn at the first one that crosses a sector boundary', () => {
-  const states = tornStatesOf(appends(1, 1, 2, 1, 2));
+  const states = tornStatesOf(appends(1, 1, 2, 1, 2)).filter(({ lost }) => !lost.zeros);
   expect(states.map(({ occurrence, lost }) => [occurrence, describeDiskLoss(lost)])).toEqual([
     [0, 'unsynced sector 1 is lost'],
     [2, 'unsynced sectors 1 to 2 are lost'],
@@ -87,7 +92,7 @@ it('small records are torn at the first one that crosses a sector boundary', () 
 
 it('a long write is cut at a few sectors, including the first and the last', () => {
   expect(tornStatesOf(appends(72)).map(({ lost }) => lost.sectors?.[0])).toEqual([
-    0, 1, 11, 21, 31, 41, 51, 61, 71,
+    0, 1, 11, 21, 31, 41, 51, 61, 71, 0, 1,
   ]);
 });
 
@@ -98,3 +103,20 @@ it.each([
 ])('writes of %j sectors are too small to tear: %s', (sizes, expected) => {
   expect(isTooSmallToTear([{ unsynced: appends(...sizes) }])).toBe(expected);
 });
+
+it.for([
+  ['an overwrite', 0, { strict: true }, ['a', 'log']],
+  ['an overwrite, in a scenario of 0.5.0', 0, {}, ['b', 'log']],
+  ['an append', 2, { strict: true }, ['b', 'log']],
+] as const)(
+  'a rename survives as ext4 would keep it, after the fdatasync of %s',
+  ([, at, model, names]) => {
+    const tree = new InodeTree();
+    write(tree, 'a', 'o');
+    tree.sync(write(tree, 'log', 'oo'));
+    tree.move(tree.root, 'a', tree.root, 'b');
+    tree.sync(write(tree, 'log', 'N', at), true);
+    tree.cutPower(() => 0, model);
+    expect([...tree.root.entries.keys()].sort()).toEqual(names);
+  },
+);

@@ -3,6 +3,8 @@
 import { createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
+import { checkRun } from '../../../src/lab/run/check-run.ts';
+import { runRecord } from '../../../src/lab/run/record.ts';
 import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
 import { processSystem } from '../../../src/systems/process/system.ts';
 import { missing } from '../../setup/prerequisites.ts';
@@ -64,6 +66,38 @@ describe.skipIf(missing('proc'))('detection of ineffective faults', () => {
   it('reports network faults as ineffective when no node uses the proxies', async () => {
     const { reasons } = await run({ ...IDLE_SERVER, nodes: 2 }, [PARTITION, DROP, DELAY]);
     expect(reasons).toEqual(repeatedMatchers(3, 'no traffic between nodes'));
+  });
+
+  it('leaves a fault without an effect out of the record of a violation', async () => {
+    const faults = [PARTITION, onNode('pause')];
+    const outcome = await run({ ...IDLE_SERVER, nodes: 2 }, faults);
+    const judgement = checkRun({ ...outcome, failures: [{ kind: 'liveness', atMs: 0, detail: '' }] });
+    const environment = { system: 'store', host: 'live', protocolVersion: 1 } as const;
+    const record = runRecord(environment, scenario([], faults), outcome, judgement);
+    expect(record.faultPeriods?.map(({ fault }) => fault)).toEqual([1]);
+  });
+
+  describe.skipIf(missing('nftables'))("nodes that connect to each other's own ports", () => {
+    const gossiping: Partial<ProcessDefinition> = {
+      nodes: 2,
+      command: ({ port, host }) => ['node', `${import.meta.dirname}/fixtures/gossip.mjs`, String(port), host],
+      setup: ([first, second]) => fetch(`${String(first?.url)}/${String(second?.url)}`),
+      perform: () => null,
+    };
+    const cut = { ...PARTITION, forMs: 500 };
+    const gapsOf = ({ activity }: Awaited<ReturnType<typeof run>>) =>
+      activity?.unobserved.filter((gap) => gap.includes("network: 'namespaces'"));
+
+    it('get network namespaces', async () => {
+      const outcome = await run(gossiping, [cut]);
+      expect([outcome.reasons, gapsOf(outcome)]).toEqual([[], []]);
+    });
+
+    it('name that remedy if the definition asks for proxies', async () => {
+      const outcome = await run({ ...gossiping, network: 'proxies' }, [cut]);
+      expect(outcome.reasons).toEqual(repeatedMatchers(1, '`namespaces`'));
+      expect(gapsOf(outcome)).toHaveLength(1);
+    });
   });
 
   it.skipIf(missing('nftables'))(

@@ -17,4 +17,6 @@ export const runSchema = createRunSchema(
   .superRefine(({ history }, context) => checkHistory(history, ['history'], context))
   .meta({ title: 'linlab run' });
 
-assertSameType<Omit<z.output<typeof runSchema>, 'trace'>, Omit<RunRecord, 'trace'>>(true);
+assertSameType<Omit<z.output<typeof runSchema>, 'trace'>, Omit<RunRecord, 'trace' | 'nodeFiles'>>(
+  true,
+);

@@ -1,5 +1,6 @@
 // The contents of one file, tracking which pages are durable. A power failure may keep, lose or
-// tear each page written since the last sync. Of unsynced appended data, only a prefix survives.
+// tear each page written since the last sync. Of unsynced appended data, only a prefix survives. The
+// file then ends there, or keeps its size and ends in zeros.
 
 import { hashToUnitInterval } from '../../../base/hash.ts';
 
@@ -134,6 +135,12 @@ export class FileContent {
     this.#syncedSize = this.size;
   }
 
+  /** Whether a sync has to store more than data: a new size, or the location of new pages. */
+  get hasGrown(): boolean {
+    if (this.size !== this.#syncedSize) return true;
+    return [...this.#syncedPages.values()].some((page) => page === null || page === RESERVED);
+  }
+
   /** Returns the offsets of the sectors that a power failure could change, in order. */
   unsyncedSectors(): number[] {
     const offsets: number[] = [];
@@ -157,29 +164,35 @@ export class FileContent {
   }
 
   /** Simulates a power failure that loses the unsynced sectors at the given offsets. */
-  loseSectors(offsets: readonly number[]): void {
+  loseSectors(offsets: readonly number[], keepsSize = false): void {
     for (const offset of offsets) {
       const [pageIndex, from] = locatePage(offset);
       const page = this.#pages.get(pageIndex);
       if (page)
         (this.#syncedPages.get(pageIndex) ?? RESERVED).copy(page, from, from, from + SECTOR);
     }
-    this.#persist(() => PAGE, offsets.find((offset) => this.isAppended(offset)) ?? this.size);
+    const end = offsets.find((offset) => this.isAppended(offset)) ?? this.size;
+    this.#persist(() => PAGE, end, keepsSize);
   }
 
   /**
    * Simulates a power failure. Discards a random part of the unsynced data, or all of it if
-   * `losesAll` is set.
+   * `losesAll` is set. Returns whether it has lost any data.
    */
-  cutPower(randomInt: RandomInt, losesAll: boolean): void {
-    if (losesAll) this.#persist(() => 0, this.#syncedSize);
-    else this.#persist(() => choosePersistedBytes(randomInt), this.size);
+  cutPower(randomInt: RandomInt, losesAll: boolean, keepsSize = false): boolean {
+    const before = this.unsyncedSectors().map((offset) => ({
+      offset,
+      bytes: this.read(offset, SECTOR),
+    }));
+    if (losesAll) this.#persist(() => 0, this.#syncedSize, keepsSize);
+    else this.#persist(() => choosePersistedBytes(randomInt), this.size, keepsSize);
+    return before.some(({ offset, bytes }) => !bytes.equals(this.read(offset, SECTOR)));
   }
 
   /** Keeps the start of each dirty page, and no appended data beyond `sizeMax`. */
-  #persist(chooseBytes: () => number, sizeMax: number): void {
-    // Pages reach the disk in any order, but the file's size never covers appended data that was
-    // lost.
+  #persist(chooseBytes: () => number, sizeMax: number, keepsSize: boolean): void {
+    const { size } = this;
+    // Pages reach the disk in any order, but no appended data survives beyond a part that was lost.
     let end = sizeMax;
     for (const [pageIndex, syncedPage] of [...this.#syncedPages].sort(
       ([left], [right]) => left - right,
@@ -200,6 +213,7 @@ export class FileContent {
       else this.#pages.delete(pageIndex);
     }
     this.#clearEnd();
+    if (keepsSize) this.size = size;
     this.sync();
   }
 }

@@ -30,6 +30,14 @@ const CALLS: Readonly<Record<number, readonly [SystemCall | null, number?]>> = {
 const namespaceOf = (pid: number): number =>
   parseInt(readFileSync(`/proc/${String(pid)}/mountinfo`, 'latin1'));
 
+/** While the disk stalls, the server's other threads can acknowledge data that it has not stored yet. */
+const STALL_MS = 20;
+
+function stop(pid: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, STALL_MS);
+  process.kill(pid, 'SIGSTOP');
+}
+
 export type CountCall = (folder: string, site: CallSite, beforeReport: () => void) => boolean;
 
 export class DiskCalls {
@@ -65,7 +73,7 @@ export class DiskCalls {
     try {
       // linlab and the definition's callbacks use the disk too, but from outside its namespace.
       if (namespaceOf(request.pid) === this.#namespace)
-        this.#countCall(this.#folder, site, () => process.kill(request.pid, 'SIGSTOP'));
+        this.#countCall(this.#folder, site, () => stop(request.pid));
     } catch {
       // The caller is the kernel or has exited, or the fault has been withdrawn.
     }

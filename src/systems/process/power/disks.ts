@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -105,9 +105,13 @@ export class FuseDisks implements Disks {
     return join(this.#directory, `disk${String(id)}`, 'node');
   }
 
+  #controlFileOf(id: number): string {
+    return join(this.#directory, `disk${String(id)}`, CONTROL_FILE);
+  }
+
   /** Writes a command to a disk's control file. Resolves once the command has taken effect. */
   #sendCommand(id: number, command: string): Promise<void> {
-    return writeFile(join(this.#directory, `disk${String(id)}`, CONTROL_FILE), command);
+    return writeFile(this.#controlFileOf(id), command);
   }
 
   fill(id: number): Promise<void> {
@@ -129,9 +133,11 @@ export class FuseDisks implements Disks {
     return this.#sendCommand(id, 'free');
   }
 
-  cutPower(id: number, seed: number, { keepsEntries, lost }: PowerLossOptions = {}): Promise<void> {
-    if (lost) return this.#sendCommand(id, `lose ${JSON.stringify(lost)}`);
-    return this.#sendCommand(id, `${keepsEntries ? 'cut-contents' : 'cut'} ${String(seed)}`);
+  async cutPower(id: number, seed: number, options: PowerLossOptions = {}): Promise<string[]> {
+    await this.#sendCommand(id, `cut ${String(seed)} ${JSON.stringify(options)}`);
+    const losses = await readFile(this.#controlFileOf(id), 'utf8');
+    // The node's directory is one level below the disk's root.
+    return JSON.parse(losses.replaceAll('{dir}/node/', '{dir}/')) as string[];
   }
 
   async unmount(): Promise<void> {

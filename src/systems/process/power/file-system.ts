@@ -19,13 +19,14 @@ import {
 } from './fuse-protocol.ts';
 import type { FuseRequest } from './fuse-protocol.ts';
 import type { RandomInt } from './content.ts';
-import type { Inode } from './tree.ts';
+import { FileContent } from './content.ts';
+import type { Inode, PowerCut } from './tree.ts';
 import { FILE_TYPE, InodeTree } from './tree.ts';
 import { handleXattr } from './xattrs.ts';
 
 /**
- * The control file in the root of each disk. It accepts `cut SEED`, `fill`, `fail CALL`, `free`,
- * `sync` and `assert-noticed`.
+ * The control file in the root of each disk. It accepts `cut SEED OPTIONS`, `fill`, `fail CALL`, `free`,
+ * `sync` and `assert-noticed`. After `cut`, it contains the losses as JSON.
  */
 export const CONTROL_FILE = 'orders';
 
@@ -37,6 +38,9 @@ const NAME_MAX = 255;
 
 /** The FUSE_INIT flags FUSE_ASYNC_READ and FUSE_BIG_WRITES. */
 const INIT_FLAGS = 1 | (1 << 5);
+
+/** The flag FUSE_FSYNC_FDATASYNC. */
+const DATA_ONLY = 1;
 
 /** Flags of renameat2(2). */
 const NO_REPLACE = 1;
@@ -179,7 +183,7 @@ export class MemoryFileSystem {
           inode.content.failSync();
           throw new ErrnoError('EIO');
         }
-        this.#tree.sync(inode);
+        this.#tree.sync(inode, (body.readUInt32LE(8) & DATA_ONLY) !== 0);
         return EMPTY_BODY;
       case OPCODE.opendir: {
         const dotEntries: [string, Inode][] = [
@@ -367,11 +371,16 @@ export class MemoryFileSystem {
     return Buffer.concat(entries);
   }
 
+  #cutPower(seed: number, options: PowerCut): void {
+    const losses = this.#tree.cutPower(this.#createRandom(seed), options);
+    const content = (this.#controlFile.content = new FileContent());
+    content.write(0, Buffer.from(JSON.stringify(losses), 'latin1'));
+    content.sync();
+  }
+
   #runCommand(line: string): void {
-    const [command, argument] = line.split(' ');
-    if (command === 'cut' || command === 'cut-contents')
-      this.#tree.cutPower(this.#createRandom(Number(argument)), command !== 'cut');
-    else if (command === 'lose') this.#tree.lose(JSON.parse(argument ?? '{}') as object);
+    const [command, argument, options = '{}'] = line.split(' ');
+    if (command === 'cut') this.#cutPower(Number(argument), JSON.parse(options) as PowerCut);
     else if (command === 'fill') this.#isFull = true;
     else if (command === 'fail') this.#failing = argument;
     else if (command === 'sync') this.#tree.sync(this.#controlFile);

@@ -1,9 +1,10 @@
 // The directory tree of the simulated disk. Directory changes become durable in order, at the
 // latest when any file is synced. This matches ext4 and XFS, which commit their whole journal at
-// once.
+// once. An `fdatasync` that only stores overwritten data needs no commit.
 
-import type { DiskLoss } from '../../../lab/faults/fault.ts';
+import type { DiskLoss, DiskModel } from '../../../lab/faults/fault.ts';
 import type { Unsynced } from '../../../lab/faults/disk-loss.ts';
+import { joinWithAnd } from '../../../lab/faults/describe.ts';
 import type { RandomInt } from './content.ts';
 import { FileContent } from './content.ts';
 
@@ -40,12 +41,44 @@ export interface Inode {
 
 export const ROOT_ID = 1;
 
+/** A metadata change that is not yet durable. */
+interface Change {
+  readonly undo: () => void;
+  /** Returns a noun phrase. The path of a directory is known only once the disk has recovered. */
+  readonly describe: () => string;
+}
+
+export interface PowerCut extends DiskModel {
+  /** Whether the journal was committed just in time, so that only file contents can be lost. */
+  readonly keepsEntries?: boolean | undefined;
+  /** Selects the data in place of the random numbers. */
+  readonly lost?: DiskLoss | undefined;
+}
+
+/** The description of a power cut names this many changes, and this many files. */
+const NAMED_MAX = 2;
+
+function listOf(names: readonly string[]): string {
+  const more = names.length > NAMED_MAX ? [`${String(names.length - NAMED_MAX)} more`] : [];
+  return joinWithAnd([...names.slice(0, NAMED_MAX), ...more]);
+}
+
+function pathOf(directory: Inode, name: string): string {
+  const { parent } = directory;
+  const [own] = [...(parent?.entries ?? [])].find(([, inode]) => inode === directory) ?? [];
+  return parent === null || own === undefined ? `{dir}/${name}` : `${pathOf(parent, own)}/${name}`;
+}
+
 export class InodeTree {
   readonly root: Inode;
   readonly #inodes = new Map<number, Inode>();
   #count = 0;
   /** The undo log of metadata changes that are not yet durable, oldest first. */
-  #undo: (() => void)[] = [];
+  #changes: Change[] = [];
+  /** How many of those changes precede a sync of data only. A cut without `strict` keeps them. */
+  #dataSyncedCount = 0;
+  /** The files that were created or truncated since the last commit. */
+  readonly #uncommitted = new Set<Inode>();
 
   constructor() {
     this.root = this.createInode(FILE_TYPE.directory | 0o755, 0, 0);
@@ -75,7 +108,11 @@ export class InodeTree {
   setEntry(directory: Inode, name: string, inode: Inode | null): void {
     const previous = directory.entries.get(name) ?? null;
     replaceEntry(directory, name, inode);
-    this.#undo.push(() => replaceEntry(directory, name, previous));
+    if (inode !== null) this.#uncommitted.add(inode);
+    this.#changes.push({
+      undo: () => replaceEntry(directory, name, previous),
+      describe: () => `the ${inode ? 'creation' : 'removal'} of ${pathOf(directory, name)}`,
+    });
     if (previous !== null) this.#dropUnused(previous);
   }
 
@@ -86,9 +123,12 @@ export class InodeTree {
     const previous = to.entries.get(newName) ?? null;
     replaceEntry(from, name, null);
     replaceEntry(to, newName, moved);
-    this.#undo.push(() => {
-      replaceEntry(to, newName, previous);
-      replaceEntry(from, name, moved);
+    this.#changes.push({
+      undo() {
+        replaceEntry(to, newName, previous);
+        replaceEntry(from, name, moved);
+      },
+      describe: () => `the rename of ${pathOf(from, name)} to ${pathOf(to, newName)}`,
     });
     if (previous !== null) this.#dropUnused(previous);
   }
@@ -101,7 +141,10 @@ export class InodeTree {
       replaceEntry(to, otherName, first);
     };
     swap();
-    this.#undo.push(swap);
+    this.#changes.push({
+      undo: swap,
+      describe: () => `the exchange of ${pathOf(from, name)} and ${pathOf(to, otherName)}`,
+    });
   }
 
   resize(inode: Inode, size: number): void {
@@ -111,12 +154,26 @@ export class InodeTree {
       return;
     }
     inode.content = previous.truncatedCopy(size);
-    this.#undo.push(() => (inode.content = previous));
+    this.#uncommitted.add(inode);
+    this.#changes.push({
+      undo: () => (inode.content = previous),
+      describe: () => `the truncation of ${this.#files().get(inode) ?? 'a file'}`,
+    });
   }
 
-  sync(inode: Inode): void {
+  /** `isDataOnly` stands for `fdatasync` and `O_DSYNC`. */
+  sync(inode: Inode, isDataOnly = false): void {
+    const isFile = (inode.mode & FILE_TYPE.mask) === FILE_TYPE.file;
+    if (isDataOnly && isFile && !this.#uncommitted.has(inode) && !inode.content.hasGrown)
+      this.#dataSyncedCount = this.#changes.length;
+    else this.#commit();
     inode.content.sync();
-    this.#undo = [];
+  }
+
+  #commit(): void {
+    this.#changes = [];
+    this.#dataSyncedCount = 0;
+    this.#uncommitted.clear();
   }
 
   forget(inode: Inode, times: number): void {
@@ -139,44 +196,61 @@ export class InodeTree {
       const { 0: first, length: sectors } = content.unsyncedSectors();
       return first === undefined ? [] : { sectors, overwrites: !content.isAppended(first) };
     });
-    return { changes: this.#undo.length, files };
+    return { changes: this.#changes.length, files };
   }
 
-  /** Simulates a power failure with exactly this loss. */
-  lose({ changes = 0, sectors: [from, to] = [0, 0] }: DiskLoss): void {
-    let count = 0;
-    for (const content of this.#fileContents())
-      content.loseSectors(content.unsyncedSectors().filter(() => ++count > from && count <= to));
-    this.#recover(Math.max(0, this.#undo.length - changes), (content) => content.loseSectors([]));
-  }
-
-  /** With `keepsEntries`, the journal was committed just in time, so only file contents can be lost. */
-  cutPower(randomInt: RandomInt, keepsEntries = false): void {
-    if (keepsEntries) this.#undo = [];
-    const losesAll = randomInt(2) === 0;
-    const kept = losesAll ? 0 : randomInt(this.#undo.length + 1);
-    this.#recover(kept, (content) => content.cutPower(randomInt, losesAll));
-  }
-
-  /** Keeps the oldest `kept` metadata changes, and calls `damage` for each file that then exists. */
-  #recover(kept: number, damage: (content: FileContent) => void): void {
-    for (const undo of this.#undo.splice(kept).reverse()) undo();
-    this.#undo = [];
-    this.#inodes.clear();
-    this.#inodes.set(ROOT_ID, this.root);
-    const seen = new Set<Inode>();
-    const visit = ({ entries }: Inode): void => {
-      for (const inode of entries.values()) {
-        if (seen.has(inode)) continue;
-        seen.add(inode);
-        inode.id = ++this.#count;
-        inode.lookups = 0;
-        damage(inode.content);
-        this.#inodes.set(inode.id, inode);
-        visit(inode);
+  /** Returns the path of everything below the root, parents first. */
+  #files(): Map<Inode, string> {
+    const paths = new Map<Inode, string>();
+    const visit = ({ entries }: Inode, path: string): void => {
+      for (const [name, inode] of entries) {
+        if (paths.has(inode)) continue;
+        paths.set(inode, `${path}/${name}`);
+        visit(inode, `${path}/${name}`);
       }
     };
-    visit(this.root);
+    visit(this.root, '{dir}');
+    return paths;
+  }
+
+  /** Simulates a power failure. Returns a clause for each kind of loss, which names the missing sync. */
+  cutPower(randomInt: RandomInt, { keepsEntries, lost, strict, zeros }: PowerCut = {}): string[] {
+    // A size that has reached the journal follows all earlier changes.
+    if (zeros || (keepsEntries && !lost)) this.#commit();
+    const changes = this.#changes.slice(strict ? 0 : this.#dataSyncedCount);
+    const damaged = new Set<FileContent>();
+    const losesAll = !lost && randomInt(2) === 0;
+    let keptCount = Math.max(0, changes.length - (lost?.changes ?? 0));
+    if (lost) {
+      const [from, to] = lost.sectors ?? [0, 0];
+      let count = 0;
+      for (const content of this.#fileContents()) {
+        const offsets = content.unsyncedSectors().filter(() => ++count > from && count <= to);
+        if (offsets.length > 0) damaged.add(content);
+        content.loseSectors(offsets, zeros);
+      }
+    } else keptCount = losesAll ? 0 : randomInt(changes.length + 1);
+    const undone = changes.slice(keptCount).reverse();
+    for (const { undo } of undone) undo();
+    this.#commit();
+    this.#inodes.clear();
+    this.#inodes.set(ROOT_ID, this.root);
+    const damagedPaths: string[] = [];
+    for (const [inode, path] of this.#files()) {
+      inode.id = ++this.#count;
+      inode.lookups = 0;
+      this.#inodes.set(inode.id, inode);
+      if (lost) inode.content.loseSectors([]);
+      else if (inode.content.cutPower(randomInt, losesAll, zeros)) damaged.add(inode.content);
+      if (damaged.has(inode.content)) damagedPaths.push(path);
+    }
+    const names = [...new Set(undone.map(({ describe }) => describe()))];
+    return [
+      names.length > 0 &&
+        `it undoes ${listOf(names)}, because no fsync of the directory had followed`,
+      damagedPaths.length > 0 &&
+        `it loses writes to ${listOf(damagedPaths)}, because no fsync of the file had followed`,
+    ].filter((clause) => clause !== false);
   }
 }
 

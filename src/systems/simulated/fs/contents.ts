@@ -58,8 +58,8 @@ function isAllZeros(bytes: Buffer): boolean {
   return true;
 }
 
-function store({ disk, inode }: OpenFile, syscall: string): void {
-  if (disk.failing !== 'fsync') return disk.tree.sync(inode);
+function store({ disk, inode }: OpenFile, syscall: string, isDataOnly: boolean): void {
+  if (disk.failing !== 'fsync') return disk.tree.sync(inode, isDataOnly);
   inode.content.failSync();
   throw fileError('EIO', syscall);
 }
@@ -86,7 +86,7 @@ export function write(caller: Caller, descriptor: number, bytes: Buffer, wanted?
   else inode.content.write(at, bytes);
   inode.modifiedMs = inode.changedMs = Date.now();
   if (position === null) file.position = at + bytes.length;
-  if ((flags & SYNCS) !== 0) store(file, 'write');
+  if ((flags & SYNCS) !== 0) store(file, 'write', (flags & SYNCS) === O_DSYNC);
   afterChange(caller, 'write', file, bytes);
   return bytes.length;
 }
@@ -189,7 +189,7 @@ export const syncAs =
   (caller: Caller, descriptor: number): void => {
     if (descriptor === 1 || descriptor === 2) return;
     const file = fileOf(caller, descriptor, syscall);
-    store(file, syscall);
+    store(file, syscall, syscall === 'fdatasync');
     afterChange(caller, 'fsync', { name: file.name });
   };
 

@@ -138,7 +138,7 @@ interface CrashFields extends ReplicaFaultFields {
   readonly point?: CrashPoint;
 }
 // Added after the release: `Faults` is an open interface, to which later versions add kinds.
-type LaterFaults = Pick<import('../../later-faults.ts').LaterFaults, 'diverge'>;
+type LaterFaults = Pick<import('../../later-faults.ts').LaterFaults, 'diverge' | 'custom'>;
 interface Faults extends LaterFaults {
   readonly partition: {
     readonly shape: PartitionShape;
@@ -1580,7 +1580,8 @@ declare const PROCESS_FAULTS: readonly [
   'restart',
   'io-error',
 ];
-type ProcessFault = (typeof PROCESS_FAULTS)[number];
+// Added after the release: servers accept the existing fault `damage`.
+type ProcessFault = (typeof PROCESS_FAULTS)[number] | 'damage';
 interface ProcessDefinition<
   I extends Operation = Operation,
   O = unknown,

@@ -1,0 +1,76 @@
+// Runs the actions that a definition declares in `customFaults`.
+
+import type { Cluster } from './cluster.ts';
+import { formatError } from './connections.ts';
+import type { CustomFault, FaultTools } from './definition.ts';
+import type { NodeFaultState } from './node-faults.ts';
+import type { RunningNode } from './platform.ts';
+import type { SupervisorSettings } from './supervisor.ts';
+import { PROBE_TIMEOUT_MS, sleep, withCallbackTimeout } from './timeouts.ts';
+
+const UNDO_RETRY_MS = 200;
+
+export interface CustomTarget {
+  readonly cluster: Cluster;
+  readonly node: RunningNode;
+  readonly state: NodeFaultState;
+  readonly settings: Pick<SupervisorSettings, 'readyWithinMs' | 'hasActiveFaults' | 'nowMs'>;
+}
+
+/**
+ * Starts the action, which other events do not wait for. The returned function undoes it, and resolves
+ * to the error of the action, or null. It rejects if the cluster may not have been restored.
+ */
+export function beginCustomFault(
+  name: string,
+  { apply, undo }: CustomFault,
+  { cluster, node, state, settings }: CustomTarget,
+): () => Promise<string | null> {
+  const { readyWithinMs, hasActiveFaults, nowMs } = settings;
+  let isStopped = false;
+  const stop = async (): Promise<void> => {
+    if (isStopped) return;
+    isStopped = true;
+    await state.crash(() => undefined);
+  };
+  const start = async (): Promise<void> => {
+    if (!isStopped) return;
+    isStopped = false;
+    await state.restart();
+  };
+  /** Resolves to the callback's error, or null. */
+  const call = (callback: (tools: FaultTools) => unknown): Promise<string | null> => {
+    const nodes = cluster.targets(readyWithinMs);
+    const own = {
+      ...cluster.withPeers(node),
+      ...(nodes[node.address.id] as FaultTools['nodes'][0]),
+    };
+    const result = (async () => callback({ node: own, nodes, stop, start }))();
+    // The callback may also wait for a start.
+    const limitMs = 2 * readyWithinMs + PROBE_TIMEOUT_MS;
+    return withCallbackTimeout(
+      limitMs,
+      `the custom fault "${name}"`,
+      result.then(() => null, formatError),
+    );
+  };
+  const applied = call(apply);
+  applied.catch(() => undefined);
+  const undoUntilDone = async (callback: NonNullable<typeof undo>): Promise<void> => {
+    for (let calmSinceMs = nowMs(); ; await sleep(UNDO_RETRY_MS)) {
+      const wasDisturbed = hasActiveFaults();
+      const error = await call(callback);
+      if (error === null) return;
+      if (wasDisturbed || hasActiveFaults()) calmSinceMs = nowMs();
+      if (nowMs() - calmSinceMs > readyWithinMs)
+        throw new Error(`\`undo\` of the custom fault "${name}" kept failing: ${error}`);
+    }
+  };
+  return async () => {
+    const error = await applied;
+    // An action that has failed may still have had an effect.
+    if (undo !== undefined) await undoUntilDone(undo);
+    await start();
+    return error;
+  };
+}

@@ -1,0 +1,114 @@
+// Turns the exits of programs into failures. A node that cannot restart is a finding only if a control run
+// shows that it survives a plain restart, because otherwise its `command` may be at fault.
+
+import { relative } from 'node:path';
+import { NO_REPLICA } from '../../lab/run/observations.ts';
+import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import { HostError } from '../../lab/run/system.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { MS_MAX } from '../../lab/scenario/schema-parts.ts';
+import { BUSY_LIMIT_NOTE } from '../object/watchdog.ts';
+import type { Supervisor } from './supervisor.ts';
+import { ENDLESS_LOOP } from './supervisor.ts';
+
+const FRAMES_MAX = 6;
+
+export interface ServerOutcome extends RunOutcome {
+  /** A node that its supervisor has given up on, by its index in the scenario. */
+  readonly deadNode?: { readonly replica: number; readonly failure: RunFailure };
+}
+
+/** Lists the program's innermost stack frames on one line. The node's log has the whole stack. */
+export function describeCallers(stack: string): string {
+  const calls = [...stack.matchAll(/^\s+at (?:(.*?) \((?=.*\)$))?(?:file:\/\/)?(.*:\d+):\d+\)?$/gm)]
+    .slice(0, FRAMES_MAX)
+    .map(
+      ([, name = 'a function', place = '']) =>
+        `${name.replace(/.*<anonymous>/, 'a function')} (${relative(process.cwd(), place)})`,
+    );
+  return calls.length === 0 ? '' : ` in ${calls.join(', called by ')}`;
+}
+
+export function crashFailure(
+  name: string,
+  stack: string,
+  atMs: number,
+): Extract<RunFailure, { kind: 'crash' }> {
+  const [cause = ''] = stack.split('\n');
+  const verb = cause === ENDLESS_LOOP ? 'loops forever' : `threw ${cause}`;
+  const detail = `${name} ${verb}${describeCallers(stack)}${cause === ENDLESS_LOOP ? BUSY_LIMIT_NOTE : ''}`;
+  return { kind: 'crash', replica: NO_REPLICA, atMs: Math.round(atMs), step: 0, detail };
+}
+
+/** `names` and `supervisors` are in the order of the scenario. */
+export function exitFailures(
+  names: readonly string[],
+  supervisors: readonly Supervisor[],
+): Pick<ServerOutcome, 'failures' | 'deadNode'> {
+  const failures = supervisors
+    .flatMap(({ crash, death }, index): RunFailure[] => {
+      if (!crash?.stack) return [];
+      const failure = crashFailure(names[index] ?? '', crash.stack, crash.atMs);
+      return [death === null ? { ...failure, isRestarted: true } : failure];
+    })
+    .sort((left, right) => left.atMs - right.atMs)
+    .slice(0, 1);
+  const replica = supervisors.findIndex(({ death }) => death !== null);
+  const { death = null } = supervisors[replica] ?? {};
+  if (death === null) return { failures };
+  const { atMs, stack, reason, error } = death;
+  const quote = error === '' ? 'It printed nothing' : `Its error is "${error}"`;
+  const detail = `${String(names[replica])} cannot restart: ${reason}. ${quote}`;
+  const failure: RunFailure =
+    stack === null
+      ? { kind: 'liveness', atMs: Math.round(atMs), detail }
+      : { ...crashFailure('', stack, atMs), detail };
+  return { failures, deadNode: { replica, failure } };
+}
+
+export class RestartControl {
+  readonly #execute: (scenario: Scenario) => Promise<ServerOutcome>;
+  /** The roles whose nodes have survived a plain restart. */
+  readonly #restartable = new Set<string>();
+
+  constructor(execute: (scenario: Scenario) => Promise<ServerOutcome>) {
+    this.#execute = execute;
+  }
+
+  /** The control has the same operations, and then stops the node with SIGTERM. */
+  async #survivesRestart(scenario: Scenario, target: number): Promise<boolean> {
+    const { backgroundMs: _, ...others } = scenario;
+    const restart = { kind: 'restart', target, atMs: MS_MAX, forMs: 0 } as const;
+    try {
+      const { deadNode, isCutShort, faultPeriods } = await this.#execute({
+        ...others,
+        faults: [restart],
+      });
+      return !deadNode && !isCutShort && faultPeriods.some(({ toMs }) => toMs !== null);
+    } catch (error) {
+      if (error instanceof HostError) return false;
+      throw error;
+    }
+  }
+
+  async judge(scenario: Scenario, { deadNode, ...outcome }: ServerOutcome): Promise<RunOutcome> {
+    if (
+      deadNode === undefined ||
+      outcome.failures.some((failure) => failure.kind === 'crash' && !failure.isRestarted)
+    )
+      return outcome;
+    const { replica, failure } = deadNode;
+    const role = outcome.nodeNames?.[replica]?.replace(/\d+$/, '') ?? '';
+    if (!this.#restartable.has(role) && !(await this.#survivesRestart(scenario, replica))) {
+      const remedy = 'Its command must work with an existing data directory';
+      return {
+        ...outcome,
+        undecided: `${failure.detail}. It does not survive a plain restart either. ${remedy}`,
+      };
+    }
+    this.#restartable.add(role);
+    const detail = `${failure.detail}. It survives a plain restart`;
+    const others = outcome.failures.filter(({ kind }) => kind !== failure.kind);
+    return { ...outcome, failures: [...others, { ...failure, detail }] };
+  }
+}

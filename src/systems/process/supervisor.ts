@@ -1,0 +1,130 @@
+// Decides when a program that has exited starts again, as systemd or Kubernetes would, and when it
+// counts as dead.
+
+import { formatTime } from '../../base/numbers.ts';
+import type { RunningNode } from './platform.ts';
+
+const FIRST_DELAY_MS = 200;
+
+/** Real processes spend their delays in real time. */
+const DELAY_MS_MAX = { sim: 30_000, live: 2000 } as const;
+
+/** As in systemd, fewer exits than this are no loop. */
+const LOOP_EXITS = 5;
+
+/** A program may exit until the lock or the lease of its previous process has expired. */
+const SIMULATED_LOOP_MS = 600_000;
+
+const QUOTE_MAX = 300;
+
+/** The first line of the stack of a program that the watchdog stopped. */
+export const ENDLESS_LOOP = 'linlab stopped an endless loop';
+
+export interface SupervisorSettings {
+  readonly isSimulated: boolean;
+  readonly readyWithinMs: number;
+  /** False for a scenario of a release up to 0.5.0, which retried only a start during a fault. */
+  readonly isEnabled: boolean;
+  readonly nowMs: () => number;
+  readonly hasActiveFaults: () => boolean;
+  readonly hasFaultBegun: () => boolean;
+}
+
+export interface Exit {
+  readonly atMs: number;
+  /** Completes the phrase "the process exited". */
+  readonly reason: string;
+  /** The line of output that most likely gives the cause, or '' if there was no output. */
+  readonly error: string;
+  /** The stack of the uncaught exception that ended the program, or null. */
+  readonly stack: string | null;
+}
+
+/** Many programs print their reason before a long stack trace, so the last line is a last resort. */
+export function quoteError(output: string): string {
+  const lines = output.split('\n').filter((line) => line.trim() !== '');
+  const line =
+    lines.find((text) => /\b(?:fatal|panic)\b/i.test(text)) ??
+    lines.findLast((text) => /^\S.*(?:rror|xception|ERROR)|^(?:Error|ERROR)/.test(text)) ??
+    lines.findLast((text) => /^\S/.test(text)) ??
+    '';
+  return line.length > QUOTE_MAX ? `${line.slice(0, QUOTE_MAX)}…` : line.trim();
+}
+
+export class Supervisor {
+  readonly exits: Exit[] = [];
+  /** The first uncaught exception that no fault excuses. */
+  crash: Exit | null = null;
+  /** The last exit or start, once the supervisor has given up. Its `reason` is a whole clause. */
+  death: Exit | null = null;
+  readonly #settings: SupervisorSettings;
+  readonly #program: RunningNode['program'];
+  /** The times of the exits since a fault was last active. */
+  #loopMs: number[] = [];
+  #delays = 0;
+
+  constructor(settings: SupervisorSettings, { program }: RunningNode) {
+    this.#settings = settings;
+    this.#program = program;
+  }
+
+  /** An exit before the first fault, or by a signal, is left alone, so that the run reports it. */
+  restartsRunning(): boolean {
+    const { isEnabled, hasFaultBegun } = this.#settings;
+    const { crashStack, exitReason } = this.#program;
+    if (!isEnabled || crashStack?.startsWith(ENDLESS_LOOP)) return false;
+    const isExplained = hasFaultBegun() && !this.#program.hasExitedBySignal;
+    if (exitReason === null || (crashStack === null && !isExplained)) return false;
+    return this.#record(this.#settings.hasActiveFaults(), false);
+  }
+
+  /** Returns whether to try again after a start that has not become ready. */
+  retriesStart(wasDisturbed: boolean): boolean {
+    const { isEnabled, hasActiveFaults } = this.#settings;
+    const { crashStack, exitReason } = this.#program;
+    const isDisturbed = wasDisturbed || hasActiveFaults();
+    if (!isEnabled || exitReason === null || crashStack?.startsWith(ENDLESS_LOOP))
+      return isDisturbed;
+    return this.#record(isDisturbed, true);
+  }
+
+  /** Returns false if the program is now dead. */
+  #record(isDisturbed: boolean, isInStart: boolean): boolean {
+    const { isSimulated, readyWithinMs, nowMs } = this.#settings;
+    const { exitReason, output, crashStack: stack, outputLog } = this.#program;
+    const exit = { atMs: nowMs(), reason: String(exitReason), error: quoteError(output), stack };
+    this.exits.push(exit);
+    outputLog.append(this, `linlab: the process exited ${exit.reason}\n`);
+    // A real start may throw for reasons of the machine, such as a port that is still in use.
+    const isCrash = stack !== null && (!isInStart || (isSimulated && !isDisturbed));
+    if (isCrash) this.crash ??= exit;
+    this.#loopMs = isDisturbed ? [] : [...this.#loopMs, exit.atMs];
+    const { length, 0: firstMs = exit.atMs } = this.#loopMs;
+    const limitMs = Math.max(readyWithinMs, isSimulated ? SIMULATED_LOOP_MS : 0);
+    const hasVerdict = isCrash && isInStart;
+    if (length < LOOP_EXITS || (!hasVerdict && exit.atMs - firstMs < limitMs)) return true;
+    const span = formatTime(Math.round(exit.atMs - firstMs));
+    const reason = `it exited ${String(length)} times in ${span} while no fault was active, last ${exit.reason}`;
+    this.death = { ...exit, reason };
+    return false;
+  }
+
+  /** Records that a start has neither exited nor become ready within `waitedMs`. */
+  giveUpOnStart(waitedMs: number): void {
+    const reason = `it was not ready after ${formatTime(waitedMs)}, although no fault was active`;
+    const error = quoteError(this.#program.output);
+    this.death = { atMs: this.#settings.nowMs(), reason, error, stack: null };
+  }
+
+  /** Returns the delay before the next start, which doubles each time. */
+  nextDelayMs(): number {
+    const { isEnabled, isSimulated } = this.#settings;
+    const doublings = isEnabled ? this.#delays++ : 0;
+    return Math.min(FIRST_DELAY_MS * 2 ** doublings, DELAY_MS_MAX[isSimulated ? 'sim' : 'live']);
+  }
+
+  /** Whether the run differs from one in which the supervisor is not enabled. */
+  get hasIntervened(): boolean {
+    return this.exits.length + this.#delays > 0 || this.death !== null;
+  }
+}

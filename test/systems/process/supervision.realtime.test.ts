@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { runCampaign } from '../../../src/index.ts';
+import { describePartialPass } from '../../../src/lab/campaign/verdict.ts';
+import { missing } from '../../setup/prerequisites.ts';
+import { around, AT, fragile, runOn, TOTAL_LOSS } from './fragile.ts';
+
+describe.skipIf(missing('fuse'))('on a disk that loses power', () => {
+  it('a node that cannot restart is a finding, with its whole log and its data', async () => {
+    const system = fragile('header', { readyWithinMs: 8000 });
+    const { judgement, record } = await runOn('live', system, around([TOTAL_LOSS]));
+    expect(judgement.explanation).toMatch(/n0 cannot restart.*"fatal: the header is damaged"/);
+    expect(record.faultPeriods?.[0]?.losses).toEqual([
+      'it loses writes to {dir}/header, because no fsync of the file had followed',
+    ]);
+    const [log, ...data] = record.nodeFiles ?? [];
+    expect(atob(log?.base64 ?? '')).toMatch(
+      /^fatal: the header is damaged\n( {2}at a frame\n){200}/,
+    );
+    expect(data).toEqual([{ path: 'n0/header', size: 0, base64: '' }]);
+  });
+});
+
+it.for([
+  ['exit', null],
+  ['throw', 'crash'],
+] as const)('a real process that ends by %s is restarted', async ([value, anomaly]) => {
+  const planned = around([{ kind: 'pause', ...AT }], value);
+  const { judgement, outcome } = await runOn('live', fragile('safe'), planned);
+  expect([judgement.anomaly, outcome.undecided]).toEqual([anomaly, undefined]);
+  expect(Object.keys(outcome.activity?.exits ?? {})).toEqual(['n0 exited with exit code 1']);
+});
+
+it('a campaign that has not applied every enabled fault is a partial pass', async () => {
+  const result = await runCampaign({
+    system: fragile('safe'),
+    host: 'live',
+    seed: 1,
+    casesMax: 1,
+    limits: { faults: ['crash', 'idle'] },
+  });
+  expect(describePartialPass(result)).toBe('partial pass: never applied idle');
+});
