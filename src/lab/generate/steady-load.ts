@@ -17,6 +17,9 @@ const [TURN_MS, WARM_TURNS, LATER_TURNS] = [40, 4, 5];
 /** This many writes make many stores compact their log or take a snapshot. */
 export const MANY_WRITES = 130;
 
+/** A real server stores the writes of this many clients with one sync. */
+const BULK_CLIENTS = 6;
+
 /** Clients that have many writes to make pause for at most this long in total. */
 const PAUSES_MS_MAX = 3000;
 
@@ -36,7 +39,7 @@ function steadyClients(
 ): ClientPlan[] {
   const readKinds = readKindsOf(operations);
   const writeKinds = operations.kinds.filter((kind) => !readKinds.includes(kind));
-  const clients = Math.max(2, servers);
+  const clients = Math.max((writes ?? 0) > MANY_WRITES ? BULK_CLIENTS : 2, servers);
   const turns = writes === undefined ? WARM_TURNS + LATER_TURNS : Math.ceil(writes / clients);
   // An idle period postpones the remaining operations by itself.
   const ends = faults.some(({ kind }) => kind === 'idle')
@@ -94,7 +97,7 @@ export function partsOfScript(
 ): ScenarioParts {
   const clients = steadyClients({ operations, servers, seed, writes }, faults);
   // A crash that is still pending occurs as soon as the clients have finished.
-  const endMs = 30_000 + 3 * Math.max(0, ...faults.map(({ forMs }) => forMs));
+  const endMs = Math.max(30_000, 100 * (writes ?? 0)) + 3 * Math.max(0, ...faults.map(({ forMs }) => forMs));
   const later = added.map((fault) =>
     fault.atMs === Infinity ? { ...fault, atMs: Math.min(MS_MAX, endMs) } : fault,
   );

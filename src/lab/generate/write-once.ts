@@ -34,6 +34,25 @@ function* writesOfUnusedKeys(
   }
 }
 
+/** Gives each write, and the reads before it, a key of their own, if every run adds a prefix anyway. */
+export function withDistinctKeys(
+  { operations, prefixesKeys = false }: WorkloadSettings,
+  parts: ScenarioParts,
+): ScenarioParts {
+  if (!prefixesKeys || (operations.overwritingKinds ?? []).length === 0) return parts;
+  let writes = 0;
+  const clients = parts.clients.map((client) => ({
+    ...client,
+    operations: client.operations.map((planned) => {
+      const operation = planned.operation as Operation;
+      const key = `${String(writes)}-${String(operation['key'])}`;
+      if (!operations.isReadOnly(operation)) writes++;
+      return { ...planned, operation: { ...operation, key } as unknown as ClientOperation };
+    }),
+  }));
+  return { ...parts, clients };
+}
+
 export interface WriteSlot {
   readonly node: number;
   readonly atMs: number;

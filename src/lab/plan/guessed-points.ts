@@ -4,10 +4,13 @@
 import type { CrashPoint } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
 import type { Dice } from '../generate/dice.ts';
-import type { CrashKind, Stage } from '../generate/stage.ts';
-import { allowsKind, crashKindsOf, crashOf, DOWN_MS } from '../generate/stage.ts';
+import type { CrashKind, ScenarioParts, Stage } from '../generate/stage.ts';
+import { allowsKind, crashKindsOf, crashOf, DOWN_MS, harshestCrash } from '../generate/stage.ts';
 import type { Script } from '../generate/steady-load.ts';
 import { finalRestart, MANY_WRITES, partsOfScript, WARM_MS } from '../generate/steady-load.ts';
+import { withDistinctKeys } from '../generate/write-once.ts';
+import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import { countPlannedOperations } from '../scenario/size.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 
@@ -19,12 +22,11 @@ interface GuessedPoint {
   readonly occurrences: readonly CrashPoint[];
 }
 
-/** A power loss needs several attempts, because its seed selects the lost data. */
+/** A power loss destroys all unsynced data. Later variations of the case get other seeds. */
 function scriptOf(
   stage: Stage,
   kind: CrashKind,
   { script, target, occurrences, isInRecovery }: GuessedPoint,
-  lossSeed: number,
   dice: Dice | null,
 ): Script {
   const point = dice?.oneOf(...occurrences) ?? occurrences[occurrences.length >> 1] ?? {};
@@ -32,7 +34,7 @@ function scriptOf(
   const crash = {
     ...crashOf(kind, target, WARM_MS + 2, forMs),
     point,
-    ...(cutsPower(kind) && { seed: lossSeed }),
+    ...(cutsPower(kind) && { seed: TOTAL_LOSS_SEED }),
   };
   // The second crash interrupts the recovery from the first one.
   const again = { ...crash, point: { ...point, nth: (point.nth ?? 1) + 1 } };
@@ -72,18 +74,57 @@ function pointsOf(stage: Stage, kind: CrashKind): GuessedPoint[] {
   return [...byKind, ...onEach({ firstStart: true }), ...bySite];
 }
 
-export const guessedPoints = ({ asked, stage, complete, draftOf }: CaseSettings): Entry[] =>
-  crashKindsOf(stage)
-    .filter((kind, nth) => nth === 0 || cutsPower(kind))
-    .flatMap((kind) =>
-      pointsOf(stage, kind).map((point, nth): Entry => ({
-        place: 'each call',
-        fault: kind,
-        rank: 0,
-        cost: LOAD_COST,
-        scenario: (dice) =>
-          complete(
-            partsOfScript(asked, stage, scriptOf(stage, kind, point, draftOf(nth).seed, dice)),
-          ),
-      })),
-    );
+/** A real case is slow, so the first ones crash at several points in turn. */
+function sweepsOf({ servers, replicas }: Stage): CrashPoint[][] {
+  // A server may acknowledge a write while one of its files is still being written.
+  const writes = [1, 2, 1, 3].map((nth): CrashPoint => ({ call: 'write', distinct: true, nth }));
+  const sites = Array.from({ length: SITES_PER_ROUND }, (_, site): CrashPoint => ({
+    distinct: true,
+    nth: site + 1,
+  }));
+  // A server with a supporting role may keep all its data there.
+  return servers < replicas ? [sites, writes] : [writes, sites];
+}
+
+/** Spreads the crashes over the answers of a long workload, so that they keep their distance on a slow machine. */
+function partsOfSweep(
+  { asked, stage }: CaseSettings,
+  crash: ReturnType<typeof crashOf>,
+  points: readonly CrashPoint[],
+): ScenarioParts {
+  const load = withDistinctKeys(
+    asked,
+    partsOfScript(asked, stage, { faults: [], writes: MANY_WRITES }),
+  );
+  const spacing = countPlannedOperations(load) / (points.length + 0.5);
+  const faults = points.map((point, nth) => ({
+    ...crash,
+    after: { event: 'answers', nth: Math.ceil((nth + 0.5) * spacing) } as const,
+    point,
+    ...(cutsPower(crash.kind) && { seed: TOTAL_LOSS_SEED }),
+  }));
+  return { ...load, faults };
+}
+
+export function guessedPoints(settings: CaseSettings): Entry[] {
+  const { asked, stage, complete } = settings;
+  const kinds = [...new Set([harshestCrash(stage), crashKindsOf(stage)[0]])];
+  return kinds.flatMap((kind) => {
+    if (kind === undefined) return [];
+    const entry = { place: 'each call', fault: kind, rank: 0, cost: LOAD_COST };
+    const sweeps = stage.targets
+      .filter((target) => allowsKind(stage, kind, target))
+      .flatMap((target) =>
+        sweepsOf(stage).map((points): Entry => ({
+          ...entry,
+          scenario: () =>
+            complete(partsOfSweep(settings, crashOf(kind, target, 0, DOWN_MS), points)),
+        })),
+      );
+    const single = pointsOf(stage, kind).map((point): Entry => ({
+      ...entry,
+      scenario: (dice) => complete(partsOfScript(asked, stage, scriptOf(stage, kind, point, dice))),
+    }));
+    return [...sweeps, ...single];
+  });
+}

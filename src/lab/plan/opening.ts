@@ -15,6 +15,8 @@ import {
   crashOf,
   DOWN_MS,
   firstNodes,
+  harshestCrash,
+  strikesOneNode,
   takesDown,
   withinDownLimit,
 } from '../generate/stage.ts';
@@ -22,6 +24,8 @@ import type { Script } from '../generate/steady-load.ts';
 import { finalRestart, MANY_WRITES, partsOfScript, WARM_MS } from '../generate/steady-load.ts';
 import { withWriteOnceKeys } from '../generate/write-once.ts';
 import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import type { ClientPlan } from '../scenario/scenario.ts';
+import { spanOf } from '../scenario/span.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 
@@ -40,7 +44,14 @@ interface Row {
 }
 
 /** The first row of the table precedes all of these. */
-const RANKS = { blackout: 0, leader: 1, otherNode: 2, sequence: 3, group: 4 } as const;
+const RANKS = {
+  blackout: 0,
+  snapshot: 0.5,
+  leader: 1,
+  otherNode: 2,
+  sequence: 3,
+  group: 4,
+} as const;
 
 /** Real processes spend their idle periods in real time. */
 const IDLE_MS = 3000;
@@ -60,8 +71,7 @@ function scopesOf(stage: Stage, kind: FaultKind): Scope[] {
   const single = targets
     .filter((target) => allowsKind(stage, kind, target))
     .map((target) => scopeOf(target === 0 && replicas > 1 ? 'leader' : target));
-  // No system keeps its data if most of its disks are erased.
-  if (servers === 1 || kind === 'wipe') return single;
+  if (servers === 1 || strikesOneNode(kind)) return single;
   const majority = { name: 'a majority', targets: firstNodes((servers >> 1) + 1) };
   const groups = [allOf(stage), ...(servers > 2 ? [majority] : [])];
   return [
@@ -70,14 +80,28 @@ function scopesOf(stage: Stage, kind: FaultKind): Scope[] {
   ];
 }
 
-/** A power loss destroys the most data. */
-const harshestCrash = (stage: Stage): CrashKind | undefined =>
-  crashKindsOf(stage).find(cutsPower) ?? crashKindsOf(stage)[0];
-
+/** A snapshot or a compaction must keep the first write, which no later one replaces. */
 const scripted =
   ({ asked, stage }: CaseSettings, write: (dice: Dice | null) => Script): Row['parts'] =>
   (dice) =>
-    partsOfScript(asked, stage, { ...(dice && { seed: randomSeed(dice) }), ...write(dice) });
+    withWriteOnceKeys(
+      asked,
+      partsOfScript(asked, stage, { ...(dice && { seed: randomSeed(dice) }), ...write(dice) }),
+      // The first request to a new server may time out.
+      [0, 0, 0].map((atMs) => ({ node: 0, atMs })),
+    );
+
+/** A new server on a busy machine answers late, and the fault would then find no acknowledged write. */
+const withAwaitedStart = (client: ClientPlan): ClientPlan => ({
+  ...client,
+  operations: client.operations.map((planned) => {
+    const { fromMs = Infinity, toMs = fromMs } = spanOf(planned) ?? {};
+    return fromMs < FAULT_START_MS ? { ...planned, span: { fromMs, toMs } } : planned;
+  }),
+});
+
+/** A store may sync its first writes by chance, for example while its files grow. */
+const WRITES_BEFORE_CRASH = 6;
 
 /** Clients write and poll one key on every node. */
 function polled(
@@ -93,11 +117,14 @@ function polled(
   // A crash loses the writes before it, and an isolated node those that it still accepts.
   const timesMs = [FAULT_START_MS + 1, FAULT_START_MS - WRITE_LEAD_MS];
   if (faults.some(({ kind }) => CRASH_KINDS.includes(kind))) timesMs.reverse();
-  return withWriteOnceKeys(
+  if (asked.prefixesKeys && faults.some(({ kind }) => cutsPower(kind)))
+    timesMs.push(...Array<number>(WRITES_BEFORE_CRASH).fill(FAULT_START_MS - 1));
+  const parts = withWriteOnceKeys(
     asked,
     { replicas, clients, faults, seed: draft.seed },
     firstNodes(Math.min(2, servers)).flatMap((node) => timesMs.map((atMs) => ({ node, atMs }))),
   );
+  return asked.isLive ? { ...parts, clients: parts.clients.map(withAwaitedStart) } : parts;
 }
 
 /** Returns one form of a fault on all targets of a scope, with the load that can reveal its effect. */
@@ -114,7 +141,7 @@ function partsOfCell(
   const limitMs = isGroup ? stage.overlapMsMax : Infinity;
   const strike = (atMs: number, ms: number, dice: Dice | null): Fault[] => {
     const scaledMs = Math.ceil(ms * (dice?.oneOf(0.1, 0.4, 1, 3) ?? 1));
-    const loss = cutsPower(kind) && isGroup && dice === null && { seed: TOTAL_LOSS_SEED };
+    const loss = cutsPower(kind) && dice === null && { seed: TOTAL_LOSS_SEED };
     return targets.flatMap((target) => {
       const forMs = Math.min(limitMs, target === 0 && delaysLeader ? 2 * scaledMs : scaledMs);
       const fault = formsOf(kind, target, { atMs, forMs })[form];
@@ -166,10 +193,10 @@ function cellsOf(settings: CaseSettings, kind: FaultKind): Row[] {
       rank,
       parts: partsOfCell(settings, kind, form, scope),
     });
-    if (scope.targets.length === 1)
-      return forms.map((form) => rowOf(form, form + (nth === 0 ? RANKS.leader : RANKS.otherNode)));
     const isBlackout = kind === harshestCrash(stage) && scope.targets.length === stage.servers;
-    return rowOf(0, isBlackout ? RANKS.blackout : RANKS.group);
+    if (scope.targets.length > 1) return rowOf(0, isBlackout ? RANKS.blackout : RANKS.group);
+    const rank = nth > 0 ? RANKS.otherNode : isBlackout ? RANKS.blackout : RANKS.leader;
+    return forms.map((form) => rowOf(form, form + rank));
   });
 }
 
@@ -188,8 +215,12 @@ function sequencesOf(settings: CaseSettings): Row[] {
   const { stage, asked } = settings;
   const { targets, servers, faults, downMax, outageMs } = stage;
   const rows: Row[] = [];
-  const add = (scope: Scope, fault: string, write: (dice: Dice | null) => Script): void =>
-    void rows.push({ scope, fault, rank: RANKS.sequence, parts: scripted(settings, write) });
+  const add = (
+    scope: Scope,
+    fault: string,
+    write: (dice: Dice | null) => Script,
+    rank: number = RANKS.sequence,
+  ): void => void rows.push({ scope, fault, rank, parts: scripted(settings, write) });
   const outage = (target: number, atMs: number, forMs: number): Fault[] =>
     (['partition', 'pause', 'crash'] as const)
       .filter((kind) => targets.length > 1 && allowsKind(stage, kind, target))
@@ -202,12 +233,18 @@ function sequencesOf(settings: CaseSettings): Row[] {
       added: finalRestart([dice?.oneOf(...targets) ?? targets.at(-1) ?? 0], crash),
     }));
   if (crash !== undefined)
-    add(allOf(stage), `${crash} after many writes`, () => ({
-      faults: [],
-      writes:
-        asked.isLive && asked.operations.overwritingKinds?.[0] ? MANY_REAL_WRITES : MANY_WRITES,
-      added: finalRestart(firstNodes(Math.min(servers, downMax)), crash),
-    }));
+    add(
+      allOf(stage),
+      `${crash} after many writes`,
+      () => ({
+        faults: [],
+        writes:
+          asked.isLive && asked.operations.overwritingKinds?.[0] ? MANY_REAL_WRITES : MANY_WRITES,
+        added: finalRestart(firstNodes(Math.min(servers, downMax)), crash),
+      }),
+      // In the simulator, a probe makes many writes early.
+      asked.isLive ? RANKS.snapshot : RANKS.sequence,
+    );
   // A follower that has missed many writes needs a snapshot, and may then have to lead.
   const lag = outage(1, 0, IDLE_MS).at(-1);
   if (servers > 2 && lag !== undefined)

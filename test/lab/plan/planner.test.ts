@@ -66,7 +66,7 @@ describe.each(['sim', 'live'] as const)('on the %s host', (host) => {
   it('all nodes lose power in the second case, and a storm is among the first eight', async () => {
     const { cases } = await plan(8, {}, host);
     expect(cases[1]?.scenario?.().faults).toMatchObject(
-      [0, 1, 2].map((target) => ({ kind: 'power-loss', target })),
+      [0, 1, 2].map((target) => ({ kind: 'tear', target })),
     );
     expect(cases.map(({ kind }) => kind)).toContain('storm');
   });
