@@ -2,15 +2,19 @@
 //
 // SERIALIZABLE=1  Serves reads from a member's local state, which can be stale.
 // NAMESPACES=1    Injects network faults with nftables instead of TCP proxies.
+//
+// `--faults damage` corrupts the files of one member. `--faults custom:replace` replaces members.
 
-import type { TargetNode } from 'linlab';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import type { FaultTools, TargetNode } from 'linlab';
 import { defineSystem, fc, fresh } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
 interface EtcdResponse {
   readonly kvs?: readonly { readonly value: string }[];
   readonly leader?: string;
-  readonly header: { readonly member_id: string };
+  readonly members?: readonly { readonly ID: string; readonly peerURLs: readonly string[] }[];
+  readonly header: { readonly member_id: string; readonly revision: string };
 }
 
 async function post(
@@ -22,6 +26,21 @@ async function post(
   const response = await fetch(`${url}/v3/${path}`, request);
   if (!response.ok) throw new Error(await response.text());
   return (await response.json()) as EtcdResponse;
+}
+
+const peerUrlOf = ({ host, ports }: Pick<TargetNode, 'host' | 'ports'>): string =>
+  `http://${host}:${String(ports['peer'])}`;
+
+/** Gives a stopped member a new identity and an empty disk. After an error, it can be called again. */
+async function replaceMember({ node, nodes }: FaultTools): Promise<void> {
+  const other = nodes[(node.id + 1) % nodes.length] ?? node;
+  const peerUrl = peerUrlOf(node.nodes[node.id] ?? node);
+  const { members = [] } = await post(other, 'cluster/member/list', {});
+  const member = members.find(({ peerURLs }) => peerURLs.includes(peerUrl));
+  if (member) await post(other, 'cluster/member/remove', { ID: member.ID });
+  await post(other, 'cluster/member/add', { peerURLs: [peerUrl] });
+  rmSync(`${node.dir}/data`, { recursive: true, force: true });
+  writeFileSync(`${node.dir}/joins`, '', { flush: true });
 }
 
 const key = fc.constantFrom('x', 'y');
@@ -36,13 +55,14 @@ export const system = defineSystem({
   ports: ['client', 'peer'],
   network: process.env['NAMESPACES'] === '1' ? 'namespaces' : 'proxies',
   command: ({ id, dir, url, host, ports, nodes }) => {
-    const peers = nodes.map((node) => `http://${node.host}:${String(node.ports['peer'])}`);
+    const peers = nodes.map(peerUrlOf);
     return [
       ...['etcd', '--name', `n${String(id)}`, '--data-dir', `${dir}/data`],
       ...['--listen-client-urls', url, '--advertise-client-urls', url],
-      ...['--listen-peer-urls', `http://${host}:${String(ports['peer'])}`],
+      ...['--listen-peer-urls', peerUrlOf({ host, ports })],
       ...['--initial-advertise-peer-urls', peers[id] ?? ''],
       ...['--initial-cluster', peers.map((peer, index) => `n${String(index)}=${peer}`).join(',')],
+      ...['--initial-cluster-state', existsSync(`${dir}/joins`) ? 'existing' : 'new'],
       ...['--heartbeat-interval', '30', '--election-timeout', '300'],
     ];
   },
@@ -56,6 +76,16 @@ export const system = defineSystem({
         result.status === 'fulfilled' && result.value.leader === result.value.header.member_id,
     );
     return leaderId < 0 ? null : leaderId;
+  },
+  customFaults: {
+    compact: {
+      async apply({ node }) {
+        const { header } = await post(node, 'kv/put', { key: btoa('compact') });
+        await post(node, 'kv/compaction', { revision: header.revision, physical: true });
+        await post(node, 'maintenance/defragment', {});
+      },
+    },
+    replace: { apply: ({ stop }) => stop(), undo: replaceMember },
   },
   async perform(node, operation) {
     const target = { key: btoa(operation.key) };

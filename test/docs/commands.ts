@@ -35,13 +35,14 @@ const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/guides/cluster.md': ['simulator', 'postgres', 'redis', 'faketime'],
   'docs/guides/eventual.md': ['simulator'],
   'docs/guides/rules.md': ['simulator'],
-  'docs/guides/examples.md#etcd': ['etcd', 'etcd', 'nftables'],
+  'docs/guides/examples.md#etcd': ['etcd', 'etcd', 'nftables', 'fuse'],
   'docs/guides/examples.md#PostgreSQL': ['servers', 'postgres'],
   'docs/guides/examples.md#Redis': ['redis', 'redis'],
   'docs/guides/http.md': ['servers', 'fuse'],
   'docs/kvpaxos/usage.md': ['kvpaxos'],
   'docs/guides/isolation.md': ['servers', 'postgres'],
   'docs/guides/processes.md': ['servers'],
+  'docs/reference/scenarios.md#Scenarios for your own system': ['servers', 'fuse'],
   'docs/kvpaxos/runbook.md': ['kvpaxos', 'systemd'],
 };
 
