@@ -95,6 +95,10 @@ export class SimulatedProcess implements Actor, VirtualClock {
   /** The number of worker threads that were started. */
   threads = 0;
   isExiting = false;
+  /** Whether the main module is waiting in a top-level `await`. */
+  isLoading = false;
+  /** Whether linlab has sent SIGTERM, and will end the process once it is idle. */
+  isTerminating = false;
   usesWebAssembly = false;
   /** Called before each event. */
   onEvent: (() => void) | null = null;
@@ -126,8 +130,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
   cwd: string;
   /** Null if the process uses the real `process.argv`. */
   argv: string[] | null = null;
-  /** Handles an error that the program did not catch. */
-  onUncaught: (error: unknown, rejection?: Promise<unknown>) => void = () => undefined;
+  /** Handles an error that the program did not catch. `rejection` is null if the main ES module failed. */
+  onUncaught: (error: unknown, rejection?: Promise<unknown> | null) => void = () => undefined;
   #agent: http.Agent | null = null;
   readonly #startedMs: number;
   #reads = 0;
@@ -252,9 +256,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
 
   /** Whether Node.js would exit, because the process waits for nothing. */
   get isIdle(): boolean {
-    return (
-      [...this.resources].every(({ hasRef }) => hasRef === false) && !this.world.hasWorkFor(this)
-    );
+    for (const { hasRef } of this.resources) if (hasRef !== false) return false;
+    return !this.world.hasWorkFor(this);
   }
 
   /** Ends the process at once. The operating system closes its sockets and keeps its writes. */

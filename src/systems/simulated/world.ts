@@ -145,8 +145,14 @@ export class World {
   }
 
   hasWorkFor(actor: Actor): boolean {
-    return [...this.#heap, ...(actor.deferred ?? [])].some(
-      (event) => event.actor === actor && event.run !== null && event.hasRef?.() !== false,
+    const isWork = (event: Event): boolean =>
+      event.actor === actor && event.run !== null && event.hasRef?.() !== false;
+    return this.#heap.some(isWork) || actor.deferred?.some(isWork) === true;
+  }
+
+  pendingEventsOn(machine: Actor['machine']): Event[] {
+    return this.#heap.filter(
+      ({ actor, run }) => actor?.machine === machine && !actor.isDead && run !== null,
     );
   }
 

@@ -1,10 +1,13 @@
 // Makes the same calls in a real process and in the simulator, and compares every outcome.
 
 import { networkInterfaces } from 'node:os';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
+import { ENDINGS, LISTENERS, endReally, endSimulated } from './endings.ts';
+import { programWith } from './programs.ts';
 import { SEQUENCES, interpreter } from './sequences.ts';
 import { scenarioWith } from './systems.ts';
 
@@ -114,3 +117,14 @@ it.each([
     },
   ],
 ])('a rare sequence of %s has the real outcomes', (api, input) => expectSame(api, [input]));
+
+it.each(Object.entries(ENDINGS))(
+  'a process ends as a real one does after %s',
+  async (_, source) => {
+    const { cwd, write } = programWith('');
+    const name = /\brequire\(/.test(source) ? 'main.cjs' : 'main.mjs';
+    write('failing.mjs', 'await 0; throw new Error("fatal")');
+    write(name, `${LISTENERS};${source}`);
+    expect(await endSimulated(join(cwd, name))).toEqual(endReally(join(cwd, name)));
+  },
+);

@@ -285,7 +285,13 @@ export class ModuleLoader {
     const parent = join(this.#process.cwd, 'index.js');
     for (const name of applyStartupVariables(this.#process))
       this.#load(this.#resolve(name, parent, false), null);
-    void this.#evaluateInOrder(this.#resolve(this.#entry, this.#entry, false), []);
+    const [owner, file] = [this.#process, this.#resolve(this.#entry, this.#entry, false)];
+    if (!this.#isModule(file)) return void this.#load(file, null);
+    // Node.js awaits the main ES module, so `unhandledRejection` listeners never see its failure.
+    owner.isLoading = true;
+    void new Promise((done) => done(this.#evaluateInOrder(file, [])))
+      .catch((error: unknown) => owner.onUncaught(error, null))
+      .finally(() => (owner.isLoading = false));
   }
 
   /** Returns the exports of CommonJS code that has no file. The code runs once for each name. */

@@ -5,10 +5,11 @@ import { EventEmitter } from 'node:events';
 import { resolve } from 'node:path/posix';
 import process from 'node:process';
 import { Readable, Writable } from 'node:stream';
-import { noticeEssentialAddons, loadAddon } from '../loader/addons.ts';
+import { loadAddon } from '../loader/addons.ts';
 import { refusingExports } from '../loader/builtins.ts';
 import { createEnv } from './environment-variables.ts';
-import { socketError } from './errors.ts';
+import type { EndingHandlers } from './endings.ts';
+import { createEndings } from './endings.ts';
 import { createGlobalObject } from './global-object.ts';
 import { HEAP_BYTES } from './heap.ts';
 import { convertIfPath } from '../fs/host-paths.ts';
@@ -27,9 +28,6 @@ export interface Globals {
   readonly global: object;
 }
 
-/** Thrown by `process.exit`, to stop the code that called it. */
-export const EXIT = Symbol('exit');
-
 const MEGABYTE = 2 ** 20;
 
 /** The members that a simulated process shares with the real one. Clocks are virtual in either. */
@@ -39,13 +37,9 @@ const SHARED_MEMBERS =
     /\s+/,
   );
 
-export interface ProgramSettings {
+export interface ProgramSettings extends EndingHandlers {
   readonly argv: string[];
   readonly env: NodeJS.ProcessEnv;
-  /** Ends the process. */
-  readonly onExit: (code: number) => void;
-  /** Ends the process because of an error that no listener handled. */
-  readonly onFatal: (error: unknown) => void;
 }
 
 function createOutput(owner: SimulatedProcess, fd: number): Writable {
@@ -125,26 +119,6 @@ function commonMembers(): object {
   };
 }
 
-function handleUncaught(
-  owner: SimulatedProcess,
-  events: EventEmitter,
-  onFatal: ProgramSettings['onFatal'],
-): void {
-  owner.onUncaught = (error, rejection) => {
-    if (error === EXIT || owner.isDead) return;
-    noticeEssentialAddons(owner.environment, error);
-    const origin = rejection === undefined ? 'uncaughtException' : 'unhandledRejection';
-    try {
-      if (rejection !== undefined && events.emit(origin, error, rejection)) return;
-      events.emit('uncaughtExceptionMonitor', error, origin);
-      if (events.emit('uncaughtException', error, origin)) return;
-    } catch (thrown) {
-      return thrown === EXIT ? undefined : onFatal(thrown);
-    }
-    onFatal(error);
-  };
-}
-
 const createEmitWarning =
   (owner: SimulatedProcess, events: EventEmitter) =>
   (cause: string | Error, options?: string | NodeJS.EmitWarningOptions, code?: string): void => {
@@ -158,25 +132,10 @@ const createEmitWarning =
 
 export function createGlobals(
   owner: SimulatedProcess,
-  { argv, env, onExit, onFatal }: ProgramSettings,
+  { argv, env, ...handlers }: ProgramSettings,
 ): Globals {
   const [stdout, stderr] = [createOutput(owner, 1), createOutput(owner, 2)];
   const emitter = new EventEmitter();
-  handleUncaught(owner, emitter, onFatal);
-  const exit = (code: unknown = Reflect.get(emitter, 'exitCode')): never => {
-    const listeners = emitter.listeners('exit');
-    emitter.removeAllListeners('exit');
-    owner.isExiting = true;
-    for (const listener of listeners) {
-      try {
-        if (!owner.isDead) listener(Number(code ?? 0));
-      } catch (error) {
-        if (error !== EXIT) throw error;
-      }
-    }
-    onExit(Number(code ?? 0));
-    throw EXIT;
-  };
   const own: NodeJS.Process = Object.assign(emitter, commonMembers(), {
     [Symbol.toStringTag]: 'process',
     title: 'node',
@@ -189,9 +148,7 @@ export function createGlobals(
     stdout,
     stderr,
     stdin: Readable.from([]),
-    exit,
-    reallyExit: exit,
-    abort: () => exit(134),
+    ...createEndings(owner, emitter, handlers),
     umask(mask: number | string = owner.main.umask): number {
       const previous = owner.main.umask;
       owner.main.umask = (typeof mask === 'string' ? Number.parseInt(mask, 8) : mask) & 0o777;
@@ -204,11 +161,6 @@ export function createGlobals(
     emitWarning: createEmitWarning(owner, emitter),
     dlopen: (module: { exports: unknown }, file: string) =>
       void (module.exports = loadAddon(owner, file)),
-    kill(pid: number, signal: string | number = 'SIGTERM'): boolean {
-      if (pid !== owner.main.pid) throw socketError('ESRCH', 'kill');
-      if (signal !== 0) owner.after(0, () => emitter.emit(String(signal), signal) || exit(128));
-      return true;
-    },
   }) as unknown as NodeJS.Process;
   const console = Object.assign(
     new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }),

@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import workerThreads from 'node:worker_threads';
-import { EXIT } from './globals.ts';
+import { EXIT } from './endings.ts';
 import { ORIGINAL, patch } from './patch.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
