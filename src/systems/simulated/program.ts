@@ -123,7 +123,7 @@ export class SimulatedProgram implements NodeProgram {
   async terminate(withinMs: number): Promise<void> {
     const [owner, global, { mayExit }] = [this.#process, this.#global, this];
     if (owner === null || global === null) return;
-    this.mayExit = true;
+    this.mayExit = owner.isTerminating = true;
     owner.after(0, () => global.emit('SIGTERM', 'SIGTERM') || owner.kill());
     for (let ms = 0; ms < withinMs && !owner.isDead; ms += EXIT_POLL_MS) {
       await sleep(EXIT_POLL_MS);
