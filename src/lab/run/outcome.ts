@@ -136,6 +136,10 @@ export interface RunOutcome extends RunLog, Observations {
   readonly witness?: readonly number[];
   /** A violation found by a system-specific check. */
   readonly complaint?: CustomViolation;
+  /** The rules that kept throwing. Each becomes a `complaint` if it holds in a control run. */
+  readonly suspicions?: readonly CustomViolation[];
+  /** Present if wrong results outlasted the usual wait while a timer or a backlog could still repair them. */
+  readonly mayCatchUp?: true;
   /** The verdicts on convergence and delivery, if the run had such guarantees. */
   readonly eventual?: readonly EventualOutcome[];
   /**

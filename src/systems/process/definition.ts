@@ -244,8 +244,9 @@ export interface ProcessDefinition<
   readonly guarantees?: readonly Guarantee[];
   /**
    * Named rules that must hold after all faults have ended and the system has settled. Each fails an
-   * assertion or returns false to report a violation. Any other error leaves the run without a verdict.
-   * A rule is called repeatedly, so it must not change the system. Default: none.
+   * assertion or returns false to report a violation. Any other error is a violation if the rule holds
+   * in the same case without faults or concurrency. A rule is called repeatedly, so it must not change
+   * the system. Default: none.
    */
   readonly rules?: Readonly<Record<string, (system: SettledSystem<I, Client, Context>) => unknown>>;
   /**

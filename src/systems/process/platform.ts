@@ -2,6 +2,7 @@
 
 import type { Faults, CrashPoint } from '../../lab/faults/fault.ts';
 import type { CallSite, Activity } from '../../lab/run/activity.ts';
+import type { PendingTimer } from '../eventual/final-wait.ts';
 import type { ClusterNode, NodeAddress } from './definition.ts';
 import type { Disks } from './disks.ts';
 import type { ClusterLayout, Network, SlowPeers } from './network.ts';
@@ -29,6 +30,7 @@ export interface CallWatcher {
   stopAt(point: CrashPoint, signal: AbortSignal, survives?: boolean): Promise<CallSite | null>;
   /** Makes the program's writes to these peers wait, until the returned function is called. */
   blockWrites?(peers: SlowPeers): () => void;
+  pendingTimers?(): PendingTimer[];
   /** `replica` is the node's index in the scenario. */
   activity(replica: number): Activity;
 }

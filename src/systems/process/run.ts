@@ -26,6 +26,7 @@ import { isEventual, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { SettlingPhase } from '../eventual/settle.ts';
 import type { SettlingHost } from '../eventual/final-wait.ts';
 import { hasRules, propertyField } from './options.ts';
+import type { FollowUp } from './rules/follow-up.ts';
 import type { RuleTarget } from './rules/evaluate.ts';
 import { RulePhase } from './rules/phase.ts';
 
@@ -82,7 +83,7 @@ interface FinalPhases {
 
 function finalPhasesFor(
   target: RuleTarget,
-  scenario: Scenario,
+  scenario: FollowUp,
   clients: Pick<SettlingHost, 'driver' | 'nowMs' | 'leftMs'>,
 ): FinalPhases {
   const { definition, cluster } = target;
@@ -92,6 +93,8 @@ function finalPhasesFor(
     kind: cluster.isSimulated ? 'sim' : 'live',
     nodeNames: Array.from({ length: cluster.mainCount }, (_, index) => cluster.nodeAt(index).name),
     timersMs: () => describeNodes(cluster).activity?.timers.map(({ ms }) => ms) ?? [],
+    pendingTimers: () => cluster.nodes.flatMap(({ calls }) => calls.pendingTimers?.() ?? []),
+    isPatient: !cluster.isSimulated || scenario.isPatient === true,
     backoffMs: backoffMsOf(scenario),
     findObstacle: () =>
       cluster.describeUnexpectedExit() ??
@@ -100,7 +103,10 @@ function finalPhasesFor(
   return {
     settling: guarantees.some(isEventual) ? new SettlingPhase(definition, guarantees, host) : null,
     // A trial start has no guarantees, and checks nothing.
-    rules: hasRules(definition) && guarantees.length > 0 ? new RulePhase(target, host) : null,
+    rules:
+      hasRules(definition) && guarantees.length > 0
+        ? new RulePhase(target, host, scenario.control)
+        : null,
   };
 }
 
@@ -261,7 +267,7 @@ export async function runScenario(
     history: driver.history as unknown as RunOutcome['history'],
     failures: observer.monitor.failure === null ? [] : [observer.monitor.failure],
     ...observer.outcome(),
-    ...(phases.settling && { eventual: phases.settling.results }),
+    ...phases.settling?.outcome,
     ...phases.rules?.outcome,
     ...propertyField(definition),
     ...describeNodes(cluster),
