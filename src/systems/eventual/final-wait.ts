@@ -1,6 +1,7 @@
 // Decides how long a run waits for the system to settle, and whether a problem that outlasts the wait
 // is a violation.
 
+import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { SETTLE_MS } from '../../lab/scenario/guarantee.ts';
 import type { ClientDriver } from '../shared/clients.ts';
 
@@ -19,6 +20,13 @@ const TIMER = { maxMs: 86_400_000, periods: 2.5 } as const;
 /** The number of writes that are added to a run in which the faults left nothing to check. */
 export const ADDED_WRITES_MAX = 3;
 
+export interface PendingTimer {
+  /** The `file:line` that set the timer. */
+  readonly place: string;
+  readonly ms: number;
+  readonly leftMs: number;
+}
+
 export interface SettlingHost {
   readonly driver: ClientDriver;
   readonly kind: keyof typeof SETTLE_MS;
@@ -29,6 +37,9 @@ export interface SettlingHost {
   readonly leftMs: () => number;
   /** Returns the durations of the timers that the programs have set, if the host can see them. */
   readonly timersMs: () => readonly number[];
+  readonly pendingTimers: () => readonly PendingTimer[];
+  /** Whether to prolong the wait if the system may still catch up. Otherwise, a second run does so. */
+  readonly isPatient: boolean;
   /** Wrong results get at least this long to change, because a retry may still be pending. */
   readonly backoffMs?: number;
   /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
@@ -40,15 +51,19 @@ const formatDuration = (ms: number): string =>
     ? `${String(Math.floor(ms / 60_000))} minutes`
     : `${String(Math.floor(ms / 100) / 10)} s`;
 
-export const describeQuiet = (ms: number): string =>
-  `After all faults had ended, nothing changed for ${formatDuration(ms)}`;
+export const describeQuiet = (ms: number, state = 'nothing changed'): string =>
+  `After all faults had ended, ${state} for ${formatDuration(ms)}`;
 
 export class FinalWait {
   /** The time from the last change to the start of the latest round. */
   quietMs = 0;
+  outcome: Pick<RunOutcome, 'mayCatchUp'> = {};
   readonly #host: SettlingHost;
   readonly #configuredMs: number | undefined;
   readonly #seen = new Set<string>();
+  /** The places of the timers that have prolonged the wait. A periodic timer does so only once. */
+  readonly #awaitedTimers = new Set<string>();
+  #prolongedUntilMs = 0;
   #changedMs = 0;
   #changesLeft = 0;
   #errorRetries = 0;
@@ -69,6 +84,34 @@ export class FinalWait {
   fullMs(backlog = 1): number {
     const jobs = this.#configuredMs === undefined ? 1 : backlog;
     return Math.max(jobs * this.settleMs, this.#host.backoffMs ?? 0);
+  }
+
+  /** Returns the wait after which wrong results are final. */
+  wrongMs(backlog = 1): number {
+    return Math.max(this.fullMs(backlog), Math.ceil(this.#prolongedUntilMs - this.#changedMs));
+  }
+
+  /**
+   * Call this before reporting wrong results. Returns true if the wait continues, because a timer that
+   * is longer than `settleMs` is pending, or because a backlog of this size may need more time.
+   */
+  prolong(backlog = 1): boolean {
+    const { pendingTimers, nowMs, isPatient } = this.#host;
+    const [{ settleMs }, fullMs] = [this, this.fullMs(backlog)];
+    const timers = pendingTimers().filter(
+      ({ place, ms }) => ms > settleMs && ms <= TIMER.maxMs && !this.#awaitedTimers.has(place),
+    );
+    if (timers.length === 0 && this.quietMs >= fullMs) return false;
+    this.outcome = { mayCatchUp: true };
+    for (const { place } of timers) this.#awaitedTimers.add(place);
+    const dueMs = timers.map(({ leftMs }) => nowMs() + leftMs);
+    if (isPatient) this.#prolongedUntilMs = Math.max(this.#changedMs, ...dueMs) + fullMs;
+    return isPatient;
+  }
+
+  /** Returns whether a round that starts now can end a wait of `neededMs`. */
+  isOver(neededMs: number): boolean {
+    return this.#host.nowMs() - this.#changedMs >= neededMs;
   }
 
   get maySettle(): boolean {
@@ -112,7 +155,11 @@ export class FinalWait {
   }
 
   /** Judges a problem that has lasted for the whole wait of `waitMs`. */
-  judge(sentence: string, waitMs: number): { isViolation: boolean; explanation: string } {
+  judge(
+    sentence: string,
+    waitMs: number,
+    state?: string,
+  ): { isViolation: boolean; explanation: string } {
     const isDefault = this.#configuredMs === undefined;
     // The default wait in real time is shorter than common retry and visibility timeouts.
     if (isDefault && this.#host.kind === 'live')
@@ -120,9 +167,14 @@ export class FinalWait {
         isViolation: false,
         explanation: `the system may need more than ${formatDuration(waitMs)} to catch up. Set \`settleMs\` above its longest timeout to get a verdict on this suspicion: ${sentence}`,
       };
+    const [timer] = this.#awaitedTimers;
+    const sequel =
+      timer === undefined
+        ? ''
+        : ` Within its step limit, linlab also waited for the timer at ${timer}.`;
     return {
       isViolation: true,
-      explanation: `${sentence} ${describeQuiet(waitMs)}${waitMs !== this.#configuredMs ? '. If the system has a longer timeout, raise `settleMs`' : ' (`settleMs`)'}.`,
+      explanation: `${sentence} ${describeQuiet(waitMs, state)}${waitMs !== this.#configuredMs ? '. If the system has a longer timeout, raise `settleMs`' : ' (`settleMs`)'}.${sequel}`,
     };
   }
 }

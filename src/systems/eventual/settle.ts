@@ -3,7 +3,7 @@
 
 import { pairEvents } from 'linlab/porcupine';
 import type { Operation } from '../../lab/run/operations.ts';
-import type { EventualOutcome } from '../../lab/run/outcome.ts';
+import type { EventualOutcome, RunOutcome } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { EventualGuarantee, Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isEventual } from '../../lab/scenario/guarantee.ts';
@@ -38,8 +38,7 @@ const isPermanent = (status: Status): boolean =>
   typeof status === 'object' && status?.isPermanent === true;
 
 export class SettlingPhase {
-  /** The verdicts if the run ends now. */
-  results: readonly EventualOutcome[] = [];
+  #results: readonly EventualOutcome[] = [];
   readonly #workload: Workload;
   readonly #finalWait: FinalWait;
   readonly #host: SettlingHost;
@@ -60,6 +59,11 @@ export class SettlingPhase {
       this.#checks.set(guarantee, check);
     }
     this.#leaveUndecided('the run ended before the final reads');
+  }
+
+  /** The verdicts if the run ends now. */
+  get outcome(): Pick<RunOutcome, 'eventual' | 'mayCatchUp'> {
+    return { eventual: this.#results, ...this.#finalWait.outcome };
   }
 
   /** Call this after all faults have ended. `planned` holds the operations of the scenario. */
@@ -113,19 +117,21 @@ export class SettlingPhase {
       const isCorrect = statuses.every((status) => status === null);
       const gap = this.#findMissingEvidence(view);
       const isComplete = isCorrect && (gap === null || !view.writes.some(isAcknowledged));
+      const suspicion = statuses.find(
+        (status): status is Problem => typeof status === 'object' && status !== null,
+      );
       const neededMs = isComplete ? this.#stableMs : wait.fullMs();
+      const totalMs = (): number => (suspicion ? wait.wrongMs() : neededMs);
       if (wait.quietMs >= neededMs && (failure === null || !wait.retriesError(neededMs))) {
+        const isFinal = wait.quietMs >= totalMs() && !(suspicion && wait.prolong());
+        // This verdict also stands if the step limit ends a prolonged wait.
         this.#decide(
           statuses.map((status) => status ?? gap),
           neededMs,
         );
-        return isCorrect && gap !== null ? 'no-evidence' : undefined;
-      }
-      const suspicion = statuses.find(
-        (status): status is Problem => typeof status === 'object' && status !== null,
-      );
-      this.#leaveUndecided(wait.describeStop(neededMs, suspicion?.sentence));
-      pauseMs = isDraining ? 0 : wait.pauseMs(neededMs);
+        if (isFinal) return isCorrect && gap !== null ? 'no-evidence' : undefined;
+      } else this.#leaveUndecided(wait.describeStop(neededMs, suspicion?.sentence));
+      pauseMs = isDraining ? 0 : wait.pauseMs(totalMs());
     }
     this.#leaveUndecided(
       isQueue(this.#workload)
@@ -223,7 +229,7 @@ export class SettlingPhase {
   }
 
   #decide(statuses: readonly Status[], quietMs: number): void {
-    this.results = [...this.#checks.keys()].map((guarantee, index): EventualOutcome => {
+    this.#results = [...this.#checks.keys()].map((guarantee, index): EventualOutcome => {
       const status = statuses[index] ?? null;
       const unknown = { guarantee, verdict: 'unknown', core: [] } as const;
       if (status === null)

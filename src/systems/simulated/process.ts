@@ -43,6 +43,11 @@ export interface Exchange {
   readonly reply?: true;
 }
 
+export interface TimerRecord {
+  readonly place: string;
+  hasFired: boolean;
+}
+
 export interface CallRecorder {
   /** What the faults cannot reach in this program. A pass lists it. */
   readonly unobserved: Set<string>;
@@ -51,7 +56,7 @@ export interface CallRecorder {
   /** Returns true if the process must stop after this call. `stack` defaults to the current one. */
   recordCall(call: SystemCall, stack?: readonly string[], exchange?: Exchange): boolean;
   /** Returns the record to update when the timer fires, or null if the timer is not tracked. */
-  recordTimer(ms: number): { hasFired: boolean } | null;
+  recordTimer(ms: number): TimerRecord | null;
 }
 
 /** The state of a node that survives its process. */
@@ -138,6 +143,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
   #systemCalls = 0;
   #nanoReads = 0n;
   #chainLength = 0;
+  #firingTimer: TimerRecord | null = null;
 
   constructor(environment: Environment, machine: Machine, main?: SimulatedProcess) {
     this.main = main ?? this;
@@ -176,6 +182,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
 
   enter(): void {
     [this.#reads, this.#systemCalls, this.#chainLength] = [0, 0, 0];
+    this.#firingTimer = null;
     recordYield();
     this.environment.sharedObjects.switchTo(this.machine.id === CLIENT_MACHINE ? null : this);
     this.#selectComputationLimit();
@@ -216,7 +223,9 @@ export class SimulatedProcess implements Actor, VirtualClock {
     hasRef,
   }: Parameters<VirtualClock['schedule']>[0]): () => void {
     const length = this.#chainLength + 1;
-    const timer = this.setsInternalTimer ? null : this.machine.calls?.recordTimer(delayMs);
+    const recorded = this.setsInternalTimer ? null : this.machine.calls?.recordTimer(delayMs);
+    // An interval restarts itself, without the program on the stack.
+    const timer = recorded ?? (kind === 'interval' ? this.#firingTimer : null);
     const event =
       kind === 'immediate'
         ? this.world.schedule(
@@ -229,9 +238,11 @@ export class SimulatedProcess implements Actor, VirtualClock {
           )
         : this.world.schedule(this.#startedMs + dueMs, this, () => {
             if (timer) timer.hasFired = true;
+            this.#firingTimer = timer;
             fire();
           });
     event.hasRef = hasRef;
+    if (timer) event.timer = { place: timer.place, ms: delayMs };
     return () => void (event.run = null);
   }
 

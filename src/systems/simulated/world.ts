@@ -38,6 +38,8 @@ export interface Event {
   run: (() => void) | null;
   /** Returns whether the event keeps its process running. Default: it does. */
   hasRef?: (() => boolean) | undefined;
+  /** For a long timer of a program: the `file:line` that set it, and its delay. */
+  timer?: { readonly place: string; readonly ms: number } | undefined;
 }
 
 let running: Actor | null = null;
@@ -139,6 +141,7 @@ export class World {
       actor,
       run,
       hasRef: undefined,
+      timer: undefined,
     };
     push(this.#heap, event);
     return event;
