@@ -38,6 +38,9 @@ function fieldsOf(state: unknown): Map<string, string> {
   );
 }
 
+export const toOneLine = (text: string): string =>
+  stripVTControlCharacters(text).replace(/\s+/g, ' ').trim().slice(0, TEXT_MAX);
+
 /**
  * Returns the message of a failed assertion on one line, or null for any other error. It recognizes
  * node:assert, Chai, Vitest and Jest, whose errors may come from another realm.
@@ -45,7 +48,7 @@ function fieldsOf(state: unknown): Map<string, string> {
 export function assertionMessage(error: unknown): string | null {
   const { name, message, matcherResult } = Object(error) as Error & { matcherResult?: unknown };
   if (name !== 'AssertionError' && matcherResult === undefined) return null;
-  return stripVTControlCharacters(message).replace(/\s+/g, ' ').trim().slice(0, TEXT_MAX);
+  return toOneLine(message);
 }
 
 /** The matchers of Chai and Vitest return their assertion when they pass. */

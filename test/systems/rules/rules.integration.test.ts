@@ -121,7 +121,24 @@ describe('a rule', () => {
     [
       'has a timestamp in its message',
       ({ ms }) => assert.fail(String(ms)),
-      /^unknown.*never stopped changing/,
+      /^rule:paid.*kept failing for 20 minutes/,
+    ],
+    [
+      'alternates between holding and failing',
+      ({ nth }) => nth % 2 === 0,
+      /^unknown.*kept changing/,
+    ],
+    ['returns a list with false', () => Promise.all([true, false]), /^rule:paid/],
+    ['returns a list of promises', () => [Promise.resolve(true)], /^unknown.*`Promise.all`/],
+    [
+      'returns a value at its first call only',
+      ({ nth }) => nth > 0 || 'no',
+      /^unknown.*not a verdict/,
+    ],
+    [
+      'throws for most of the wait, and breaks soon after it',
+      ({ ms }) => (ms < 19 * MINUTE ? fail() : ms < 25 * MINUTE),
+      /^rule:paid/,
     ],
   ])('gets the right verdict if it %s', async (_, rule, expected) => {
     expect(await verdictOf(rule)).toMatch(expected);

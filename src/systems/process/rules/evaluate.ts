@@ -1,16 +1,18 @@
-// Calls one rule of a definition, and tells a violation from a rule that could not be evaluated.
+// Calls one rule of a definition, and classifies what it did.
 
 import { setMaxListeners } from 'node:events';
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { pairEvents } from 'linlab/porcupine';
 import type { ClientEvent } from '../../shared/clients.ts';
 import { toJsonValue } from '../../shared/clients.ts';
-import { assertionMessage, isPassingResult } from '../../shared/monitor.ts';
+import { assertionMessage, isPassingResult, toOneLine } from '../../shared/monitor.ts';
 import { wasSkipped } from '../../shared/results.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connections } from '../connections.ts';
 import { formatError } from '../connections.ts';
 import type { CompletedOperation, ProcessDefinition, SettledSystem } from '../definition.ts';
+import type { AwaitCheck } from './await-check.ts';
+import { userPlacesIn } from './user-places.ts';
 
 /** Identifies the connections of the rules. Clients have non-negative numbers. */
 const OWNER = -2;
@@ -21,8 +23,17 @@ const TIMEOUT_MS = { base: 10_000, perOperation: 1000 } as const;
 const STATUSES = { ok: 'acknowledged', fail: 'failed', info: 'unknown', open: 'unknown' } as const;
 
 export interface RuleResult {
-  readonly status: 'holds' | 'violated' | 'error';
+  /** An `error` may come from the system or from the rule. A `mistake` is always the rule's. */
+  readonly status: 'holds' | 'violated' | 'error' | 'mistake';
   readonly message: string;
+  /** The `file:line` at which the rule threw an error. */
+  readonly place?: string | undefined;
+}
+
+export interface Rule {
+  readonly name: string;
+  readonly check: (system: SettledSystem) => unknown;
+  readonly awaits: AwaitCheck;
 }
 
 export interface RuleTarget {
@@ -66,17 +77,22 @@ function settledSystem(
   return { ...parts, roles: Object.fromEntries(roles) as unknown } as SettledSystem;
 }
 
+/** A rule may end with `Promise.all` over its checks. */
+function judgeResult(result: unknown): RuleResult {
+  const results = [result].flat(Infinity);
+  if (results.every(isPassingResult)) return { status: 'holds', message: '' };
+  if (results.every((each) => each === false || isPassingResult(each)))
+    return { status: 'violated', message: 'it returned false' };
+  const text = inspect(result, { depth: 0, breakLength: Infinity, maxArrayLength: 3 });
+  const message = results.some(types.isPromise)
+    ? 'it returned a list of promises. Pass the list to `Promise.all`'
+    : `it returned ${toOneLine(text)}, which is not a verdict. Return true or false, or check the value with an assertion and return nothing`;
+  return { status: 'mistake', message };
+}
+
 async function runAssertions(check: () => unknown): Promise<RuleResult> {
   try {
-    const result = await check();
-    if (result === false) return { status: 'violated', message: 'it returned false' };
-    // A rule may end with `Promise.all` over its assertions.
-    if ([result].flat().every(isPassingResult)) return { status: 'holds', message: '' };
-    const text = inspect(result, { depth: 0, breakLength: Infinity, maxArrayLength: 3 });
-    return {
-      status: 'error',
-      message: `it must return a boolean or nothing, but returned ${text}`,
-    };
+    return judgeResult(await check());
   } catch (error) {
     const message = assertionMessage(error);
     if (message === null) throw error;
@@ -87,7 +103,7 @@ async function runAssertions(check: () => unknown): Promise<RuleResult> {
 /** Never rejects. */
 export async function evaluateRule(
   target: RuleTarget,
-  rule: (system: SettledSystem) => unknown,
+  { check, awaits }: Rule,
   operations: readonly CompletedOperation[],
 ): Promise<RuleResult> {
   const { cluster, connections } = target;
@@ -101,12 +117,16 @@ export async function evaluateRule(
     const next = cluster.nodes[nodes.length];
     return next?.role === null
       ? connections.use(OWNER, next, signal, (node) => withNodes([...nodes, node]))
-      : runAssertions(() => rule(settledSystem(target, copies, nodes, signal)));
+      : runAssertions(() =>
+          awaits.start(() => check(settledSystem(target, copies, nodes, signal))),
+        );
   };
-  return withNodes([]).catch((error: unknown) => ({
-    status: 'error',
-    message: signal.aborted
-      ? `it did not return within ${String(timeoutMs)} ms`
-      : `${formatError(error)}. Only a failed assertion or the result false counts as a violation`,
-  }));
+  const result = await withNodes([]).catch((error: unknown): RuleResult => {
+    if (signal.aborted)
+      return { status: 'error', message: `it did not return within ${String(timeoutMs)} ms` };
+    const [place] = userPlacesIn(String(Object(error).stack));
+    return { status: 'error', message: toOneLine(formatError(error)), place };
+  });
+  await awaits.end(result.status === 'holds');
+  return result;
 }

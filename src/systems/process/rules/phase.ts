@@ -2,65 +2,85 @@
 // up, and a late retry may break a rule that holds, so each verdict needs the full wait.
 
 import { operationsOf } from 'linlab/porcupine';
-import { RULE_PREFIX } from '../../../lab/run/custom-violation.ts';
 import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import { producersOf } from '../../../lab/run/references.ts';
 import type { SettlingHost } from '../../eventual/final-wait.ts';
 import { ADDED_WRITES_MAX, FinalWait } from '../../eventual/final-wait.ts';
-import type { ClientEvent } from '../../shared/clients.ts';
 import { runProbes } from '../../shared/probes.ts';
+import { ClientLink } from '../client-link.ts';
+import type { CompletedOperation } from '../definition.ts';
 import { sleep } from '../timeouts.ts';
-import type { RuleResult, RuleTarget } from './evaluate.ts';
+import { AwaitCheck } from './await-check.ts';
+import type { Control } from './control.ts';
+import { performControl } from './control.ts';
+import type { Rule, RuleTarget } from './evaluate.ts';
 import { completedOperations, evaluateRule } from './evaluate.ts';
+import type { NamedResult, RulesOutcome } from './verdict.ts';
+import { describeError, describeFailure, judgeFailures } from './verdict.ts';
 
 /** Numbers the `fresh()` values of added operations, apart from those of scenarios and other probes. */
 const FIRST_VALUE = 85_000;
 
-/** The most multiples of a configured `settleMs` that a violated rule gets to recover. */
-const BACKLOG_MAX = 10;
+/** The usual wait allows for a backlog of this many operations. A longer one prolongs it. */
+const BACKLOG_USUAL = 10;
 
-type RulesOutcome = Pick<RunOutcome, 'complaint' | 'undecided'>;
-type NamedResult = RuleResult & { readonly name: string };
+/** The shortest pause before a further call of rules that have held for the whole wait. */
+const RECHECK_MS = 100;
 
-const describeViolation = ({ name, message }: NamedResult): string =>
-  `The rule "${name}" is violated: ${message}${/[.!?]$/.test(message) ? '' : '.'}`;
-
-const describeError = ({ name, message }: NamedResult): string =>
-  `the rule "${name}" could not be evaluated: ${message}`;
-
-const wordsOf = (text: string): string => ` ${text.replace(/[^\p{L}\p{N}]+/gu, ' ').trim()} `;
-
-/** Selects the operations to highlight: those with a string that the message mentions, or else all. */
-function operationsNamedIn(message: string, history: readonly ClientEvent[]): number[] {
-  const isNamed = (value: unknown): boolean =>
-    typeof value === 'string'
-      ? message.includes(value) && wordsOf(message).includes(wordsOf(value))
-      : Object.values(value ?? {}).some(isNamed);
-  const operations = operationsOf(history);
-  const named = operations.flatMap((operation, id) =>
-    isNamed({ ...operation, input: { ...operation.input, kind: null } }) ? [id] : [],
-  );
-  return named.length > 0 ? named : [...operations.keys()];
-}
+/**
+ * The results that count as progress. Errors are common while connections recover, so they are watched
+ * only once they have outlasted a wait. Messages that never stop changing are ignored in the end.
+ */
+type Watched = 'violations' | 'failures' | 'statuses';
 
 export class RulePhase {
   /** The verdict if the run ends now. It is empty if all rules hold. */
-  outcome: RulesOutcome = { undecided: 'the run ended before the rules were checked' };
+  #outcome: RulesOutcome = { undecided: 'the run ended before the rules were checked' };
+  readonly #wait: FinalWait;
   readonly #target: RuleTarget;
   readonly #host: SettlingHost;
-  readonly #wait: FinalWait;
+  readonly #control: Control | undefined;
+  readonly #rules: readonly Rule[];
+  /** The rules that failed in the latest round, each with the start of its unbroken failure. */
+  readonly #failing = new Map<string, { readonly status: string; readonly sinceMs: number }>();
+  /** The time at which a rule last began to hold after an error. */
+  #recoveredMs = -Infinity;
 
-  constructor(target: RuleTarget, host: SettlingHost) {
-    [this.#target, this.#host] = [target, host];
+  constructor(target: RuleTarget, host: SettlingHost, control?: Control) {
+    [this.#target, this.#host, this.#control] = [target, host, control];
     this.#wait = new FinalWait(host, target.definition.settleMs);
+    this.#rules = Object.entries(target.definition.rules ?? {})
+      .filter(([name]) => name === (control?.rule ?? name))
+      .map(([name, check]) => ({ name, check, awaits: new AwaitCheck(host) }));
+  }
+
+  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp'> {
+    return { ...this.#outcome, ...this.#wait.outcome };
   }
 
   async run(): Promise<void> {
     // Noise could make every retry time out.
     this.#target.cluster.network.endNoise?.();
+    if (this.#control) return void (this.#outcome = (await this.#runControl(this.#control)) ?? {});
     // The rules come first, because another operation could repair the damage from a failed one.
     const problem = await this.#settle();
-    this.outcome = problem ?? (this.#hasEvidence() ? null : await this.#addEvidence()) ?? {};
+    this.#outcome = problem ?? (this.#hasEvidence() ? null : await this.#addEvidence()) ?? {};
+  }
+
+  async #runControl(control: Control): Promise<RulesOutcome | null> {
+    const { cluster } = this.#target;
+    const operations = await performControl(this.#host.driver, control);
+    const problem = await this.#settle(operations);
+    if (problem !== null || control.resets.length === 0) return problem;
+    // Only the rule's own connections break, and only when it uses them.
+    for (const index of control.resets) {
+      const reset = { direction: 'in', connections: 'reset', most: 1 } as const;
+      const link = new ClientLink(reset, cluster.nodeAt(index).address, false);
+      const end = cluster.network.disturbClients(link);
+      await this.#evaluate(operations, false);
+      end();
+    }
+    return this.#settle(operations);
   }
 
   #hasEvidence(): boolean {
@@ -89,51 +109,114 @@ export class RulePhase {
     return { undecided: `the rules saw no acknowledged write: ${note}` };
   }
 
+  async #evaluate(
+    operations: readonly CompletedOperation[],
+    isDecisive: boolean,
+  ): Promise<NamedResult[]> {
+    const results: NamedResult[] = [];
+    for (const rule of this.#rules) {
+      rule.awaits.isDecisive = isDecisive;
+      const result = await evaluateRule(this.#target, rule, operations);
+      const [{ name }, { mistake: message, doubt }] = [rule, rule.awaits];
+      results.push(message ? { name, status: 'mistake', message } : { name, doubt, ...result });
+    }
+    return results;
+  }
+
+  /** Tells the wait whether a round shows a change. Returns the failures that are watched. */
+  #record(startMs: number, results: readonly NamedResult[], watched: Watched): NamedResult[] {
+    const nowMs = this.#host.nowMs();
+    // A periodic job may pass through the same state again, so only an unbroken failure counts.
+    let hasRelapsed = false;
+    for (const { name, status } of results) {
+      const before = this.#failing.get(name);
+      if (status === 'holds') {
+        if (before?.status === 'error') this.#recoveredMs = nowMs;
+        this.#failing.delete(name);
+        continue;
+      }
+      hasRelapsed ||= watched === 'violations' ? status !== before?.status : before === undefined;
+      this.#failing.set(name, { status, sinceMs: before?.sinceMs ?? nowMs });
+    }
+    const wrong = results.filter(
+      ({ status }) => status === 'violated' || (status === 'error' && watched !== 'violations'),
+    );
+    const texts = wrong.map(({ name, message }) => [name, watched !== 'statuses' && message]);
+    this.#wait.record(startMs, texts, hasRelapsed);
+    return wrong;
+  }
+
   /** Evaluates the rules until their results have stopped changing. Returns null if all of them hold. */
-  async #settle(): Promise<RulesOutcome | null> {
-    const [wait, { driver, nowMs, findObstacle }] = [this.#wait, this.#host];
-    const { rules = {} } = this.#target.definition;
-    const operations = completedOperations(driver.history);
-    let previous: NamedResult[] = [];
-    let suspicion: string | undefined;
-    // A message shows no progress while a worker processes the other operations one at a time.
-    const backlog = Math.min(BACKLOG_MAX, operations.length || 1);
+  async #settle(
+    operations = completedOperations(this.#host.driver.history),
+    watched: Watched = 'violations',
+  ): Promise<RulesOutcome | null> {
+    const [wait, { nowMs, leftMs, findObstacle }] = [this.#wait, this.#host];
+    const backlog = this.#backlogOf(operations, watched);
+    let [neededMs, suspicion] = [Infinity, ''];
     wait.start(operations.length);
     while (wait.maySettle) {
-      const [startMs, results] = [nowMs(), [] as NamedResult[]];
-      for (const [name, rule] of Object.entries(rules))
-        results.push({ name, ...(await evaluateRule(this.#target, rule, operations)) });
+      const startMs = nowMs();
+      const results = await this.#evaluate(operations, wait.isOver(neededMs));
       const obstacle = findObstacle();
       if (obstacle !== null) return { undecided: obstacle };
-      const violations = results.filter(({ status }) => status === 'violated');
-      const error = results.find(({ status }) => status === 'error');
-      // A periodic job may pass through the same state again, so only an unbroken failure counts.
-      const hasRelapsed = results.some(
-        ({ status }, index) => status !== 'holds' && status !== previous[index]?.status,
-      );
-      previous = results;
-      wait.record(startMs, violations, hasRelapsed);
-      const [violation] = violations;
-      const neededMs = wait.fullMs(violation === undefined ? 1 : backlog);
-      if (wait.quietMs >= neededMs) {
-        if (violation !== undefined) return this.#judge(violation, neededMs);
-        if (error === undefined) return null;
-        if (!wait.retriesError(neededMs)) return { undecided: describeError(error) };
+      const mistake = results.find(({ status }) => status === 'mistake');
+      if (mistake !== undefined) return { undecided: describeError(mistake) };
+      const wrong = this.#record(startMs, results, watched);
+      const failure = wrong[0] ?? results.find(({ status }) => status === 'error');
+      suspicion = failure ? describeFailure(failure) : suspicion;
+      neededMs = wrong.length > 0 ? wait.wrongMs(backlog.usual) : wait.fullMs();
+      this.#outcome = { undecided: wait.describeStop(neededMs, failure && suspicion) };
+      const isOver = wait.quietMs >= neededMs;
+      if (wrong.length > 0) {
+        if (isOver && !wait.prolong(backlog.whole))
+          return this.#judge(wrong, neededMs, watched !== 'statuses');
+        neededMs = wait.wrongMs(backlog.usual);
+        // This verdict stands if the step limit ends a wait that a timer or a new message has prolonged.
+        const overdue = wrong.filter(
+          ({ name }) =>
+            wait.quietMs >= wait.fullMs(backlog.usual) ||
+            startMs >= (this.#failing.get(name)?.sinceMs ?? startMs) + wait.fullMs(backlog.whole),
+        );
+        if (overdue.length > 0)
+          this.#outcome = this.#judge(overdue, wait.fullMs(backlog.usual), false);
+      } else if (isOver && failure !== undefined) {
+        if (!wait.retriesError(neededMs)) return this.#settle(operations, 'failures');
+      } else if (isOver) {
+        // An error may have meant that the system was still behind.
+        const restMs = Math.ceil(this.#recoveredMs + neededMs - startMs);
+        if (restMs <= 0 && !this.#rules.some(({ awaits }) => awaits.isOpen)) return null;
+        await sleep(Math.min(Math.max(RECHECK_MS, restMs), leftMs()));
       }
-      const current = violation ? describeViolation(violation) : error && describeError(error);
-      suspicion = current ?? suspicion;
-      this.outcome = { undecided: wait.describeStop(neededMs, current) };
       await sleep(wait.pauseMs(neededMs));
     }
+    if (watched !== 'statuses') return this.#settle(operations, 'statuses');
     return {
-      undecided: `the results of the rules never stopped changing. Remove timestamps and counters from their messages. The suspicion: ${String(suspicion)}`,
+      undecided: `the rules kept changing between holding and failing. The suspicion: ${suspicion}`,
     };
   }
 
-  #judge(violation: NamedResult, waitMs: number): RulesOutcome {
-    const { isViolation, explanation } = this.#wait.judge(describeViolation(violation), waitMs);
-    if (!isViolation) return { undecided: explanation };
-    const core = operationsNamedIn(violation.message, this.#host.driver.history);
-    return { complaint: { anomaly: RULE_PREFIX + violation.name, sentence: explanation, core } };
+  /** A message shows no progress while a worker processes the other operations one at a time. */
+  #backlogOf(
+    operations: readonly CompletedOperation[],
+    watched: Watched,
+  ): Record<'usual' | 'whole', number> {
+    const { isReadOnly } = this.#target.definition.operations;
+    const writes = operations.filter(
+      ({ kind, args, status }) => status !== 'failed' && !isReadOnly({ ...args, kind }),
+    );
+    // A message that changes all the time may be counting the many jobs of one operation.
+    const jobs = watched === 'statuses' ? Infinity : operations.length;
+    const usual = Math.min(BACKLOG_USUAL, jobs || 1);
+    return { usual, whole: Math.max(usual, writes.length) };
+  }
+
+  #judge(failures: readonly NamedResult[], waitMs: number, isQuiet: boolean): RulesOutcome {
+    const [{ history }, state] = [this.#host.driver, isQuiet ? undefined : 'it kept failing'];
+    return judgeFailures(
+      failures,
+      (sentence) => this.#wait.judge(sentence, waitMs, state),
+      history,
+    );
   }
 }

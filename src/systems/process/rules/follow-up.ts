@@ -1,0 +1,116 @@
+// Wraps a system of servers, so that further runs decide a failure which one run leaves in doubt. The
+// failed run keeps its own trace.
+
+import { RULE_PREFIX } from '../../../lab/run/custom-violation.ts';
+import type { RunOptions, RunOutcome } from '../../../lab/run/outcome.ts';
+import type { RunningSystem, SystemUnderTest } from '../../../lab/run/system.ts';
+import { withStart } from '../../../lab/run/system.ts';
+import { LINEARIZABLE } from '../../../lab/scenario/guarantee.ts';
+import type { Scenario } from '../../../lab/scenario/scenario.ts';
+import type { ClientEvent } from '../../shared/clients.ts';
+import type { Control } from './control.ts';
+import { stepsOf } from './control.ts';
+
+/** A scenario with the settings of a further run. These are never saved. */
+export interface FollowUp extends Scenario {
+  /** Prolongs the final wait while a timer or a backlog may repair wrong results. */
+  readonly isPatient?: true;
+  readonly control?: Control;
+}
+
+const anomaliesOf = ({ complaint, suspicions = [], eventual = [] }: RunOutcome): string =>
+  JSON.stringify([complaint, ...suspicions, ...eventual].map((found) => found?.anomaly));
+
+/** Real processes prolong the wait at once. In the simulator, that would change the trace of a true failure. */
+async function executePatiently(
+  running: RunningSystem,
+  scenario: FollowUp,
+  options: RunOptions | undefined,
+): Promise<RunOutcome> {
+  const first = await running.execute(scenario, options);
+  if (first.mayCatchUp !== true || first.traceHash === null) return first;
+  const { expected: _, ...rest } = scenario;
+  const patient: FollowUp = { ...rest, isPatient: true };
+  const second = await running.execute(patient, options);
+  // A database draws random values, so the second run may not have failed at all.
+  return second.mayCatchUp && anomaliesOf(second) !== anomaliesOf(first) ? second : first;
+}
+
+/** Lists the control runs in which a rule must hold, each with the meaning of a failure. */
+function controlsFor(
+  scenario: Scenario,
+  { history, faultPeriods }: RunOutcome,
+  mainNodes: readonly number[],
+): [Omit<Control, 'rule'>, string][] {
+  const steps = stepsOf(scenario, history as unknown as readonly ClientEvent[]);
+  const plain = { steps, sendsUnknown: true, resets: [] };
+  const others = steps.filter(({ original }) => original.status !== 'acknowledged');
+  const hint = others.length > 0 ? '. Only an acknowledged operation has a `result`' : '';
+  const controls: ReturnType<typeof controlsFor> = [
+    [
+      plain,
+      `It also fails without faults or concurrency, so the rule itself may be wrong${hint}. To report such a failure as a violation, use an assertion`,
+    ],
+  ];
+  if (others.some(({ original }) => original.status === 'unknown'))
+    controls.push([
+      { ...plain, sendsUnknown: false },
+      'It also fails without faults if an unknown operation has no effect. A rule must allow both outcomes',
+    ]);
+  // A fault elsewhere can make a main node exit, which also breaks the connections to it.
+  const targets = faultPeriods.flatMap(({ replica }) => replica ?? []);
+  if (faultPeriods.length > 0)
+    controls.push([
+      { ...plain, resets: [...new Set([...mainNodes, ...targets])] },
+      'It also fails without faults once its own connection has been reset. Open the connection inside the rule, or use a pool or `connect`',
+    ]);
+  return controls;
+}
+
+/** Turns the first suspicion whose rule holds in all control runs into a violation. */
+async function judgeSuspicions(
+  running: RunningSystem,
+  scenario: Scenario,
+  { suspicions = [], ...outcome }: RunOutcome,
+  mainNodes: readonly number[],
+): Promise<RunOutcome> {
+  const { expected: _, ...rest } = scenario;
+  const idle = { ...rest, clients: [], faults: [], noise: null, progressWithinMs: null };
+  const findObjection = async (rule: string): Promise<string | null> => {
+    for (const [control, meaning] of controlsFor(scenario, outcome, mainNodes)) {
+      const run: FollowUp = { ...idle, guarantees: LINEARIZABLE, control: { ...control, rule } };
+      const result = await executePatiently(running, run, { hash: false, callSites: false });
+      if ((result.complaint ?? result.suspicions) !== undefined) return meaning;
+      if (result.undecided !== undefined || result.isCutShort === true)
+        return `A run without faults had no verdict either: ${result.undecided ?? 'it reached the step limit'}`;
+    }
+    return null;
+  };
+  const objections: string[] = [];
+  for (const suspicion of suspicions) {
+    const objection = await findObjection(suspicion.anomaly.slice(RULE_PREFIX.length));
+    if (objection === null) {
+      const { undecided: __, ...decided } = outcome;
+      const sentence = `${suspicion.sentence} The rule holds in the same case without faults or concurrency.`;
+      return { ...decided, complaint: { ...suspicion, sentence } };
+    }
+    objections.push(objection);
+  }
+  return { ...outcome, undecided: `${String(outcome.undecided)}. ${String(objections[0])}` };
+}
+
+export function withFollowUps(system: SystemUnderTest, mainCount: number): SystemUnderTest {
+  const mainNodes = Array.from({ length: mainCount }, (_, index) => index);
+  return withStart(system, async (host) => {
+    const running = await system.start(host);
+    return {
+      stop: () => running.stop(),
+      async execute(scenario, options) {
+        const outcome = await executePatiently(running, scenario, options);
+        return outcome.suspicions === undefined
+          ? outcome
+          : judgeSuspicions(running, scenario, outcome, mainNodes);
+      },
+    };
+  });
+}
