@@ -153,9 +153,17 @@ export async function newProgressView(
   interrupt: AbortSignal,
   isVerbose = false,
 ): Promise<ProgressView> {
-  if (json) return quietView(io);
   // Updating a line in place requires a terminal that reports its width.
   const canRedraw = io.stderr.isTTY === true && io.stderr.columns !== 0;
   const format = isVerbose ? progressLine : shortProgressLine;
-  return canRedraw ? liveView(io, interrupt, format) : plainView(io, format);
+  const view = json
+    ? quietView(io)
+    : await (canRedraw ? liveView(io, interrupt, format) : plainView(io, format));
+  return {
+    ...view,
+    update: (progress) => {
+      if (progress.hint !== undefined) view.log(progress.hint);
+      view.update(progress);
+    },
+  };
 }

@@ -34,6 +34,7 @@ import {
   recordServiceStats,
   mergeServiceStats,
 } from './service-stats.ts';
+import { waitHintFor } from './wait-hint.ts';
 import type { Observation } from '../plan/observation.ts';
 import { missedPoint, NO_OBSERVATION, observe } from '../plan/observation.ts';
 
@@ -121,6 +122,8 @@ export interface BatchResult {
   readonly observation?: Observation | undefined;
   /** Whether a planned case did not reach the point of its first fault. Default: `false`. */
   readonly missedPoint?: boolean | undefined;
+  /** Advice if the final wait dominated a case. Default: none. */
+  readonly waitHint?: string;
   /** The plans that the backend used in place of the requested ones. Default: none. */
   readonly plans?: readonly Plan[];
 }
@@ -302,6 +305,7 @@ export async function executeBatch(
   const failing = new Map<string, FailingCase>();
   const undecided: UndecidedCase[] = [];
   let artifacts: RunArtifacts | undefined;
+  let waitHint: string | undefined;
   let feedback: Pick<BatchResult, 'observation' | 'missedPoint'> = {};
   for (const [position, index] of cases.entries()) {
     const generatedCase = generateCase(generator, seed, index, plans?.[position]);
@@ -322,6 +326,7 @@ export async function executeBatch(
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
       artifacts = outcome.artifacts ?? artifacts;
+      waitHint ??= waitHintFor(outcome);
       recordFeatures(sum.mix, generator.settings.features?.(scenario) ?? []);
       sum = recordCase(sum, generatedCase, scenario, index, judged);
       const { signature } = judged.judgement;
@@ -343,5 +348,6 @@ export async function executeBatch(
     undecided,
     ...feedback,
     ...(artifacts && { artifacts }),
+    ...(waitHint && { waitHint }),
   };
 }

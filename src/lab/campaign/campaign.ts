@@ -11,7 +11,7 @@ import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../genera
 import { generatorSettingsFor } from '../generate/settings.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import { capabilitiesOf, guaranteesField } from '../run/system.ts';
+import { capabilitiesOf, guaranteesField, waitsToSettle } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -297,6 +297,8 @@ async function runCases(
   handlers: CaseHandlers,
 ): Promise<void> {
   let lastYieldAt = performance.now();
+  const { system, guarantees } = request;
+  let needsHint = waitsToSettle(system, guarantees) && system.eventual?.settleMs === undefined;
   while (!['findings', 'plateau'].includes(endReasonOf(request, tally).kind)) {
     const next = queue.first();
     const result = next && (await truncateAtPlateau(request, backend, tally.sum, next));
@@ -306,6 +308,10 @@ async function runCases(
     recordBatch(tally, generator, request, next, result);
     tally.lastCaseAt = performance.now();
     reserveTime(request, tally, next);
+    if (needsHint && result.waitHint !== undefined) {
+      needsHint = false;
+      request.onProgress({ ...progressOf(request, tally, 'running'), hint: result.waitHint });
+    }
     if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
     await handleCases(request, generator, tally, next, result, handlers);
     queue.dequeue();

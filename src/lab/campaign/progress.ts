@@ -27,6 +27,8 @@ export interface Progress {
   readonly chanceOfNew: number | null;
   /** Each strategy's share of the upcoming cases. Empty unless the campaign is coverage-guided. */
   readonly strategies: Readonly<Record<string, StrategyProgress>>;
+  /** Advice on making the campaign faster. Only one report has it. Default: none. */
+  readonly hint?: string;
 }
 
 export interface StrategyProgress {
