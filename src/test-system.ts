@@ -175,9 +175,11 @@ const workspace = (): Workspace => ({
 const PROGRESS_SECONDS = 15;
 
 /** A plan can take minutes, and test runners show nothing until a test ends. */
-function progressPrinter({ name }: SystemUnderTest): (progress: Progress) => void {
+function progressPrinter({ name }: SystemUnderTest, isSlow: boolean): (progress: Progress) => void {
   let dueSeconds = PROGRESS_SECONDS;
-  return ({ phase, cases, seconds }) => {
+  return ({ phase, cases, seconds, hint }) => {
+    if (hint !== undefined) process.stderr.write(`testSystem: ${name}: ${hint}\n`);
+    if (!isSlow) return;
     // Shrinking reports nothing until it ends, and the test may time out before then.
     if (seconds < dueSeconds && phase !== 'shrinking') return;
     dueSeconds = seconds + PROGRESS_SECONDS;
@@ -334,7 +336,7 @@ export async function testSystem(
   const isSlow = hasPlan(request.system, request.host, request.limits.faults);
   const result = await runCampaign({
     ...request,
-    ...(isSlow && { onProgress: progressPrinter(system) }),
+    onProgress: progressPrinter(system, isSlow),
   });
   const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
   if (verdict === 'violation') throw await violationError(result, options);
