@@ -123,7 +123,7 @@ export interface BatchResult {
   /** Whether a planned case did not reach the point of its first fault. Default: `false`. */
   readonly missedPoint?: boolean | undefined;
   /** Advice if the final wait dominated a case. Default: none. */
-  readonly waitHint?: string;
+  readonly waitHint?: string | undefined;
   /** The plans that the backend used in place of the requested ones. Default: none. */
   readonly plans?: readonly Plan[];
 }

@@ -11,7 +11,7 @@ import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../genera
 import { generatorSettingsFor } from '../generate/settings.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import { capabilitiesOf, guaranteesField, waitsToSettle } from '../run/system.ts';
+import { capabilitiesOf, guaranteesField } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
@@ -50,6 +50,7 @@ import type { RunRecord } from '../run/record.ts';
 import { recordOf } from '../run/record.ts';
 import { plannerFor } from '../plan/prepare.ts';
 import { planEvidence, PlannedBackend } from './planned-backend.ts';
+import { newHintFilter } from './wait-hint.ts';
 
 export type { Shard } from './batch-queue.ts';
 export type { Progress } from './progress.ts';
@@ -297,8 +298,7 @@ async function runCases(
   handlers: CaseHandlers,
 ): Promise<void> {
   let lastYieldAt = performance.now();
-  const { system, guarantees } = request;
-  let needsHint = waitsToSettle(system, guarantees) && system.eventual?.settleMs === undefined;
+  const takeHint = newHintFilter(request.system, request.guarantees);
   while (!['findings', 'plateau'].includes(endReasonOf(request, tally).kind)) {
     const next = queue.first();
     const result = next && (await truncateAtPlateau(request, backend, tally.sum, next));
@@ -308,10 +308,8 @@ async function runCases(
     recordBatch(tally, generator, request, next, result);
     tally.lastCaseAt = performance.now();
     reserveTime(request, tally, next);
-    if (needsHint && result.waitHint !== undefined) {
-      needsHint = false;
-      request.onProgress({ ...progressOf(request, tally, 'running'), hint: result.waitHint });
-    }
+    const hint = takeHint(result.waitHint);
+    if (hint !== undefined) request.onProgress({ ...progressOf(request, tally, 'running'), hint });
     if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
     await handleCases(request, generator, tally, next, result, handlers);
     queue.dequeue();

@@ -2,6 +2,9 @@
 
 import { formatTime } from '../../base/numbers.ts';
 import type { RunOutcome } from '../run/outcome.ts';
+import type { SystemUnderTest } from '../run/system.ts';
+import { waitsToSettle } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
 import { SETTLE_MS } from '../scenario/guarantee.ts';
 
 /** A simulated run with more steps than this polls or sends heartbeats while it waits. */
@@ -29,4 +32,17 @@ export function waitHintFor(outcome: RunOutcome): string | undefined {
     ? ` The longest timer of up to a minute is ${formatTime(timer.ms)}, at ${timer.place}.`
     : '';
   return `${cost}. To speed up the campaign, set \`settleMs\` above the system's longest retry delay or timeout. Try \`settleMs: ${String(suggestionMs)}\`.${evidence}`;
+}
+
+/** Returns a function that lets one hint through, and only for a system that uses the default wait. */
+export function newHintFilter(
+  system: SystemUnderTest,
+  guarantees: readonly Guarantee[],
+): (hint: string | undefined) => string | undefined {
+  let isWanted = waitsToSettle(system, guarantees) && system.eventual?.settleMs === undefined;
+  return (hint) => {
+    if (!isWanted) return undefined;
+    isWanted = hint === undefined;
+    return hint;
+  };
 }
