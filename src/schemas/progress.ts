@@ -67,6 +67,7 @@ export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     sum: totalsSchema(scenarioSchema),
     observation: observationSchema.optional(),
     missedPoint: z.boolean().optional(),
+    waitHint: z.string().optional(),
     failing: z.array(
       z.strictObject({
         case: count('Case number.'),

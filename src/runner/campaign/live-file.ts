@@ -140,7 +140,7 @@ export function newLiveFile(
   // Write on a timer as a heartbeat, because no progress updates arrive during shrinking.
   const timer = setInterval(() => write(null), WRITE_EVERY_MS).unref();
   return {
-    update: (next) => {
+    update: ({ hint: _, ...next }) => {
       const hasPhaseChanged = next.phase !== progress.phase;
       progress = next;
       lastProgressAt = performance.now();
