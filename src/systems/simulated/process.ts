@@ -43,6 +43,11 @@ export interface Exchange {
   readonly reply?: true;
 }
 
+export interface TimerRecord {
+  readonly place: string;
+  hasFired: boolean;
+}
+
 export interface CallRecorder {
   /** What the faults cannot reach in this program. A pass lists it. */
   readonly unobserved: Set<string>;
@@ -51,7 +56,7 @@ export interface CallRecorder {
   /** Returns true if the process must stop after this call. `stack` defaults to the current one. */
   recordCall(call: SystemCall, stack?: readonly string[], exchange?: Exchange): boolean;
   /** Returns the record to update when the timer fires, or null if the timer is not tracked. */
-  recordTimer(ms: number): { hasFired: boolean } | null;
+  recordTimer(ms: number): TimerRecord | null;
 }
 
 /** The state of a node that survives its process. */
@@ -95,6 +100,10 @@ export class SimulatedProcess implements Actor, VirtualClock {
   /** The number of worker threads that were started. */
   threads = 0;
   isExiting = false;
+  /** Whether the main module is waiting in a top-level `await`. */
+  isLoading = false;
+  /** Whether linlab has sent SIGTERM, and will end the process once it is idle. */
+  isTerminating = false;
   usesWebAssembly = false;
   /** Called before each event. */
   onEvent: (() => void) | null = null;
@@ -126,14 +135,15 @@ export class SimulatedProcess implements Actor, VirtualClock {
   cwd: string;
   /** Null if the process uses the real `process.argv`. */
   argv: string[] | null = null;
-  /** Handles an error that the program did not catch. */
-  onUncaught: (error: unknown, rejection?: Promise<unknown>) => void = () => undefined;
+  /** Handles an error that the program did not catch. `rejection` is null if the main ES module failed. */
+  onUncaught: (error: unknown, rejection?: Promise<unknown> | null) => void = () => undefined;
   #agent: http.Agent | null = null;
   readonly #startedMs: number;
   #reads = 0;
   #systemCalls = 0;
   #nanoReads = 0n;
   #chainLength = 0;
+  #firingTimer: TimerRecord | null = null;
 
   constructor(environment: Environment, machine: Machine, main?: SimulatedProcess) {
     this.main = main ?? this;
@@ -172,6 +182,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
 
   enter(): void {
     [this.#reads, this.#systemCalls, this.#chainLength] = [0, 0, 0];
+    this.#firingTimer = null;
     recordYield();
     this.environment.sharedObjects.switchTo(this.machine.id === CLIENT_MACHINE ? null : this);
     this.#selectComputationLimit();
@@ -212,7 +223,9 @@ export class SimulatedProcess implements Actor, VirtualClock {
     hasRef,
   }: Parameters<VirtualClock['schedule']>[0]): () => void {
     const length = this.#chainLength + 1;
-    const timer = this.setsInternalTimer ? null : this.machine.calls?.recordTimer(delayMs);
+    const recorded = this.setsInternalTimer ? null : this.machine.calls?.recordTimer(delayMs);
+    // An interval restarts itself, without the program on the stack.
+    const timer = recorded ?? (kind === 'interval' ? this.#firingTimer : null);
     const event =
       kind === 'immediate'
         ? this.world.schedule(
@@ -225,9 +238,11 @@ export class SimulatedProcess implements Actor, VirtualClock {
           )
         : this.world.schedule(this.#startedMs + dueMs, this, () => {
             if (timer) timer.hasFired = true;
+            this.#firingTimer = timer;
             fire();
           });
     event.hasRef = hasRef;
+    if (timer) event.timer = { place: timer.place, ms: delayMs };
     return () => void (event.run = null);
   }
 
@@ -252,9 +267,8 @@ export class SimulatedProcess implements Actor, VirtualClock {
 
   /** Whether Node.js would exit, because the process waits for nothing. */
   get isIdle(): boolean {
-    return (
-      [...this.resources].every(({ hasRef }) => hasRef === false) && !this.world.hasWorkFor(this)
-    );
+    for (const { hasRef } of this.resources) if (hasRef !== false) return false;
+    return !this.world.hasWorkFor(this);
   }
 
   /** Ends the process at once. The operating system closes its sockets and keeps its writes. */

@@ -38,6 +38,8 @@ export interface Event {
   run: (() => void) | null;
   /** Returns whether the event keeps its process running. Default: it does. */
   hasRef?: (() => boolean) | undefined;
+  /** For a long timer of a program: the `file:line` that set it, and its delay. */
+  timer?: { readonly place: string; readonly ms: number } | undefined;
 }
 
 let running: Actor | null = null;
@@ -139,14 +141,21 @@ export class World {
       actor,
       run,
       hasRef: undefined,
+      timer: undefined,
     };
     push(this.#heap, event);
     return event;
   }
 
   hasWorkFor(actor: Actor): boolean {
-    return [...this.#heap, ...(actor.deferred ?? [])].some(
-      (event) => event.actor === actor && event.run !== null && event.hasRef?.() !== false,
+    const isWork = (event: Event): boolean =>
+      event.actor === actor && event.run !== null && event.hasRef?.() !== false;
+    return this.#heap.some(isWork) || actor.deferred?.some(isWork) === true;
+  }
+
+  pendingEventsOn(machine: Actor['machine']): Event[] {
+    return this.#heap.filter(
+      ({ actor, run }) => actor?.machine === machine && !actor.isDead && run !== null,
     );
   }
 
