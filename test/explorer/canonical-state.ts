@@ -96,7 +96,7 @@ export function serializeReplica(replica: Replica, clock: Clock): string {
   const {
     id, peers, rules, settings, software, isWatched, changes, logUnits, lostElections, gathersReads,
     timeAppliedAtMs, clockCorrectionMs, capacity, requestedSettings, clusterSettings, replayGuard, awaitedState, comparison,
-    digests, isDiverged, disputedSlot, agreedUpTo, contestedSlot, baseline, copy, exchange, durableConfiguration, unsyncedSnapshots, leaseGrantedAtMs,
+    digests, isDiverged, disputedSlot, agreedUpTo, contestedSlot, exchange, recomputation, unsavedSnapshot, durableConfiguration, unsyncedSnapshots, leaseGrantedAtMs,
     acceptor, life, written, durable, waiting, configuration, store, sessions, timeMs, role, leader,
     heardAtMs, highestRound, lease, restartedAtMs, firstPromiseRecord, log, pending, reads, followerReads, readId,
     heartbeatRoundBase, proposedSequences, outOfOrder, snapshot, pendingSnapshot, incoming, outgoing, joiners, peerCursor, ...unhandledFields

@@ -179,6 +179,8 @@ function withoutDigest(message: PeerMessage): PeerMessage {
 
 function drain(draft: Draft): void {
   for (let next = draft.inputs.shift(); next !== undefined; next = draft.inputs.shift()) {
+    // Digests are not explored, so every snapshot counts as confirmed.
+    draft.replica.agreedUpTo = slotAt(Number.MAX_SAFE_INTEGER);
     const effects = step(draft.replica, next, draft.nowMs);
     const violation = observeStep(draft.observer, draft.replica.id, effects);
     if (violation !== null)

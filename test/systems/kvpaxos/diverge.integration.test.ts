@@ -1,4 +1,4 @@
-// Checks that divergence cases pass on the store, and fail if a line that contains a dispute is removed.
+// Checks that divergence cases pass on the store, and fail if it saves unconfirmed snapshots.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,32 +33,30 @@ it('the store passes divergence cases with three and five voters', () => {
 });
 
 it.each([
-  ['only a replaced voter has the commands that the candidate lacks', 9107, 757],
-  ['the winner of a dispute loses its disk', 1, 242],
-  ['an empty replica installs the wrong state and is outvoted at once', 1, 395],
-  ['a leader loses its disk after a match, and copies the wrong state', 4242, 416],
+  ['a voter catches up from the wrong replica before a comparison', 7001, 20],
+  ['both other voters catch up from the wrong replica', 7001, 135],
+  ['the deciding voter lags behind a dispute', 7001, 195],
+  ['only the wrong replica has the latest commands', 7001, 802],
+  ['the wrong replica becomes the only voter', 7001, 953],
 ])('the store passes a case in which %s', (_, seed, index) => {
   const scenario = divergenceCase(3, seed, index);
   expect(simulate(scenario, CORRECT_STORE.code, { hash: false }).failures).toEqual([]);
 });
 
-const BUGS = [
-  ['a mismatch opens no dispute', 'replica/compare-states.ts', '!matches', 'false'],
-  ['a restart ends a dispute', 'replica/evidence.ts', 'disk.disputedSlot ?? null', 'null'],
-  ['a disputed snapshot is sent', 'replica/baseline.ts', 'each.header.slot <= agreedUpTo', 'true'],
-  ['a copy counts as a witness', 'replica/evidence.ts', '{ source, slot }', 'null'],
-] as const;
+const mutantOf = (path: string, expression: string, text: string) => {
+  const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').indexOf(expression);
+  expect(start, expression).toBeGreaterThan(0);
+  return { name: expression, path, start, end: start + expression.length, text };
+};
 
-it('divergence cases detect the bugs that let a disputed state spread', async () => {
-  const mutants = BUGS.map(([name, path, expression, text]) => {
-    const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').indexOf(expression);
-    expect(start, name).toBeGreaterThan(0);
-    return { name, path, start, end: start + expression.length, text };
-  });
-  // These are the first cases that reveal each bug.
-  const cases = [0, 4, 24, 165].map((index) => divergenceCase(3, 1, index));
+it('a majority needs no recomputation, but every snapshot needs confirmation', async () => {
+  const mutants = [
+    mutantOf('replica/recompute.ts', 'scratch === null', 'true'),
+    mutantOf('replica/compare-states.ts', 'header.slot <= replica.agreedUpTo', 'true'),
+  ];
+  const cases = divergenceCases(3, 40);
   const signatures = [];
   for await (const result of searchMutants(mutants, cases.length, cases))
     signatures.push(result.as);
-  expect(signatures).toEqual(BUGS.map(() => 'invariant:same-state'));
+  expect(signatures).toEqual([null, 'invariant:same-state']);
 });

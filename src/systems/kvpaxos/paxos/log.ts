@@ -42,16 +42,11 @@ export function contradicts(log: Log, slot: Slot, command: Command): boolean {
  * Returns consecutive decided commands starting at `fromSlot`. Stops after `limit` commands or when
  * their total size reaches `unitsMax`.
  */
-export function decidedFrom(
-  commandAt: (slot: Slot) => Command | undefined,
-  fromSlot: Slot,
-  limit: number,
-  unitsMax: number,
-): Command[] {
+export function decidedFrom(log: Log, fromSlot: Slot, limit: number, unitsMax: number): Command[] {
   const commands: Command[] = [];
   let units = 0;
   for (let slot = fromSlot; commands.length < limit && units < unitsMax; slot = nextSlot(slot)) {
-    const command = commandAt(slot);
+    const command = log.decided.get(slot);
     if (command === undefined) break;
     commands.push(command);
     units += commandUnits(command);

@@ -35,21 +35,6 @@ export interface StateDigest {
   readonly digest: number;
 }
 
-/** The facts that determine how much a replica's digest proves. */
-export interface Provenance {
-  readonly standing: 'uncontested' | 'contested' | 'diverged';
-  /** The latest slot at which the sender's state is contested, or 0. */
-  readonly contestedUpTo: Slot;
-  /** The peer whose unconfirmed snapshot the sender has installed, or else the sender. */
-  readonly source: ReplicaId;
-  /** The latest slot at which the sender's state was confirmed, or 0. */
-  readonly agreedUpTo: Slot;
-  /** The latest slot at which the sender's state matched a heartbeat of the receiver, or 0. */
-  readonly matchedUpTo: Slot;
-  /** The digest that matched at that slot. */
-  readonly matchedDigest: number;
-}
-
 export type PeerMessage =
   /**
    * Pre-vote request: checks whether the receiver would promise this ballot. It keeps a candidate
@@ -107,8 +92,8 @@ export type PeerMessage =
       readonly ballot: Ballot;
       readonly promised: Ballot;
       readonly state?: StateDigest;
-      /** Accompanies `state`. Version 0.5.0 drops a message that has it. */
-      readonly provenance?: Provenance;
+      /** Set with `state` if a majority has contradicted it. Version 0.5.0 drops such a message. */
+      readonly isDiverged?: true;
     }
   /**
    * Shows that the leader is alive and announces decisions as `accept` does. `round` increases

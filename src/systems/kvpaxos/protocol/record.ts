@@ -40,12 +40,6 @@ export interface ChosenRange {
   readonly upTo: Slot;
 }
 
-/** A peer's snapshot from which a replica's state derives. */
-export interface SnapshotCopy {
-  readonly source: ReplicaId;
-  readonly slot: Slot;
-}
-
 /** The data that the host recovered from a replica's disk. */
 export interface DiskContents {
   /** The records, in write order. */
@@ -73,20 +67,18 @@ export interface DiskContents {
   readonly chosen?: ChosenRange;
   /** The settings with which this replica executes the slots before format 4, which record none. */
   readonly settings?: ClusterSettings;
-  /** Set if a majority or a recomputation had contradicted the replica's state when it stopped. */
+  /** Set if a majority had contradicted the replica's state when it stopped. */
   readonly isDiverged?: boolean;
   /** The latest slot at which the state was disputed, unless a majority has confirmed it. */
   readonly disputedSlot?: Slot | undefined;
   /** The latest slot at which a voter had another digest, unless a majority has confirmed the state. */
   readonly contestedSlot?: Slot | undefined;
-  /** The latest slot at which a state that is now contested or disputed was confirmed. */
+  /** Snapshots up to this slot are confirmed. */
   readonly agreedUpTo?: Slot | undefined;
-  /** Set if the state derives from a peer's snapshot that has not been confirmed. */
-  readonly copy?: SnapshotCopy | undefined;
 }
 
 /** The evidence about a replica's state. A host saves it whenever it changes. */
 export type Evidence = Pick<
   DiskContents,
-  'isDiverged' | 'disputedSlot' | 'contestedSlot' | 'agreedUpTo' | 'copy'
+  'isDiverged' | 'disputedSlot' | 'contestedSlot' | 'agreedUpTo'
 >;

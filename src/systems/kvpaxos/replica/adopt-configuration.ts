@@ -11,7 +11,6 @@ export function adoptConfiguration(step: Step, configuration: Configuration): vo
   const { replica } = step;
   const wasServing = isServing(replica);
   replica.configuration = configuration;
-  replica.exchange.peerProvenance.clear();
   const { settings } = configuration;
   if (settings !== undefined) {
     // Equal settings share one object, so that each heartbeat compares them cheaply.

@@ -19,7 +19,7 @@ import {
   stepDown,
   observeBallot,
 } from './campaign.ts';
-import { hasDivergedPeer, startComparison } from './compare-states.ts';
+import { awaitsConfirmation, startComparison } from './compare-states.ts';
 import type { Effect } from './io.ts';
 import type { CoveragePoint } from './coverage-points.ts';
 import { broadcastJoin, sendDecided, sendLatestDecisions } from './send-catch-up.ts';
@@ -123,8 +123,10 @@ export function onElectionTimeout(step: Step): void {
     // A backoff would make the reports too rare to count as recent.
     replica.lostElections = 0;
     broadcastJoin(step);
-    // A wrong leader may have left all others disputed. They must be able to confirm each other.
-    if (replica.disputedSlot !== null && replica.leader === null) startComparison(step);
+    // No heartbeat reaches a non-voter, or the voters that a wrong leader has left disputed.
+    const isStranded = replica.disputedSlot !== null && replica.leader === null;
+    if (replica.configuration !== null && (isStranded || awaitsConfirmation(replica)))
+      startComparison(step);
   } else if (!hasActiveLeader(step)) {
     if (replica.role.kind !== 'follower') replica.lostElections++;
     startPreVote(step);
@@ -214,9 +216,6 @@ export function onPrepare(step: Step, from: ReplicaId, message: MessageOf<'prepa
   replica.heardAtMs = step.nowMs;
   persist(step, records);
   sendPromise(step, from, message);
-  // A diverged voter refuses a candidate that is behind its log, and cannot send it a snapshot.
-  if (hasDivergedPeer(replica) && message.fromSlot >= replica.log.base)
-    sendDecided(step, from, message.fromSlot);
 }
 
 /**

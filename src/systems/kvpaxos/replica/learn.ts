@@ -17,10 +17,7 @@ import { retainedUnits } from './replica.ts';
 import { takeSnapshot } from './snapshots.ts';
 import { compareIfReached } from './compare-states.ts';
 
-/**
- * Applies all ready slots in order, then serves the reads that waited for them and starts a
- * snapshot if one is due.
- */
+/** Applies all ready slots in order, then serves the reads that waited for them. */
 export function applyDecided(step: Step): void {
   const { replica } = step;
   if (replica.configuration === null) return;
@@ -32,15 +29,15 @@ export function applyDecided(step: Step): void {
     executeCommand(step, slot, takeForApply(replica.log, slot));
     if (replica.changes !== null)
       recordChanges(replica.changes, slot, replica.store, retainedUnits(replica));
-    compareIfReached(step);
     if (replica.isWatched) {
       step.effects.push({ kind: 'apply', slot, digest: appliedDigest(replica) });
     }
+    takeSnapshot(step);
+    compareIfReached(step);
   }
   if (replica.log.nextToApply === before) return;
   serveConfirmedReads(step);
   serveFollowerReads(step);
-  takeSnapshot(step);
 }
 
 /** Returns whether the decision proves that a higher ballot has superseded this leader. */

@@ -1,68 +1,64 @@
-// Breaks a tie without a third voter. Each side executes its retained commands again. A replica
-// that arrives at its opponent's state has shown that its own is wrong.
+// Repairs a wrong state without a peer. The saved snapshot is confirmed and the log does not depend
+// on the state, so executing the log again undoes any damage that does not recur.
 
-import type { Slot } from '../protocol/ids.ts';
 import { nextSlot } from '../protocol/ids.ts';
 import { adoptConfiguration } from './adopt-configuration.ts';
-import { retainedCommand } from './baseline.ts';
-import { concede } from './compare-states.ts';
+import { startComparison } from './compare-states.ts';
 import { appliedDigest } from './digest.ts';
+import { revokeConfirmation } from './evidence.ts';
 import { executeCommand } from './execute.ts';
 import type { Step } from './outbox.ts';
 import { storeBytes } from './quota.ts';
-import type { DigestTally, Replica } from './replica.ts';
+import type { Replica } from './replica.ts';
 import { isContested, newReplica } from './replica.ts';
-import { restoreSnapshot } from './snapshots.ts';
+import { restoreSnapshot, takeSnapshot } from './snapshots.ts';
 
 const BYTES_PER_DELAY_MS = 100_000;
 
-/** Computes the digest at `end` from the oldest snapshot in memory, or returns null if it cannot. */
-function recomputeDigest({ replica, nowMs }: Step, end: Slot): number | null {
-  const snapshot = replica.baseline?.snapshot ?? replica.snapshot;
-  if (snapshot === null) return null;
-  const { slot: start, configuration } = snapshot.header;
+/** Computes the current state from the saved snapshot, or returns null if it cannot. */
+function replay({ replica, nowMs }: Step): Replica | null {
+  const { id, rules, settings, requestedSettings, snapshot, log } = replica;
   // Before format 4, the log does not record the settings that its commands ran with.
-  if (start > end || configuration.settings === undefined) return null;
-  const scratch = newReplica(replica.id, [], replica.rules);
+  if (snapshot?.header.configuration.settings === undefined) return null;
+  const scratch = newReplica(id, [], rules, { ...settings, ...requestedSettings });
   if (!restoreSnapshot(scratch, snapshot)) return null;
   const step: Step = { replica: scratch, nowMs, effects: [], toSelf: [] };
-  adoptConfiguration(step, configuration);
-  for (let slot = start; slot < end; slot = nextSlot(slot)) {
-    const command = retainedCommand(replica, slot);
+  adoptConfiguration(step, snapshot.header.configuration);
+  for (let slot = snapshot.header.slot; slot < log.nextToApply; slot = nextSlot(slot)) {
+    const command = log.decided.get(slot);
     if (command === undefined) return null;
     executeCommand(step, slot, command);
   }
-  return appliedDigest(scratch);
+  return scratch;
 }
 
-/** Returns the digests that differ from this replica's, if either side awaits a decision. */
-function opposingDigests({ isDiverged }: Replica, tally: DigestTally): number[] {
-  const { own, peers, provenance } = tally;
-  return [...peers]
-    .filter(([peer]) => !isDiverged || provenance.get(peer)?.standing === 'contested')
-    .map(([, digest]) => digest)
-    .filter((digest) => own !== null && digest !== own);
+/** Replaces the state if the log leads to another one, and discards all that derives from it. */
+export function recompute(step: Step): void {
+  const { replica } = step;
+  const scratch = replay(step);
+  if (scratch === null || appliedDigest(scratch) === appliedDigest(replica)) return;
+  const { store, sessions, timeMs, logUnits } = scratch;
+  const { log, changes, digests } = replica;
+  Object.assign(replica, { store, sessions, timeMs, logUnits });
+  replica.pendingSnapshot = replica.unsavedSnapshot = null;
+  replica.recomputation.repairedSlot = log.nextToApply;
+  if (changes !== null) Object.assign(changes, { from: changes.next, slots: [], units: 0 });
+  for (const tally of digests.values()) tally.own = null;
+  revokeConfirmation(replica);
+  takeSnapshot(step);
+  startComparison(step);
 }
 
 /**
- * Checks the state at the latest mismatch. That is as expensive as installing a snapshot, so the
- * other voters first get time to decide, in proportion to the size of the store.
+ * Recomputes a contested state once. That is as expensive as installing a snapshot, so the other
+ * voters first get time to confirm the state, in proportion to the size of the store.
  */
-export function recomputeIfTied(step: Step): void {
+export function recomputeIfContested(step: Step): void {
   const { replica, nowMs } = step;
   if (!isContested(replica)) return;
-  const { digests, exchange, agreedUpTo, store } = replica;
-  if (exchange.recomputedUpTo > agreedUpTo) return;
-  const mismatch = [...digests].findLast(
-    ([slot, tally]) => slot >= agreedUpTo && opposingDigests(replica, tally).length > 0,
-  );
-  if (mismatch === undefined) return;
-  const [slot, tally] = mismatch;
-  tally.recomputeAtMs ??= nowMs + Math.floor(storeBytes(store) / BYTES_PER_DELAY_MS);
-  if (nowMs < tally.recomputeAtMs) return;
-  tally.recomputeAtMs = Infinity;
-  const digest = recomputeDigest(step, slot);
-  if (digest === null) return;
-  if (opposingDigests(replica, tally).includes(digest)) concede(step, { slot, digest });
-  else exchange.recomputedUpTo = slot;
+  const { recomputation } = replica;
+  recomputation.atMs ??= nowMs + Math.floor(storeBytes(replica.store) / BYTES_PER_DELAY_MS);
+  if (nowMs < recomputation.atMs) return;
+  recomputation.atMs = Infinity;
+  recompute(step);
 }

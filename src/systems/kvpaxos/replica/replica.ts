@@ -12,14 +12,12 @@ import { newLog } from '../paxos/log.ts';
 import type { WaitingClient } from '../paxos/waiting-client.ts';
 import type { Role } from '../paxos/proposer.ts';
 import type { GrantedLease, Rules } from '../paxos/rules.ts';
-import type { Command } from '../protocol/command.ts';
-import type { SnapshotCopy } from '../protocol/record.ts';
 import type { Configuration, Format } from '../protocol/configuration.ts';
 import { NEWEST_FORMAT, voterOf } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import { LOG_UNITS, RETAINED_LOG_UNITS, scaleLimit } from '../protocol/limits.ts';
-import type { ClientMessage, Provenance, StateDigest } from '../protocol/message.ts';
+import type { ClientMessage, StateDigest } from '../protocol/message.ts';
 import type {
   SessionEntry,
   Snapshot,
@@ -142,40 +140,25 @@ export interface StateComparison {
 export interface DigestTally {
   own: number | null;
   readonly peers: Map<ReplicaId, number>;
-  /** It is missing for a digest that only a heartbeat has carried. */
-  readonly provenance: Map<ReplicaId, Provenance>;
-  /** Whether a peer has requested this replica's digest and has not been answered. */
-  isRequested: boolean;
-  /** Whether this replica has sent its digest to the other voters. */
-  isShared: boolean;
-  /** The time at which a mismatch makes this replica recompute its state. Infinite afterward. */
-  recomputeAtMs: number | null;
-  /** An opponent's digest, if this replica got it by recomputing its own state. */
-  conceded: number | null;
+  /** The peers that have reported their digests, and so requested this replica's. */
+  readonly requesters: Set<ReplicaId>;
+  /** The peers to which this replica has sent its digest. */
+  readonly recipients: Set<ReplicaId>;
 }
 
 /** The results of exchanging digests that outlast a tally. */
 interface DigestExchange {
-  /** For each leader, the latest digest in its heartbeats that this replica's state matched. */
-  readonly matchedStates: Map<ReplicaId, StateDigest>;
-  /** The provenance that each peer reported last under the current configuration. */
-  readonly peerProvenance: Map<ReplicaId, Provenance>;
-  /** The time at which the replica loaded `copy`, or last asked the voters to confirm it. */
-  copyCheckedAtMs: number;
-  /** The slot at which recomputing last failed to end a tie. A second attempt would fail too. */
-  recomputedUpTo: Slot;
+  /** Whether a peer awaits the digest of a slot that this replica has passed without one. */
+  isDigestRequested: boolean;
+  /** The peers whose latest digest said that they have diverged. */
+  readonly divergedPeers: Set<ReplicaId>;
 }
 
-/** An earlier snapshot and the log after it, from which a peer can compute the state itself. */
-export interface Baseline {
-  /** The snapshot that was the latest one at the last comparison but one. */
-  snapshot: Snapshot;
-  /** The snapshot that was the latest one at the last comparison. */
-  next: Snapshot;
-  /** The commands from `snapshot` up to `log.base`, which compaction has removed from the log. */
-  readonly commands: Command[];
-  /** The total size of `commands`, in UTF-16 code units. */
-  units: number;
+interface Recomputation {
+  /** The time at which the replica recomputes its contested state. Infinite afterward. */
+  atMs: number | null;
+  /** The slot at which recomputing last replaced a wrong state. */
+  repairedSlot: Slot | null;
 }
 
 export interface Replica extends ReplicatedState {
@@ -197,12 +180,10 @@ export interface Replica extends ReplicatedState {
   contestedSlot: Slot | null;
   /** The latest slot at which the state was disputed. While set, the replica does not lead. */
   disputedSlot: Slot | null;
-  /** Whether a majority or a recomputation has contradicted the state. It implies a dispute. */
+  /** Whether a majority has contradicted the state. It implies a dispute. */
   isDiverged: boolean;
-  /** The latest slot at which the state was confirmed. It is durable only while that is contested. */
+  /** The latest slot at which the state was confirmed. It is durable up to the saved snapshot. */
   agreedUpTo: Slot;
-  /** The snapshot that the replica last installed from a peer, until it is confirmed. */
-  copy: SnapshotCopy | null;
 
   // The numbers of records written and synced since the replica started.
   written: number;
@@ -225,7 +206,7 @@ export interface Replica extends ReplicatedState {
   /** The digests of the most recently compared slots. */
   readonly digests: Map<Slot, DigestTally>;
   readonly exchange: DigestExchange;
-  baseline: Baseline | null;
+  readonly recomputation: Recomputation;
   /** The local time at which the replica last applied a timestamp or installed a snapshot. */
   timeAppliedAtMs: number;
   /** The amount that this replica adds to its clock to stamp commands in its latest term. */
@@ -271,12 +252,14 @@ export interface Replica extends ReplicatedState {
    * rounds that this replica sent before it lost its disk.
    */
   heartbeatRoundBase: number;
-  /** The latest snapshot, which may not be durable yet. */
+  /** The latest saved snapshot, which may not be durable yet. */
   snapshot: Snapshot | null;
   /** The total size of the commands applied since the latest snapshot, in UTF-16 code units. */
   logUnits: number;
   /** The snapshot that is being taken, if any. */
   pendingSnapshot: SnapshotInProgress | null;
+  /** A complete snapshot that awaits confirmation. */
+  unsavedSnapshot: Snapshot | null;
   incoming: IncomingSnapshot | null;
   /** The snapshots being sent, keyed by recipient. */
   readonly outgoing: Map<ReplicaId, OutgoingSnapshot>;
@@ -307,13 +290,6 @@ const initialCapacity = (settings: Settings): Capacity => ({
   quotaBytes: settings.quotaBytes ?? Infinity,
   logUnits: scaleLimit(LOG_UNITS, settings),
   clientBytes: Infinity,
-});
-
-const newExchange = (): DigestExchange => ({
-  matchedStates: new Map(),
-  peerProvenance: new Map(),
-  copyCheckedAtMs: 0,
-  recomputedUpTo: slotAt(0),
 });
 
 /** Creates a replica. Its first input must be `start`. */
@@ -350,9 +326,8 @@ export function newReplica(
     digests: new Map(),
     agreedUpTo: slotAt(0),
     contestedSlot: null,
-    baseline: null,
-    exchange: newExchange(),
-    copy: null,
+    exchange: { isDigestRequested: false, divergedPeers: new Set() },
+    recomputation: { atMs: null, repairedSlot: null },
     disputedSlot: null,
     isDiverged: false,
     timeAppliedAtMs: 0,
@@ -378,6 +353,7 @@ export function newReplica(
     snapshot: null,
     logUnits: 0,
     pendingSnapshot: null,
+    unsavedSnapshot: null,
     incoming: null,
     outgoing: new Map(),
     joiners: new Map(),

@@ -1,7 +1,6 @@
 // Builds the initial state of a new single-voter cluster from a backup or from the disk of the last
 // surviving replica.
 
-import { hashLongValues } from '../kv/apply.ts';
 import { newSessionTable } from '../kv/sessions.ts';
 import { recoverAcceptor } from '../paxos/acceptor.ts';
 import { advanceLogTo } from '../paxos/log.ts';
@@ -87,11 +86,10 @@ export function salvage(
     number,
   };
   replica.snapshot = baseSnapshot;
-  // Compute all deferred value digests now, because a backlog of them would postpone the snapshot.
-  hashLongValues(replica.store, 0);
   takeSnapshot(step);
   while (replica.pendingSnapshot !== null) onSnapshotTimer(step);
-  const { snapshot } = replica;
+  const snapshot = replica.unsavedSnapshot;
+  if (snapshot === null) return null;
   const identity = { kind: 'identity', replica: id, life: 0, base: snapshot.header.slot } as const;
   return { records: [identity], snapshot, keys: replica.store.values.size, leftOut };
 }

@@ -7,7 +7,6 @@ import type { ReplicaId, Slot } from '../protocol/ids.ts';
 import { slotAt } from '../protocol/ids.ts';
 import { BATCH_UNITS, scaleLimit } from '../protocol/limits.ts';
 import type { LocalSettings } from '../protocol/cluster-settings.ts';
-import { firstSharedSlot, retainedCommand } from './baseline.ts';
 import type { Step } from './outbox.ts';
 import { send, sendWhenDurable } from './outbox.ts';
 import type { Replica } from './replica.ts';
@@ -16,14 +15,8 @@ import { requestSnapshotChunk, offerSnapshot, resumeSnapshot } from './snapshots
 /** Returns the maximum number of decided commands in one message. */
 export const catchUpBatch = ({ messageEntries = 64 }: LocalSettings): number => messageEntries;
 
-function batchFrom(replica: Replica, fromSlot: Slot): Command[] {
-  const { settings } = replica;
-  return decidedFrom(
-    (slot) => retainedCommand(replica, slot),
-    fromSlot,
-    catchUpBatch(settings),
-    scaleLimit(BATCH_UNITS, settings),
-  );
+function batchFrom({ log, settings }: Replica, fromSlot: Slot): Command[] {
+  return decidedFrom(log, fromSlot, catchUpBatch(settings), scaleLimit(BATCH_UNITS, settings));
 }
 
 /** Requests the commands or snapshot chunks that this replica is missing from peer `from`. */
@@ -40,7 +33,7 @@ export function requestCatchUp(step: Step, from: ReplicaId): void {
  */
 export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
   const { log, highestRound } = step.replica;
-  if (fromSlot < firstSharedSlot(step.replica)) {
+  if (fromSlot < log.base) {
     offerSnapshot(step, to, fromSlot);
     return;
   }
@@ -56,8 +49,7 @@ export function sendDecided(step: Step, to: ReplicaId, fromSlot: Slot): void {
  * gap and requests the slots it needs.
  */
 export function sendLatestDecisions(step: Step, to: ReplicaId): void {
-  const { firstUndecided } = step.replica.log;
-  const base = firstSharedSlot(step.replica);
+  const { base, firstUndecided } = step.replica.log;
   if (base >= firstUndecided) {
     offerSnapshot(step, to, slotAt(0));
     return;

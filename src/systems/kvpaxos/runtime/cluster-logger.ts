@@ -18,6 +18,7 @@ export class ClusterLogger {
   #hasDiverged = false;
   #isOutOfService = false;
   #isDisputed = false;
+  #repairedSlot: number | null = null;
 
   constructor(log: Logger, { replayGuard }: Replica) {
     this.#suspects = replayGuard?.suspects ?? new Set();
@@ -47,10 +48,17 @@ export class ClusterLogger {
     }
   }
 
-  #logComparison({ comparison, isDiverged }: Replica): void {
+  #logComparison({ comparison, isDiverged, recomputation }: Replica): void {
+    const { repairedSlot } = recomputation;
+    if (repairedSlot !== this.#repairedSlot)
+      this.#log(
+        `this replica's data was wrong at log position ${String(repairedSlot)}, and it has recomputed the data from its log; check the machine's memory`,
+        'error',
+      );
+    this.#repairedSlot = repairedSlot;
     if (isDiverged && !this.#isOutOfService)
       this.#log(
-        'a majority or a recomputation contradicts this replica\'s data, so it is out of service; see "Repair a diverged replica" in the runbook',
+        'a majority contradicts this replica\'s data, so it is out of service; see "Repair a diverged replica" in the runbook',
         'error',
       );
     this.#isOutOfService = isDiverged;

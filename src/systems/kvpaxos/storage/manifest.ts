@@ -9,8 +9,8 @@ import type { ClusterSettings } from '../protocol/cluster-settings.ts';
 import { readSettings, writeSettings } from '../protocol/codec/configuration.ts';
 import type { Owner } from '../protocol/directory-rules.ts';
 import type { Slot } from '../protocol/ids.ts';
-import { replicaId, slotAt } from '../protocol/ids.ts';
-import type { ChosenRange, Evidence, SnapshotCopy } from '../protocol/record.ts';
+import { slotAt } from '../protocol/ids.ts';
+import type { ChosenRange, Evidence } from '../protocol/record.ts';
 import type { RecoveryFinding } from './finding.ts';
 import type { Sectors } from './sectors.ts';
 import { padToSector, putU32, SECTOR, u32At, wideAt } from './sectors.ts';
@@ -103,42 +103,25 @@ const [DIVERGED, DISPUTED, CONTESTED] = [1, 2, 3];
 
 function writeEvidence(writer: Writer, evidence: Evidence): void {
   const { contestedSlot, disputedSlot, isDiverged, agreedUpTo = 0 } = evidence;
-  const slot = disputedSlot ?? contestedSlot;
-  if (slot === undefined) return;
   writer.length = EVIDENCE_OFFSET;
-  writeWide(writer, slot);
+  writeWide(writer, disputedSlot ?? contestedSlot ?? 0);
   writeWide(writer, agreedUpTo);
-  if (disputedSlot === undefined) writeU8(writer, CONTESTED);
-  else writeU8(writer, isDiverged === true ? DIVERGED : DISPUTED);
+  if (disputedSlot !== undefined) writeU8(writer, isDiverged === true ? DIVERGED : DISPUTED);
+  else if (contestedSlot !== undefined) writeU8(writer, CONTESTED);
 }
 
 function readEvidence(bytes: Uint8Array, copyOffset: number): Evidence {
   const at = copyOffset + EVIDENCE_OFFSET;
   const mark = bytes[at + 16];
-  if (mark === 0) return {};
   const slot = slotAt(wideAt(bytes, at));
   const agreedUpTo = slotAt(wideAt(bytes, at + 8));
+  if (mark === 0) return agreedUpTo === 0 ? {} : { agreedUpTo };
   if (mark === CONTESTED) return { contestedSlot: slot, agreedUpTo };
   return { disputedSlot: slot, agreedUpTo, isDiverged: mark === DIVERGED };
 }
 
 /** The byte offset of the settings, which follow a byte that is 1 if they are present. */
 const SETTINGS_OFFSET = 416;
-
-/** The byte offset of the source and slot of an unconfirmed snapshot. The slot is 0 without one. */
-const SOURCE_OFFSET = 487;
-
-function writeSource(writer: Writer, { source, slot }: SnapshotCopy): void {
-  writer.length = SOURCE_OFFSET;
-  writeU8(writer, source);
-  writeWide(writer, slot);
-}
-
-function readSource(bytes: Uint8Array, copyOffset: number): Evidence {
-  const at = copyOffset + SOURCE_OFFSET;
-  const slot = slotAt(wideAt(bytes, at + 1));
-  return slot === 0 ? {} : { copy: { source: replicaId(bytes[at] ?? 0), slot } };
-}
 
 /**
  * The byte offset of the chosen range, stored as two slots at the end of the sector. Both are zero
@@ -183,7 +166,6 @@ function encodeCopy(manifest: Manifest): Uint8Array {
     writeU8(writer, 1);
     writeSettings(writer, manifest.settings);
   }
-  if (manifest.copy !== undefined) writeSource(writer, manifest.copy);
   if (manifest.chosen !== null) writeChosen(writer, manifest.chosen);
   putU32(writer.bytes, 0, crc32c(writer.bytes, 4, SECTOR));
   return writer.bytes.subarray(0, SECTOR);
@@ -213,7 +195,6 @@ function readCopy(bytes: Uint8Array, at: number): Manifest | null {
     peerRevisions: readPeerRevisions(bytes, at),
     chosen: readChosen(bytes, at),
     ...readEvidence(bytes, at),
-    ...readSource(bytes, at),
     ...(bytes[at + SETTINGS_OFFSET] === 1 && {
       settings: readSettings(newReader(bytes.subarray(at + SETTINGS_OFFSET + 1))),
     }),

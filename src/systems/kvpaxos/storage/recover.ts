@@ -125,7 +125,6 @@ export function recoverImage(image: DiskImage): ImageRecovery {
       compactedTo,
       ...(chosen === null ? {} : { chosen }),
       ...(manifest?.isDiverged === true && { isDiverged: true }),
-      ...(manifest?.copy !== undefined && { copy: manifest.copy }),
       ...(manifest?.agreedUpTo !== undefined && { agreedUpTo: manifest.agreedUpTo }),
       ...(manifest?.disputedSlot !== undefined && { disputedSlot: manifest.disputedSlot }),
       ...(manifest?.contestedSlot !== undefined && { contestedSlot: manifest.contestedSlot }),

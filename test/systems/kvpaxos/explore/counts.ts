@@ -61,7 +61,7 @@ export const SMALL: Readonly<Record<string, Counts>> = {
   quorums: newCounts(112, 188, 7, 9),
   eviction: newCounts(16101, 39383, 16, 744),
   remove: newCounts(5495, 23380, 20, 6),
-  snapshot: newCounts(27672, 79268, 22, 231),
+  snapshot: newCounts(24903, 72777, 22, 187),
   'snapshot-changing': newCounts(5736, 17752, 17, 29),
   'snapshot-twice': newCounts(20913, 79236, 18, 6),
 };

@@ -125,6 +125,7 @@ export function showMessage(message: PeerMessage): string {
       return `${kind} ${formatBallot(message.ballot)}${generationSuffix(message.life)}, accepted ${accepted}`;
     }
     case 'nack':
+      if (message.state !== undefined) return `digest before slot ${String(message.state.slot)}`;
       return `${kind} ${formatBallot(message.ballot)}, promised ${formatBallot(message.promised)}`;
     case 'accept':
       return showAccept(message);

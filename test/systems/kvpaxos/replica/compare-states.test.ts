@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { clientId, replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import { decodeMessage } from '../../../../src/systems/kvpaxos/protocol/codec/message.ts';
 import { encodePart } from '../../../../src/systems/kvpaxos/runtime/frame-parts.ts';
-import { addStrayKey } from '../../../../src/systems/kvpaxos/testing/stray-key.ts';
-import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import type { SmallCluster } from './small-cluster.ts';
 import {
   deliverAll,
   feed,
   fireTimer,
+  newWriter,
   settle,
+  smallCluster,
   isolate,
   replicaOf,
   restart,
@@ -18,6 +18,7 @@ import {
 } from './small-cluster.ts';
 import {
   COMPACTING,
+  damageForGood,
   disputed,
   leaders,
   outOfService,
@@ -26,12 +27,6 @@ import {
   startCluster,
   wrong,
 } from './disputes.ts';
-
-/** Damages a state like a bug that recurs in every execution, so that recomputing does not help. */
-function damageForGood({ store, exchange }: Replica) {
-  addStrayKey(store);
-  exchange.recomputedUpTo = slotAt(1_000_000);
-}
 
 const matches = ({ replicas }: SmallCluster) =>
   replicas.map(({ comparison }) => comparison?.matches);
@@ -43,7 +38,7 @@ it.each([
   const { cluster, runForASecond } = startCluster();
   runForASecond();
   expect(matches(cluster)).toEqual([undefined, true, true]);
-  addStrayKey(replicaOf(cluster, id).store);
+  damageForGood(replicaOf(cluster, id));
   runForASecond();
   expect(matches(cluster)).toEqual(expected);
 });
@@ -93,13 +88,21 @@ it('a follower that only the leader contradicts serves no read and gets no trans
   expect(outOfService(cluster)).toEqual([2]);
 });
 
-it('a diverged replica does not give its state to an empty one', () => {
-  const { cluster } = divergedCluster([2]);
-  cluster.route = isolate(0);
-  startEmpty(cluster, 1, 5);
-  for (let count = 0; count < 3; count++) fireTimer(cluster, 1, 'election');
-  expect(replicaOf(cluster, 1).configuration).toBeNull();
-});
+it.each([true, false])(
+  'a diverged replica gives an empty one its snapshot only if that is confirmed (%s)',
+  (isConfirmed) => {
+    const { cluster, runForASecond } = startCluster(3, COMPACTING);
+    runForASecond();
+    damageForGood(replicaOf(cluster, 2));
+    runForASecond();
+    if (!isConfirmed) replicaOf(cluster, 2).agreedUpTo = slotAt(0);
+    cluster.route = isolate(0);
+    startEmpty(cluster, 1, 5);
+    for (let count = 0; count < 3; count++) fireTimer(cluster, 1, 'election');
+    expect([outOfService(cluster), wrong(cluster)]).toEqual([[2], [2]]);
+    expect(replicaOf(cluster, 1).configuration !== null).toBe(isConfirmed);
+  },
+);
 
 it('a lagging follower compares its state when it reaches the slot of the digest', () => {
   const { cluster, runForASecond } = startCluster();
@@ -130,15 +133,16 @@ describe('a tie between the leader 0 and the follower 2, while replica 1 lags be
   it.each([
     [2, []],
     [2, [0]],
-    [2, [2]],
+    [2, [0, 2]],
     [0, []],
-    [0, [0]],
     [0, [2]],
+    [0, [0, 2]],
   ])('ends against the wrong replica %i after a restart of %j', (wrongId, restarted) => {
     const { cluster } = tie(wrongId);
     for (const id of restarted) restart(cluster, id);
+    damageForGood(replicaOf(cluster, wrongId));
     runOnly(cluster, 2, 0);
-    expect(leaders(cluster)).toEqual([0]);
+    expect(readStray(cluster, 0, 'here')?.kind).toBe('redirect');
     runOnly(cluster, 2, 0, 1);
     for (const select of [wrong, disputed, outOfService])
       expect(select(cluster)).toEqual([wrongId]);
@@ -152,28 +156,11 @@ describe('a tie between the leader 0 and the follower 2, while replica 1 lags be
       expect(readStray(cluster, id, 'here')).toMatchObject({ kind: 'reply', result: null });
   });
 
-  it.each([0, 2])(
-    'stops with both states if restarts leave no evidence against replica %i',
-    (wrongId) => {
-      const { cluster } = tie(wrongId);
-      for (const id of [0, 2]) restart(cluster, id);
-      runOnly(cluster, 0, 1, 2);
-      expect([wrong(cluster), outOfService(cluster)]).toEqual([[wrongId], []]);
-      expect(replicaOf(cluster, 1).log.nextToApply).toBeLessThan(replicaOf(cluster, 0).log.base);
-      for (const id of [0, 2]) expect(readStray(cluster, id, 'here')?.kind).toBe('redirect');
-    },
-  );
-
-  it.each([false, true])(
-    'does not spread the state of a wrong follower (restarted: %s)',
-    (isRestarted) => {
-      const { cluster } = tie(2);
-      if (isRestarted) restart(cluster, 2);
-      runOnly(cluster, 2, 1);
-      expect([wrong(cluster), disputed(cluster)]).toEqual([[2], [2]]);
-      expect(leaders(cluster)).toEqual(isRestarted ? [] : [1]);
-    },
-  );
+  it('does not spread the state of a wrong follower', () => {
+    const { cluster } = tie(2);
+    runOnly(cluster, 2, 1);
+    expect([wrong(cluster), disputed(cluster), leaders(cluster)]).toEqual([[2], [2], [1]]);
+  });
 
   it('keeps the follower from leading when a transfer reaches it', () => {
     const { cluster } = tie(2);
@@ -193,78 +180,38 @@ describe('a tie between the leader 0 and the follower 2, while replica 1 lags be
   });
 });
 
-it('a replica keeps its baseline only while there is room', () => {
+it('a replica that catches up from a wrong leader before any comparison gets the right state', () => {
   const { cluster, runForASecond } = startCluster(3, COMPACTING);
-  const follower = replicaOf(cluster, 1);
-  cluster.route = (envelope) =>
-    envelope.to === 1 && envelope.message.kind === 'heartbeat' ? null : envelope;
+  cluster.route = isolate(1);
   runForASecond();
-  follower.capacity = {
-    ...follower.capacity,
-    logUnits: 4 * (follower.baseline?.units ?? Infinity),
-  };
-  expect(follower.baseline).not.toBeNull();
+  damageForGood(replicaOf(cluster, 0));
+  cluster.route = (envelope) => ('state' in envelope.message ? null : isolate(1)(envelope));
   runForASecond();
-  expect(follower.baseline).toBeNull();
+  runOnly(cluster, 0, 1);
+  expect(wrong(cluster)).toEqual([0]);
+  runOnly(cluster, 0, 1, 2);
+  expect(outOfService(cluster)).toEqual([0]);
+  expect(readStray(cluster, 1, 'here')).toMatchObject({ kind: 'reply', result: null });
 });
 
-describe('replica 1 copies the state of the leader 0 before replica 2 has compared it', () => {
-  function copied(...wrongIds: number[]) {
-    const started = startCluster(3, COMPACTING);
-    const { cluster, runForASecond } = started;
-    for (const id of wrongIds) damageForGood(replicaOf(cluster, id));
-    cluster.route = (envelope) => ('state' in envelope.message ? null : isolate(1)(envelope));
-    runForASecond();
-    runOnly(cluster, 0, 1);
-    expect(replicaOf(cluster, 1).copy?.source).toBe(0);
-    return started;
+it('a non-voter that always lags has its snapshots confirmed', () => {
+  const cluster = smallCluster(3, { spares: 1, settings: { snapshotEverySlots: 100 } });
+  fireTimer(cluster, 0, 'election');
+  const { write } = newWriter(cluster, 0, true);
+  fireTimer(cluster, 3, 'election');
+  restart(cluster, 3, { snapshotEverySlots: 7 });
+  for (let count = 0; count < 12; count++) {
+    for (const value of 'ab') write({ kind: 'put', key: 'x', value });
+    fireTimer(cluster, 3, 'election');
+    write({ kind: 'put', key: 'x', value: 'c' });
+    fireTimer(cluster, 0, 'heartbeat');
   }
-
-  it.each([0, 1])(
-    'the copy outvotes no one after a restart, if replica %i campaigns first',
-    (first) => {
-      const { cluster } = copied(0);
-      for (const id of [0, 1, 2]) restart(cluster, id);
-      runOnly(cluster, first, (first + 1) % 3, (first + 2) % 3);
-      expect([wrong(cluster), outOfService(cluster)]).toEqual([[0, 1], []]);
-      for (const id of [0, 1, 2]) expect(readStray(cluster, id, 'here')?.kind).toBe('redirect');
-    },
-  );
-
-  it('a disputed replica that falls behind keeps its state', () => {
-    const { cluster, runForASecond } = copied(0);
-    cluster.route = (envelope) => (envelope.from === 2 ? null : envelope);
-    runForASecond();
-    cluster.route = isolate(2);
-    runForASecond();
-    runOnly(cluster, 0, 1, 2);
-    expect([wrong(cluster), disputed(cluster)]).toEqual([[0, 1], [2]]);
-    expect(readStray(cluster, 0, 'here')?.kind).toBe('redirect');
-  });
-
-  it('an operator ends the tie by removing replica 2', () => {
-    const { cluster } = copied(2);
-    runOnly(cluster, 0, 1, 2);
-    expect(readStray(cluster, 0, 'here')?.kind).toBe('redirect');
-    const change = { kind: 'remove', replica: replicaId(2) } as const;
-    sendRequest(cluster, 0, { kind: 'change', client: clientId(7), request: 2, change });
-    runOnly(cluster, 0, 1, 2);
-    expect(readStray(cluster, 0, 'here')).toMatchObject({ kind: 'reply', result: null });
-  });
-
-  it('the copy is a witness once the others have confirmed it', () => {
-    const { cluster } = copied();
-    runOnly(cluster, 0, 1, 2);
-    for (const id of [0, 1, 2]) restart(cluster, id);
-    addStrayKey(replicaOf(cluster, 2).store);
-    runOnly(cluster, 0, 1, 2);
-    expect(outOfService(cluster)).toEqual([2]);
-  });
+  expect(replicaOf(cluster, 3).snapshot?.header.slot).toBeGreaterThan(20);
 });
 
 it('a disputed replica that falls behind installs the snapshot of a confirmed majority', () => {
   const { cluster, runForASecond } = startCluster(3, COMPACTING);
-  addStrayKey(replicaOf(cluster, 2).store);
+  damageForGood(replicaOf(cluster, 2));
   cluster.route = (envelope) => (envelope.from === 2 ? null : envelope);
   runForASecond();
   cluster.route = isolate(2);
@@ -276,7 +223,7 @@ it('a disputed replica that falls behind installs the snapshot of a confirmed ma
 
 it('a disputed replica catches up if a restart takes it back behind the last confirmed slot', () => {
   const { cluster, runForASecond } = startCluster(3, { snapshotEverySlots: 40, keepSlots: 0 });
-  addStrayKey(replicaOf(cluster, 2).store);
+  damageForGood(replicaOf(cluster, 2));
   cluster.route = (envelope) => (envelope.from === 2 ? null : envelope);
   runForASecond();
   cluster.route = isolate(2);
@@ -297,7 +244,7 @@ it('the bare digests that version 0.5.0 reads are enough to outvote a replica', 
   const { cluster } = divergedCluster([2], 3, (envelope) => {
     const { message } = envelope;
     if (message.kind === 'nack') expect(decodeMessage(encodePart(message, 4))).toEqual(message);
-    return 'provenance' in message ? null : envelope;
+    return 'isDiverged' in message ? null : envelope;
   });
   expect(outOfService(cluster)).toEqual([2]);
 });

@@ -2,7 +2,7 @@
 
 import { clientId } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import type { Settings } from '../../../../src/systems/kvpaxos/protocol/settings.ts';
-import { strayDigest } from '../../../../src/systems/kvpaxos/testing/stray-key.ts';
+import { addStrayKey, strayDigest } from '../../../../src/systems/kvpaxos/testing/stray-key.ts';
 import type { Replica } from '../../../../src/systems/kvpaxos/replica/replica.ts';
 import type { SmallCluster } from './small-cluster.ts';
 import {
@@ -30,6 +30,15 @@ export function startCluster(voters = 3, settings: Partial<Settings> = {}) {
     }
   };
   return { cluster, runForASecond };
+}
+
+/** Damages a state like a bug that recurs in every execution, so that recomputing does not help. */
+export function damageForGood(replica: Replica) {
+  addStrayKey(replica.store);
+  Object.defineProperty(replica.recomputation, 'atMs', {
+    get: () => Infinity,
+    set: () => undefined,
+  });
 }
 
 export const outOfService = ({ replicas }: SmallCluster) =>

@@ -61,10 +61,10 @@ it('leadership moves to a follower between two heartbeats', () => {
   expect(replicaOf(cluster, 1).role.kind).toBe('leader');
 });
 
-it('a store of 60 MiB takes a third as many snapshots as a small one', () => {
+it('a store of almost 60 MiB takes a third as many snapshots as a small one', () => {
   const { cluster, writeMany } = busyCluster({ snapshotEverySlots: 20 });
-  replicaOf(cluster, 0).store.units += 30 << 20;
+  replicaOf(cluster, 0).store.units += 29 << 20;
   writeMany();
   writeMany();
-  expect([0, 1].map((id) => replicaOf(cluster, id).snapshot?.header.slot)).toEqual([122, 140]);
+  expect([0, 1].map((id) => replicaOf(cluster, id).snapshot?.header.slot)).toEqual([120, 140]);
 });

@@ -4,7 +4,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { replicaId, slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
+import { slotAt } from '../../../../src/systems/kvpaxos/protocol/ids.ts';
 import {
   formatFiles,
   inspectFiles,
@@ -41,23 +41,22 @@ describe('data directory', () => {
     });
   });
 
-  test('each kind of evidence against the state survives reopening, until it is cleared', async () => {
+  test('each kind of evidence about the state survives reopening, until it is cleared', async () => {
     const path = await makeTemporaryDirectory();
     await formatFiles(path, INITIAL_CONTENTS, SMALL_SEGMENTS);
     const disputed = { disputedSlot: slotAt(2 ** 40), agreedUpTo: slotAt(7) };
     const contested = { contestedSlot: slotAt(3), agreedUpTo: slotAt(2) };
-    const copied = { copy: { source: replicaId(2), slot: slotAt(2 ** 41) } };
+    const confirmed = { agreedUpTo: slotAt(2 ** 41) };
     const none = {
       contestedSlot: undefined,
       disputedSlot: undefined,
       isDiverged: false,
       agreedUpTo: undefined,
-      copy: undefined,
     };
     // Version 0.5.0 wrote only the mark of a diverged replica, so its slots read as zeros.
     const released = { disputedSlot: slotAt(0), agreedUpTo: slotAt(0), isDiverged: true };
     let files = await openFiles(path, ignore, SMALL_SEGMENTS);
-    for (const evidence of [contested, disputed, copied, released, {}]) {
+    for (const evidence of [contested, disputed, confirmed, released, {}]) {
       await files.saveMetadata({ ...none, ...evidence });
       await files.close();
       expect((await readFile(join(path, 'manifest')))[415] === 1).toBe(evidence === released);

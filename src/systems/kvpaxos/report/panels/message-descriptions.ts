@@ -55,7 +55,9 @@ function showPrepare({ ballot, configuration, fromSlot, revokes }: MessageOf<'pr
  * Describes a rejection. The message does not distinguish a lease from a newer configuration as the
  * reason, so both are mentioned.
  */
-function showNack({ ballot, promised }: MessageOf<'nack'>): string {
+function showNack({ ballot, promised, state }: MessageOf<'nack'>): string {
+  if (state !== undefined)
+    return `Reports the digest of its state before slot ${String(state.slot)}`;
   const rejection = `Rejected ${ballotName(ballot)}`;
   if (compareBallots(promised, ballot) > 0) {
     return `${rejection}: already promised the higher ballot ${formatBallot(promised)}`;
@@ -287,6 +289,7 @@ export function showArrow(
     const entries = commands.map((command, index) => ({ slot: fromSlot + index, command }));
     return `${kind} ${formatEntries(entries, context)}`.trim();
   }
+  if (kind === 'nack' && message.state !== undefined) return 'digest';
   const showsBallot = kind === 'prepare' || kind === 'promise' || kind === 'nack';
   return showsBallot ? `${kind} ${formatBallot(message.ballot)}` : kind;
 }

@@ -77,7 +77,7 @@ export interface ReplicaResult {
   readonly digest: string | null;
   /** The format that the replica's status shows after the step, or null if it shows none. */
   readonly statusFormat: Format | null;
-  /** The evidence against the replica's state that its host must save, if there is any. */
+  /** The evidence about the replica's state that its host must save. */
   readonly evidence?: Evidence | undefined;
 }
 

@@ -46,7 +46,7 @@ const EXPECTED_STEPS: Readonly<Record<string, string>> = {
   'accept-beyond-gap': 'At 420 ms, r2',
   'answer-by-slot': 'At 553 ms, r0',
   'expired-is-failed': 'At 378 ms, a client',
-  'gap-unnoticed': 'At 301 ms, r2',
+  'gap-unnoticed': 'At 824 ms, r0',
   'lease-unpromised': 'At 779 ms, r2',
   'lone-candidate': 'At 396 ms, r2',
   'old-life-counts': 'At 1048 ms, r1',
