@@ -200,13 +200,18 @@ it('a non-voter that always lags has its snapshots confirmed', () => {
   const { write } = newWriter(cluster, 0, true);
   fireTimer(cluster, 3, 'election');
   restart(cluster, 3, { snapshotEverySlots: 7 });
+  // The network loses the digests that it sends while it catches up.
+  cluster.route = (envelope) => {
+    const { message } = envelope;
+    return message.kind === 'nack' && (message.state?.slot ?? 1) % 7 === 0 ? null : envelope;
+  };
   for (let count = 0; count < 12; count++) {
     for (const value of 'ab') write({ kind: 'put', key: 'x', value });
     fireTimer(cluster, 3, 'election');
     write({ kind: 'put', key: 'x', value: 'c' });
     fireTimer(cluster, 0, 'heartbeat');
   }
-  expect(replicaOf(cluster, 3).snapshot?.header.slot).toBeGreaterThan(20);
+  expect(replicaOf(cluster, 3).snapshot?.header.slot).toBeGreaterThan(7);
 });
 
 it('a disputed replica that falls behind installs the snapshot of a confirmed majority', () => {
