@@ -1,17 +1,19 @@
-// Repairs a wrong state without a peer. The saved snapshot is confirmed and the log does not depend
-// on the state, so executing the log again undoes any damage that does not recur.
+// Keeps a wrong state off the disk, and repairs it without a peer. The saved snapshot is confirmed
+// and the log does not depend on the state, so executing the log again undoes any damage that does
+// not recur.
 
 import { nextSlot } from '../protocol/ids.ts';
 import { adoptConfiguration } from './adopt-configuration.ts';
-import { startComparison } from './compare-states.ts';
+import { awaitsConfirmation, startComparison } from './compare-states.ts';
 import { appliedDigest } from './digest.ts';
 import { revokeConfirmation } from './evidence.ts';
 import { executeCommand } from './execute.ts';
 import type { Step } from './outbox.ts';
+import { recordCoverage } from './outbox.ts';
 import { storeBytes } from './quota.ts';
 import type { Replica } from './replica.ts';
 import { isContested, newReplica } from './replica.ts';
-import { restoreSnapshot, takeSnapshot } from './snapshots.ts';
+import { logUnitsMax, restoreSnapshot, saveSnapshot, takeSnapshot } from './snapshots.ts';
 
 const BYTES_PER_DELAY_MS = 100_000;
 
@@ -33,7 +35,7 @@ function replay({ replica, nowMs }: Step): Replica | null {
 }
 
 /** Replaces the state if the log leads to another one, and discards all that derives from it. */
-export function recompute(step: Step): void {
+function recompute(step: Step): void {
   const { replica } = step;
   const scratch = replay(step);
   if (scratch === null || appliedDigest(scratch) === appliedDigest(replica)) return;
@@ -61,4 +63,25 @@ export function recomputeIfContested(step: Step): void {
   if (nowMs < recomputation.atMs) return;
   recomputation.atMs = Infinity;
   recompute(step);
+}
+
+/**
+ * Saves the complete snapshot once a majority has confirmed it. The replica checks the snapshot
+ * itself if the log has no room to wait for that, or if it has just become the only voter.
+ */
+export function saveIfConfirmed(step: Step): void {
+  const { replica } = step;
+  const { unsavedSnapshot: snapshot, logUnits } = replica;
+  if (snapshot === null) return;
+  const isUnconfirmed = awaitsConfirmation(replica);
+  if (isUnconfirmed && logUnits < logUnitsMax(replica) / 4) return;
+  const { voters, number } = snapshot.header.configuration;
+  const isNewlyAlone =
+    voters.length === 1 && number !== replica.snapshot?.header.configuration.number;
+  if (isUnconfirmed || isNewlyAlone) recompute(step);
+  if (replica.unsavedSnapshot === null) return;
+  replica.unsavedSnapshot = null;
+  saveSnapshot(step, snapshot);
+  recordCoverage(step, 'snapshot-taken');
+  takeSnapshot(step);
 }
