@@ -97,7 +97,8 @@ export function partsOfScript(
 ): ScenarioParts {
   const clients = steadyClients({ operations, servers, seed, writes }, faults);
   // A crash that is still pending occurs as soon as the clients have finished.
-  const endMs = Math.max(30_000, 100 * (writes ?? 0)) + 3 * Math.max(0, ...faults.map(({ forMs }) => forMs));
+  const endMs =
+    Math.max(30_000, 100 * (writes ?? 0)) + 3 * Math.max(0, ...faults.map(({ forMs }) => forMs));
   const later = added.map((fault) =>
     fault.atMs === Infinity ? { ...fault, atMs: Math.min(MS_MAX, endMs) } : fault,
   );

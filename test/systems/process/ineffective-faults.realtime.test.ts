@@ -71,7 +71,10 @@ describe.skipIf(missing('proc'))('detection of ineffective faults', () => {
   it('leaves a fault without an effect out of the record of a violation', async () => {
     const faults = [PARTITION, onNode('pause')];
     const outcome = await run({ ...IDLE_SERVER, nodes: 2 }, faults);
-    const judgement = checkRun({ ...outcome, failures: [{ kind: 'liveness', atMs: 0, detail: '' }] });
+    const judgement = checkRun({
+      ...outcome,
+      failures: [{ kind: 'liveness', atMs: 0, detail: '' }],
+    });
     const environment = { system: 'store', host: 'live', protocolVersion: 1 } as const;
     const record = runRecord(environment, scenario([], faults), outcome, judgement);
     expect(record.faultPeriods?.map(({ fault }) => fault)).toEqual([1]);
@@ -80,7 +83,12 @@ describe.skipIf(missing('proc'))('detection of ineffective faults', () => {
   describe.skipIf(missing('nftables'))("nodes that connect to each other's own ports", () => {
     const gossiping: Partial<ProcessDefinition> = {
       nodes: 2,
-      command: ({ port, host }) => ['node', `${import.meta.dirname}/fixtures/gossip.mjs`, String(port), host],
+      command: ({ port, host }) => [
+        'node',
+        `${import.meta.dirname}/fixtures/gossip.mjs`,
+        String(port),
+        host,
+      ],
       setup: ([first, second]) => fetch(`${String(first?.url)}/${String(second?.url)}`),
       perform: () => null,
     };
