@@ -28,10 +28,11 @@ export class OutputLog {
 
   readonly #onLine: ((line: string) => void) | undefined;
 
-  readonly #now: () => number;
+  /** Returns the time in linlab's own process, even if a simulated node is running. */
+  readonly now: () => number;
 
   constructor(onLine?: (line: string) => void, now = (): number => performance.now()) {
-    this.#now = now;
+    this.now = now;
     this.#onLine = onLine;
   }
 
@@ -42,7 +43,7 @@ export class OutputLog {
       .split(/\r?\n/)
       .reverse();
     this.#partialLines.set(stream, last.slice(0, PARTIAL_LINE_MAX));
-    const atMs = this.#now();
+    const atMs = this.now();
     for (const line of completeLines.reverse()) {
       const plain = stripVTControlCharacters(line).trimEnd();
       this.#onLine?.(plain);

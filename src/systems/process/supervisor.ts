@@ -62,10 +62,12 @@ export class Supervisor {
   /** The times of the exits since a fault was last active. */
   #loopMs: number[] = [];
   #delays = 0;
+  readonly #startedMs: number;
 
   constructor(settings: SupervisorSettings, { program }: RunningNode) {
     this.#settings = settings;
     this.#program = program;
+    this.#startedMs = program.outputLog.now() - settings.nowMs();
   }
 
   /** An exit before the first fault, or by a signal, is left alone, so that the run reports it. */
@@ -90,9 +92,11 @@ export class Supervisor {
 
   /** Returns false if the program is now dead. */
   #record(isDisturbed: boolean, isInStart: boolean): boolean {
-    const { isSimulated, readyWithinMs, nowMs } = this.#settings;
+    const { isSimulated, readyWithinMs } = this.#settings;
     const { exitReason, output, crashStack: stack, outputLog } = this.#program;
-    const exit = { atMs: nowMs(), reason: String(exitReason), error: quoteError(output), stack };
+    // A simulated process that is exiting has a clock of its own.
+    const atMs = outputLog.now() - this.#startedMs;
+    const exit = { atMs, reason: String(exitReason), error: quoteError(output), stack };
     this.exits.push(exit);
     outputLog.append(this, `linlab: the process exited ${exit.reason}\n`);
     // A real start may throw for reasons of the machine, such as a port that is still in use.

@@ -48,6 +48,15 @@ describe('a process that exits by itself', () => {
     ]);
   });
 
+  it('reports the time of an exception after a restart', async () => {
+    const { outcome } = await runOn(
+      'sim',
+      fragile('safe'),
+      around([{ kind: 'crash', ...AT }], 'throw'),
+    );
+    expect(outcome.failures[0]?.atMs).toBeGreaterThan(1000);
+  });
+
   it('gets no verdict if no fault has begun', async () => {
     const { judgement } = await runOn('sim', fragile('safe'), around([], 'exit'));
     expect(judgement.explanation).toContain('exited unexpectedly');
