@@ -80,6 +80,12 @@ function settledSystem(
 /** A rule may end with `Promise.all` over its checks. */
 function judgeResult(result: unknown): RuleResult {
   const results = [result].flat(Infinity);
+  // In a list of booleans, `undefined` usually comes from `?.` on a missing item.
+  if (results.includes(true) && results.includes(undefined) && !results.includes(false))
+    return {
+      status: 'mistake',
+      message: 'it returned a list with both true and undefined. Return a boolean for every item',
+    };
   if (results.every(isPassingResult)) return { status: 'holds', message: '' };
   if (results.every((each) => each === false || isPassingResult(each)))
     return { status: 'violated', message: 'it returned false' };

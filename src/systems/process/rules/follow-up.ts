@@ -49,7 +49,7 @@ function controlsFor(
   const controls: ReturnType<typeof controlsFor> = [
     [
       plain,
-      `It also fails without faults or concurrency, so the rule itself may be wrong${hint}. To report such a failure as a violation, use an assertion`,
+      `It also fails without faults or concurrency, so the rule itself may be wrong${hint}. Only an assertion on awaited results is a violation by itself`,
     ],
   ];
   if (others.some(({ original }) => original.status === 'unknown'))
