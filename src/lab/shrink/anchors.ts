@@ -3,18 +3,21 @@
 import { anchorsOf, withAnchor } from '../cause/anchor.ts';
 import { withoutFault } from '../cause/compare.ts';
 import type { RecordedRun } from '../cause/trail.ts';
-import { isSmall, Trail, valuesOf } from '../cause/trail.ts';
+import { Trail, valuesOf } from '../cause/trail.ts';
 import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RecordedStep } from '../run/recording.ts';
 import { HostError } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { partsOf, sizeOf, withParts } from './parts.ts';
+import { countParts, partsOf, sizeOf, withParts } from './parts.ts';
 import type { ShrinkState } from './state.ts';
 import { isBudgetExhausted, tryCandidate } from './state.ts';
 
 /** The number of steps before a fault that are tried as its anchor. */
 const ANCHORS_MAX = 3;
+
+/** Each operation costs several recorded runs, so a larger scenario is left as it is. */
+const PARTS_MAX = 6;
 
 async function record(state: ShrinkState, scenario: Scenario): Promise<RecordedRun | null> {
   if (isBudgetExhausted(state)) return null;
@@ -53,7 +56,11 @@ function reductionsOf(scenario: Scenario, trail: Trail): Scenario[] {
 /** Returns whether it removed any operation. */
 export async function removeTimingProps(state: ShrinkState): Promise<boolean> {
   const { current } = state;
-  if (current.faults.length === 0 || sizeOf(current).operations < 2 || !isSmall(current))
+  if (
+    current.faults.length === 0 ||
+    sizeOf(current).operations < 2 ||
+    countParts(current) > PARTS_MAX
+  )
     return false;
   const failing = await record(state, current);
   const period = failing?.outcome.faultPeriods.at(-1);
@@ -78,7 +85,7 @@ export async function removeTimingProps(state: ShrinkState): Promise<boolean> {
   );
   const keys = new Set(usable.slice(-ANCHORS_MAX).reverse().map(keyOf));
   for (const smaller of keys.size === 0 ? [] : reductionsOf(current, trail)) {
-    const calm = await record(state, withoutFault(smaller, period).scenario);
+    const calm = await record(state, withoutFault(smaller, period));
     if (calm === null) return false;
     const anchors = anchorsOf(trail, calm, period);
     for (const key of keys) {

@@ -1,39 +1,33 @@
-// The first phase of shrinking when runs are deterministic but slow. Before any search, it tries to
-// keep only the operations that the checker found in conflict.
+// The order of the passes when runs are deterministic but expensive. Removing parts comes first,
+// and all other simplifications share a small allowance.
 
-import type { Scenario } from '../scenario/scenario.ts';
+import { removeTimingProps } from './anchors.ts';
 import { simplifyCrashes, removePipelining } from './cluster.ts';
-import { reduceSlowRun } from './slow-run.ts';
-import { partsOf } from './parts.ts';
+import { focusOnViolation } from './focus.ts';
+import { removeByOdds } from './odds.ts';
+import { countParts } from './parts.ts';
 import {
   resetRunOptions,
-  dropFaultKinds,
   reduceClients,
   reduceKeys,
   convertToOverrides,
-  removeParts,
   removeNoise,
   resetFirstReplicas,
 } from './passes.ts';
-import { simplifyValues } from './simplify.ts';
-import { removePreservingTimes } from './times.ts';
-import type { FailedRun, ShrinkState } from './state.ts';
-import { isBudgetExhausted, runOnce, tryCandidates } from './state.ts';
+import { simplifyServerFaults, simplifyValues } from './simplify.ts';
+import type { ShrinkState } from './state.ts';
+import { currentRun, isBudgetExhausted, tryCandidate, withinRuns } from './state.ts';
+import { startAtOnce } from './timeline.ts';
 
-/**
- * Shrinking stops early if the scenario has no random noise and at most this many operations,
- * faults and overrides in total.
- */
+/** A scenario without noise and with at most this many parts needs no thorough search. */
 const SMALL_ENOUGH_PARTS = 3;
 
-const REMOVAL_PASSES = [
-  removeNoise,
-  dropFaultKinds,
-  removePreservingTimes,
-  removeParts,
-  removeNoise,
-  dropFaultKinds,
-];
+/** Runs in real time are too slow to polish a scenario with this few parts. */
+const REAL_TIME_PARTS = 2;
+
+/** The simulated steps for polishing. Unlike time, they are the same on every machine. */
+const POLISH_STEPS = 20_000;
+
 const CLEANUP_PASSES = [
   removePipelining,
   simplifyCrashes,
@@ -44,29 +38,27 @@ const CLEANUP_PASSES = [
   simplifyValues,
 ];
 
-/**
- * Returns four variants: without noise and faults, without noise, without faults, and unchanged.
- */
-function noiseAndFaultVariants(scenario: Scenario): Scenario[] {
-  const noiseFree = { ...scenario, noise: null };
-  return [{ ...noiseFree, faults: [] }, noiseFree, { ...scenario, faults: [] }, scenario];
-}
-
-/**
- * Runs the inexpensive passes and returns whether the result is small enough to stop. `failed` is a
- * failed run of the current scenario, if one is known.
- */
-export async function shrinkOnLowBudget(state: ShrinkState, failed?: FailedRun): Promise<boolean> {
-  if (failed === undefined) await runOnce(state, state.current);
-  else await reduceSlowRun(state, failed);
-  const { length } = partsOf(state.current);
-  const conflicts = state.conflicts.filter((conflict) => partsOf(conflict).length <= length);
-  await tryCandidates(state, conflicts.slice(-1).flatMap(noiseAndFaultVariants));
-  for (const pass of REMOVAL_PASSES) if (!isBudgetExhausted(state)) await pass(state);
-  if (isBudgetExhausted(state)) return true;
-  if (partsOf(state.current).length <= SMALL_ENOUGH_PARTS) await convertToOverrides(state);
-  if (state.current.noise !== null || partsOf(state.current).length > SMALL_ENOUGH_PARTS)
-    return false;
-  for (const pass of CLEANUP_PASSES) await pass(state);
-  return true;
+/** `searchThoroughly` continues with the passes for cheap runs, if the scenario is still large. */
+export async function shrinkOnLowBudget(
+  state: ShrinkState,
+  recordsSteps: boolean,
+  searchThoroughly: () => Promise<void>,
+): Promise<void> {
+  const failed = await currentRun(state);
+  if (failed !== null) await focusOnViolation(state, failed);
+  await removeNoise(state);
+  await removeByOdds(state);
+  await removeNoise(state);
+  await simplifyServerFaults(state);
+  while (recordsSteps && (await removeTimingProps(state)));
+  const { traceHash = null, steps = 0 } = (await currentRun(state))?.outcome ?? {};
+  const isSmall = (): boolean => countParts(state.current) <= SMALL_ENOUGH_PARTS;
+  if (traceHash === null && countParts(state.current) <= REAL_TIME_PARTS) return;
+  if (state.current.clients.some(({ operations }) => operations.length === 0))
+    await tryCandidate(state, startAtOnce(state.current));
+  await withinRuns(state, Math.ceil(POLISH_STEPS / Math.max(1, steps)), async () => {
+    if (isSmall() && !isBudgetExhausted(state)) await convertToOverrides(state);
+    for (const pass of CLEANUP_PASSES) await pass(state);
+    if (state.current.noise !== null || !isSmall()) await searchThoroughly();
+  });
 }

@@ -7,7 +7,7 @@ import type { FaultDescriptors } from '../faults/descriptor.ts';
 import type { Fault, Target } from '../faults/fault.ts';
 import type { Choose } from '../generate/pick.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { partsOf, withParts } from './parts.ts';
+import { countParts, partsOf, withParts } from './parts.ts';
 import { removeParts } from './passes.ts';
 import { remapReplicas } from './replicas.ts';
 import { createChooser, rescheduleFault, rescheduleOperation } from './schedule.ts';
@@ -91,7 +91,7 @@ function perturb(
  * Swaps two replicas. Overrides that select the first leader are dropped, because the swap may make
  * them unnecessary.
  */
-function swapReplicas(
+export function swapReplicas(
   scenario: Scenario,
   [left, right]: Pair,
   { faults: descriptors, firstLeader }: ShrinkHooks,
@@ -134,8 +134,6 @@ function variationOf(scenario: Scenario, attempt: number, shrinking: ShrinkHooks
   const candidate = choose([true, false, false, false]) ? { ...typical, noise: null } : typical;
   return choose([true, false]) ? { ...candidate, seed: attempt } : candidate;
 }
-
-const countParts = (scenario: Scenario): number => partsOf(scenario).length;
 
 /**
  * Performs a random walk over variations that reproduce the failure and are no larger. The current

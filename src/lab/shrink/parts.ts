@@ -42,3 +42,29 @@ export function sizeOf(scenario: Scenario): { operations: number; faults: number
   const operations = scenario.clients.reduce((sum, client) => sum + client.operations.length, 0);
   return { operations, faults: scenario.faults.length };
 }
+
+export const countParts = (scenario: Scenario): number => partsOf(scenario).length;
+
+/**
+ * Random network behavior is replaced with explicit per-message overrides only if at most this many
+ * are needed. A longer list is hard to read, and fewer may suffice after further shrinking.
+ */
+export const OVERRIDES_MAX = 5;
+
+/** Returns whether the fault is a link fault that treats every matching message the same way. */
+export function isDeterministicLinkFault(fault: Fault): boolean {
+  if (!('perMille' in fault) || fault.perMille < 1000) return false;
+  return fault.kind === 'drop' || (fault.kind === 'delay' && fault.steady === true);
+}
+
+export const isRandomLinkFault = (fault: Fault): boolean =>
+  'perMille' in fault && !isDeterministicLinkFault(fault);
+
+/** Returns whether message delivery depends on the random seed. */
+export function hasRandomDelivery(scenario: Scenario): boolean {
+  return scenario.noise !== null || scenario.faults.some(isRandomLinkFault);
+}
+
+/** Orders scenarios by size. Random delivery counts as the overrides that may replace it. */
+export const weightOf = (scenario: Scenario): number =>
+  countParts(scenario) + (hasRandomDelivery(scenario) ? OVERRIDES_MAX : 0);

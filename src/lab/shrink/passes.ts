@@ -11,7 +11,15 @@ import type {
 } from '../scenario/scenario.ts';
 import { minimize } from 'linlab/porcupine';
 import type { Part } from './parts.ts';
-import { partsOf, sizeOf, withParts } from './parts.ts';
+import {
+  hasRandomDelivery,
+  isDeterministicLinkFault,
+  isRandomLinkFault,
+  OVERRIDES_MAX,
+  partsOf,
+  sizeOf,
+  withParts,
+} from './parts.ts';
 import { renumberOverrides } from './processes.ts';
 import type { Operation } from '../run/operations.ts';
 import type { ShrinkState } from './state.ts';
@@ -23,12 +31,6 @@ import { removePreservingTimes } from './times.ts';
  * that makes random choices.
  */
 const RESEEDS = 8;
-
-/**
- * Random network behavior is replaced with explicit per-message overrides only if at most this many
- * are needed. A longer list is hard to read, and fewer may suffice after further shrinking.
- */
-const OVERRIDES_MAX = 5;
 
 const NO_NOISE: Noise = { delayMsMax: 0, dropPerMille: 0, duplicatePerMille: 0, diskMsMax: 0 };
 
@@ -196,20 +198,6 @@ export async function reduceKeys(state: ShrinkState): Promise<void> {
     );
     await tryCandidate(state, moved);
   }
-}
-
-/** Returns whether the fault is a link fault that treats every matching message the same way. */
-function isDeterministicLinkFault(fault: Fault): boolean {
-  if (!('perMille' in fault) || fault.perMille < 1000) return false;
-  return fault.kind === 'drop' || (fault.kind === 'delay' && fault.steady === true);
-}
-
-const isRandomLinkFault = (fault: Fault): boolean =>
-  'perMille' in fault && !isDeterministicLinkFault(fault);
-
-/** Returns whether message delivery depends on the random seed. */
-function hasRandomDelivery(scenario: Scenario): boolean {
-  return scenario.noise !== null || scenario.faults.some(isRandomLinkFault);
 }
 
 /**

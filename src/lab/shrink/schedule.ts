@@ -16,12 +16,8 @@ const AFTER_TRIGGER_MS = [0, 0, 20, 100] as const;
 const FAULT_LENGTH_MS = [100, 200, 500, 1000] as const;
 const PAUSE_MS = [0, 0, 20, 50, 100, 200, 300, 400, 600] as const;
 
-/**
- * The number of schedules to try, enough to hit a bug with a wide timing window. `SCHEDULES_SHARE`
- * also limits the search to a fraction of the run budget.
- */
-const SCHEDULES = 150;
-const SCHEDULES_SHARE = 0.1;
+/** The number of schedules to try. The default is enough to hit a bug with a wide timing window. */
+const SCHEDULES = { default: 150, thrifty: 25 } as const;
 
 /**
  * A noise-free scenario with at most this many overrides is already readable and is not
@@ -102,7 +98,7 @@ function reschedule(scenario: Scenario, choose: Choose, useTriggers: boolean): S
 export async function rescheduleWithoutNoise(state: ShrinkState): Promise<void> {
   const { current } = state;
   if (current.noise === null && current.overrides.length <= FEW_OVERRIDES) return;
-  const schedules = Math.min(SCHEDULES, state.totalRunsMax * SCHEDULES_SHARE);
+  const schedules = state.isThrifty ? SCHEDULES.thrifty : SCHEDULES.default;
   for (let attempt = 0; attempt < schedules && !isBudgetExhausted(state); attempt++) {
     const useTriggers = attempt % 2 === 1;
     if (await tryCandidate(state, reschedule(current, createChooser(attempt), useTriggers))) return;

@@ -38,15 +38,21 @@ import {
 } from './passes.ts';
 import { searchNearby } from './nearby.ts';
 import { replaceTimesWithTriggers, removeAndAdjustTriggers } from './triggers.ts';
-import { partsOf } from './parts.ts';
+import { countParts, weightOf } from './parts.ts';
 import { simplifyValues, simplifyServerFaults } from './simplify.ts';
 import { convertDelaysToPauses, rescheduleWithoutNoise } from './schedule.ts';
 import type { ShrinkHooks, StandardTier } from './hooks.ts';
 import { shrinkOnLowBudget } from './low-budget.ts';
 import { removePreservingTimes } from './times.ts';
 import type { Execute, FailedRun, ShrinkState } from './state.ts';
-import { findFirstFailing, isBudgetExhausted, newShrinkState, tryCandidate } from './state.ts';
-import { removeTimingProps } from './anchors.ts';
+import {
+  currentRun,
+  findFirstFailing,
+  isBudgetExhausted,
+  newShrinkState,
+  tryCandidate,
+  withinRuns,
+} from './state.ts';
 
 /**
  * The maximum number of candidates from fast-check's shrinker, which stalls earlier than the
@@ -65,12 +71,6 @@ export const SHRINK_RUNS_MAX = 3000;
  * scenarios are tried.
  */
 const OWN_RUNS_MAX = 300;
-
-/**
- * The fraction of the budget reserved for a final removal pass, in case the other passes run out of
- * runs.
- */
-const FINAL_PASS_SHARE = 0.05;
 
 /** Options for `shrink`. */
 export interface ShrinkRequest {
@@ -119,7 +119,7 @@ export interface ShrinkRequest {
    * enough. Default: `false`.
    */
   readonly isThrifty?: boolean;
-  /** Whether `execute` supports `RunOptions.recording`. Default: `false`. */
+  /** With `isThrifty`, whether `execute` supports `RunOptions.recording`. Default: `false`. */
   readonly recordsSteps?: boolean;
   /**
    * The operation definitions, if the system defines its own operations. Default: the key-value
@@ -138,6 +138,8 @@ export interface ShrinkResult {
   readonly slipped: ReadonlyMap<string, Scenario>;
   /** False if the run budget ran out before shrinking converged. */
   readonly finished: boolean;
+  /** The run in which `scenario` failed, if the shrinker has seen one. */
+  readonly failed?: FailedRun | undefined;
 }
 
 /**
@@ -209,8 +211,6 @@ async function runPassesToFixpoint(state: ShrinkState): Promise<void> {
   } while (state.current !== before && !isBudgetExhausted(state));
 }
 
-const countParts = (scenario: Scenario): number => partsOf(scenario).length;
-
 /** Alternates the passes and the local search until neither finds a smaller scenario. */
 async function shrinkToFixpoint(state: ShrinkState, targetParts?: number): Promise<void> {
   let before: number;
@@ -257,6 +257,7 @@ async function shrinkAlternative(
     if (countParts(fork.current) <= ALTERNATIVE_PARTS_MAX) await runPassesToFixpoint(fork);
   }
   state.runs = fork.runs;
+  state.smallest = fork.smallest;
   return alternative === null || countParts(fork.current) > ALTERNATIVE_PARTS_MAX
     ? null
     : fork.current;
@@ -278,7 +279,6 @@ async function shrinkWithAlternatives(
   state: ShrinkState,
   { known, faults }: Alternatives,
 ): Promise<void> {
-  const { runsMax } = state;
   const isMinimal = (alternative: Scenario | null): alternative is Scenario =>
     alternative !== null &&
     countParts(alternative) <= Math.min(MINIMAL_PARTS, countParts(state.current));
@@ -297,9 +297,7 @@ async function shrinkWithAlternatives(
     state.current = alternative;
     return;
   }
-  state.runsMax = Math.min(runsMax, state.runs + OWN_RUNS_MAX);
-  await runPassesToFixpoint(state);
-  state.runsMax = runsMax;
+  await withinRuns(state, OWN_RUNS_MAX, runPassesToFixpoint);
   const currentSize = countParts(state.current);
   const isLarger = simple === null || countParts(simple) > currentSize;
   const paired = currentSize > MINIMAL_PARTS && isLarger ? await tryStandard('paired') : null;
@@ -337,51 +335,43 @@ async function shrinkThoroughly(state: ShrinkState, request: ShrinkRequest): Pro
   for (const pass of COARSE_PASSES) await pass(state);
   const hasParts = countParts(state.current) > 0;
   if (faults !== undefined && hasParts) await shrinkRepeatedly(state, { known, faults });
-  else
-    await shrinkToFixpoint(state, request.isThrifty === true ? LOW_BUDGET_TARGET_PARTS : undefined);
+  else await shrinkToFixpoint(state, state.isThrifty ? LOW_BUDGET_TARGET_PARTS : undefined);
 }
 
-/** Shrinks a failing scenario deterministically, within a budget of `runsMax` runs. */
+/**
+ * Shrinks a failing scenario deterministically. The order of the candidates does not depend on the
+ * budget, and the result is the smallest that failed, so a larger budget never gives a larger result.
+ */
 export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
-  const { scenario, signature, execute, drawn: generatedCase, willDo: acceptsSignature } = request;
-  const {
-    guarantees = request.scenario.guarantees ?? LINEARIZABLE,
-    runsMax = SHRINK_RUNS_MAX,
-    operations = null,
-    shrinking,
-    isThrifty: isLowBudget = false,
-  } = request;
-  const reservedRuns = Math.floor(runsMax * FINAL_PASS_SHARE);
-  const target = { signature, guarantees, statesMax: request.statesMax };
-  const state = newShrinkState(
-    scenario,
-    target,
-    execute,
-    runsMax - reservedRuns,
-    operations,
-    shrinking,
-  );
+  const { scenario, signature, statesMax, execute, drawn, failed, willDo, operations } = request;
+  const { guarantees = scenario.guarantees ?? LINEARIZABLE, runsMax = SHRINK_RUNS_MAX } = request;
+  const target = { signature, guarantees, statesMax };
+  const state = newShrinkState(scenario, target, execute, runsMax, operations, request.shrinking);
   state.matchesTarget = (actual) =>
-    actual === signature || (actual !== null && acceptsSignature?.(actual) === true);
+    actual === signature || (actual !== null && willDo?.(actual) === true);
   state.isOutOfTime = request.shouldStop ?? state.isOutOfTime;
-  await simplifyServerFaults(state);
-  // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
-  if (generatedCase !== undefined && !isLowBudget && !hasManyOperations(scenario))
-    await shrinkDraft(state, generatedCase);
-  const failed = state.current === scenario ? request.failed : undefined;
-  if (!(isLowBudget && (await shrinkOnLowBudget(state, failed))))
+  state.isThrifty = request.isThrifty === true;
+  if (failed !== undefined) state.failedRuns.set(state.current, failed);
+  if (state.isThrifty) {
+    await shrinkOnLowBudget(state, request.recordsSteps === true, () =>
+      shrinkThoroughly(state, request),
+    );
+  } else {
+    await simplifyServerFaults(state);
+    // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
+    if (drawn !== undefined && !hasManyOperations(scenario)) await shrinkDraft(state, drawn);
     await shrinkThoroughly(state, request);
-  while (request.recordsSteps === true && (await removeTimingProps(state)))
-    await reduceClients(state);
-  const finished = !isBudgetExhausted(state);
-  state.runsMax = runsMax;
-  if (!finished) await removeParts(state);
+  }
+  const { current, smallest } = state;
+  // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
+  const hasRun = !state.isThrifty || (await currentRun(state)) !== null;
+  const result = hasRun && weightOf(current) <= weightOf(smallest) ? current : smallest;
   const { provenance } = scenario;
-  const metadata = provenance === undefined ? {} : { provenance };
   return {
-    scenario: { ...state.current, ...metadata },
+    scenario: { ...result, ...(provenance && { provenance }) },
     runs: state.runs,
     slipped: state.otherFailures,
-    finished,
+    finished: !isBudgetExhausted(state),
+    failed: state.failedRuns.get(result),
   };
 }

@@ -12,6 +12,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { reduceToConflict } from './conflict.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import { DEFAULT_SHRINK_HOOKS } from './hooks.ts';
+import { weightOf } from './parts.ts';
 
 /** Runs a scenario once and returns its outcome. */
 export type Execute = (scenario: Scenario, options?: RunOptions) => Promise<RunOutcome>;
@@ -61,10 +62,12 @@ export interface ShrinkState extends TargetFailure {
   current: Scenario;
   runs: number;
   runsMax: number;
-  /**
-   * The run budget for all passes together. Unlike `runsMax`, it does not change between phases.
-   */
-  readonly totalRunsMax: number;
+  /** Whether runs are expensive, so that searches for alternatives must be short. */
+  isThrifty: boolean;
+  /** The smallest scenario that has reproduced the failure. A pass may move on to a larger one. */
+  smallest: Scenario;
+  /** A run of each candidate that reproduced the failure. */
+  readonly failedRuns: WeakMap<Scenario, FailedRun>;
   /** Caches whether each candidate reproduced the target failure, keyed by the candidate's JSON. */
   readonly resultCache: Map<string, boolean>;
   readonly tallies: Map<string, RunTally>;
@@ -98,7 +101,9 @@ export function newShrinkState(
     current: bare,
     runs: 0,
     runsMax,
-    totalRunsMax: runsMax,
+    isThrifty: false,
+    smallest: bare,
+    failedRuns: new WeakMap(),
     resultCache: new Map(),
     tallies: new Map(),
     conflicts: [],
@@ -129,6 +134,8 @@ async function runForSignature(state: ShrinkState, scenario: Scenario): Promise<
     );
     if (state.matchesTarget(judgement.signature)) {
       state.lastFailedRun = { outcome, judgement };
+      state.failedRuns.set(scenario, state.lastFailedRun);
+      if (weightOf(scenario) <= weightOf(state.smallest)) state.smallest = scenario;
       const conflict = reduceToConflict(scenario, outcome, judgement);
       if (conflict !== null) state.conflicts.push(conflict);
     }
@@ -154,6 +161,25 @@ export async function runOnce(state: ShrinkState, scenario: Scenario): Promise<b
     state.otherFailures.set(signature, scenario);
   }
   return isMatch;
+}
+
+/** Returns a failed run of the current scenario, or null if it needs a new run that does not fail. */
+export async function currentRun(state: ShrinkState): Promise<FailedRun | null> {
+  const { current, failedRuns } = state;
+  if (!failedRuns.has(current) && !isBudgetExhausted(state)) await runOnce(state, current);
+  return failedRuns.get(current) ?? null;
+}
+
+/** Performs some work with at most `runs` further runs. */
+export async function withinRuns(
+  state: ShrinkState,
+  runs: number,
+  work: (state: ShrinkState) => Promise<void>,
+): Promise<void> {
+  const { runsMax } = state;
+  state.runsMax = Math.min(runsMax, state.runs + runs);
+  await work(state);
+  state.runsMax = runsMax;
 }
 
 /**

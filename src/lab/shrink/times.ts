@@ -13,17 +13,24 @@ import { isBudgetExhausted, tryCandidate } from './state.ts';
 interface Span {
   readonly fromMs: number;
   toMs: number;
+  /** The node that responded, if the host reports it. */
+  readonly node?: number | null | undefined;
 }
 
 /** Returns the time spans of each client's operations, in invocation order. */
-export function spansOf({ clients }: Scenario, { history }: Pick<RunOutcome, 'history'>): Span[][] {
+export function spansOf(
+  { clients }: Scenario,
+  { history, responders }: Pick<RunOutcome, 'history' | 'responders'>,
+): Span[][] {
   const spans: Span[][] = clients.map(() => []);
   const pending = new Map<number, Span>();
+  let position = -1;
   for (const { type, process, time } of history) {
+    if (type === 'invoke') position++;
     const location = locateProcess(clients, process);
     if (location === null || process >= FIRST_PROBE_PROCESS) continue;
     if (type === 'invoke') {
-      const span = { fromMs: time, toMs: time };
+      const span = { fromMs: time, toMs: time, node: responders?.[position] };
       pending.set(process, span);
       spans[location.client]?.push(span);
     } else {
@@ -54,7 +61,7 @@ function withFixedStart(fault: Fault, beganMs: number | undefined): Fault {
  * Keeps only the operations at the given indexes and adjusts their delays to preserve their start
  * times.
  */
-export function keepTimes(
+function keepTimes(
   plan: ClientPlan,
   spans: readonly Span[],
   kept: ReadonlySet<number>,

@@ -1,0 +1,107 @@
+// The first cuts in a scenario whose runs are expensive. They start from what its failed run has
+// shown, and each makes all later runs faster.
+
+import type { LeaderChange } from '../run/observations.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { ShrinkHooks } from './hooks.ts';
+import { swapReplicas } from './nearby.ts';
+import type { FailedRun, ShrinkState } from './state.ts';
+import { tryCandidates } from './state.ts';
+import type { TimedPart, Timeline } from './timeline.ts';
+import { excerptOf, isBackground, isOperation, startAtOnce, timelineOf } from './timeline.ts';
+
+/** The number of nearest faults that are tried alone with the named operations. */
+const NEAREST_FAULTS = 2;
+
+/** The number of operations in the first window around the violation. Each next one has four times as many. */
+const FIRST_WINDOW = 2;
+
+/** The numbers of faults in the episodes of a run with elections, and the seeds that each one gets. */
+const EPISODES = { faults: [2, 3, 4], seeds: 12 } as const;
+
+/** An episode begins this long before its first fault, so that the fault meets operations in flight. */
+const LEAD_MS = 300;
+
+/** Returns the parts, starting with those that are closest in time to the violation. */
+export function nearestFirst({ parts, violatedMs }: Timeline): TimedPart[] {
+  const named = parts.filter(({ isNamed }) => isNamed);
+  const lastMs = Math.max(0, ...parts.map(({ fromMs }) => (fromMs < Infinity ? fromMs : 0)));
+  const atMs = Math.min(violatedMs, lastMs);
+  const foci = named.length > 0 ? named : [{ fromMs: atMs, toMs: atMs }];
+  const distanceOf = ({ fromMs, toMs, isNamed }: TimedPart): number =>
+    isNamed
+      ? -1
+      : Math.min(...foci.map((focus) => Math.max(0, fromMs - focus.toMs, focus.fromMs - toMs)));
+  return parts
+    .map((part) => ({ part, distance: Math.min(Number.MAX_VALUE, distanceOf(part)) }))
+    .sort((left, right) => left.distance - right.distance)
+    .map(({ part }) => part);
+}
+
+/** Yields growing selections: the named operations with one fault, and then with all that surrounds them. */
+function* selectionsOf(timeline: Timeline): Iterable<TimedPart[]> {
+  const nearest = nearestFirst(timeline);
+  const operations = nearest.filter(isOperation);
+  const faults = nearest.filter(({ part }) => part.kind === 'fault');
+  const named = operations.filter(({ isNamed }) => isNamed);
+  if (named.length > 0) {
+    if (faults.length === 0) yield named;
+    for (const fault of faults.slice(0, NEAREST_FAULTS)) yield [...named, fault];
+  }
+  for (let size = FIRST_WINDOW; named.length + size <= operations.length / 2; size *= 4) {
+    const window = operations.slice(0, named.length + size);
+    const farthest = nearest.indexOf(window.at(-1) as TimedPart);
+    yield [
+      ...window,
+      ...faults.filter((fault, nth) => nth === 0 || nearest.indexOf(fault) < farthest),
+    ];
+  }
+}
+
+/**
+ * Returns short periods with the nearest faults and their full load. A run starts with node 0 as its
+ * leader, so the leader at the start of a period trades places with it.
+ */
+function episodesOf(
+  timeline: Timeline,
+  leaders: readonly LeaderChange[],
+  hooks: ShrinkHooks,
+): Scenario[] {
+  const faults = nearestFirst(timeline).filter(({ part }) => part.kind === 'fault');
+  const background = faults.filter(({ part }) => part.kind === 'fault' && isBackground(part.fault));
+  const strikes = faults.filter((fault) => !background.includes(fault));
+  return EPISODES.faults
+    .filter((count) => count < strikes.length)
+    .map((count) => {
+      const chosen = strikes.slice(0, count);
+      const startMs = Math.min(...chosen.map(({ fromMs }) => fromMs));
+      const endMs = Math.max(...chosen.map(({ toMs }) => toMs));
+      const load = timeline.parts.filter(
+        (each) => isOperation(each) && each.fromMs >= startMs - LEAD_MS && each.fromMs <= endMs,
+      );
+      const leader = leaders.findLast(({ atMs, replica }) => atMs <= startMs && replica !== null);
+      const episode = startAtOnce(excerptOf(timeline, [...background, ...chosen, ...load]));
+      return swapReplicas(episode, [0, leader?.replica ?? 0], hooks);
+    });
+}
+
+function* candidatesOf({ current, shrinking }: ShrinkState, run: FailedRun): Iterable<Scenario> {
+  const timeline = timelineOf(current, run);
+  const { parts, violatedMs } = timeline;
+  for (const kept of selectionsOf(timeline))
+    if (kept.length < parts.length) yield startAtOnce(excerptOf(timeline, kept));
+  // Earlier faults often only decide who wins an election, which another seed can do as well.
+  const { leaders = [] } = run.outcome;
+  const episodes = leaders.length > 1 ? episodesOf(timeline, leaders, shrinking) : [];
+  for (let offset = 0; offset < EPISODES.seeds; offset++)
+    for (const episode of episodes) yield { ...episode, seed: episode.seed + offset };
+  // Unlike the other candidates, this one leaves the run unchanged up to the violation.
+  yield excerptOf(
+    timeline,
+    parts.filter(({ fromMs }) => fromMs <= violatedMs && fromMs < Infinity),
+  );
+}
+
+/** Replaces the current scenario with the first excerpt of its failed run that also fails. */
+export const focusOnViolation = (state: ShrinkState, run: FailedRun): Promise<void> =>
+  tryCandidates(state, candidatesOf(state, run));

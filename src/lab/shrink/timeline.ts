@@ -1,0 +1,152 @@
+// Places the parts of a scenario on the timeline of a failed run, and builds smaller scenarios in
+// which the remaining parts keep their times.
+
+import { pairEvents } from 'linlab/porcupine';
+import type { Fault } from '../faults/fault.ts';
+import { stopPointOf } from '../faults/fault.ts';
+import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
+import { reduceToConflict } from './conflict.ts';
+import type { Part } from './parts.ts';
+import { partsOf, withParts } from './parts.ts';
+import type { FailedRun } from './state.ts';
+import { spansOf } from './times.ts';
+
+export interface TimedPart {
+  readonly part: Part;
+  /** Infinity if the run never invoked the operation. An override spans the whole run. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Whether the verdict names the operation, or one that observed its value. */
+  readonly isNamed: boolean;
+  /** The node that answered the operation, or that the fault affected. */
+  readonly node: number | null | undefined;
+}
+
+export interface Timeline {
+  readonly scenario: Scenario;
+  /** The parts, in the order of `partsOf`. */
+  readonly parts: readonly TimedPart[];
+  /** The time at which the run showed the violation, or Infinity if only its end did. */
+  readonly violatedMs: number;
+}
+
+function violationTimeOf({ outcome: { history, failures }, judgement }: FailedRun): number {
+  if (failures[0] !== undefined) return failures[0].atMs;
+  const ends = pairEvents(history)
+    .filter(({ operation }) => operation !== null)
+    .filter((_, index) => judgement.core.includes(index))
+    .map(({ invokeIndex, completeIndex }) => history[completeIndex ?? invokeIndex]?.time ?? 0);
+  return ends.length === 0 ? Infinity : Math.max(...ends);
+}
+
+export function timelineOf(scenario: Scenario, run: FailedRun): Timeline {
+  const { outcome, judgement } = run;
+  const spans = spansOf(scenario, outcome);
+  const conflict = reduceToConflict(scenario, outcome, judgement)?.clients ?? [];
+  const named = new Set(conflict.flatMap((plan) => plan.operations.map((each) => each.operation)));
+  const parts = partsOf(scenario).map((part): TimedPart => {
+    const untimed = { part, fromMs: 0, toMs: Infinity, isNamed: false, node: null };
+    if (part.kind === 'override') return untimed;
+    if (part.kind === 'operation') {
+      const span = spans[part.client]?.shift() ?? { fromMs: Infinity };
+      return { ...untimed, ...span, isNamed: named.has(part.planned.operation) };
+    }
+    const period = outcome.faultPeriods.find(({ fault }) => scenario.faults[fault] === part.fault);
+    const fromMs = period?.fromMs ?? part.fault.atMs;
+    return { ...untimed, fromMs, toMs: fromMs + part.fault.forMs, node: period?.replica };
+  });
+  return { scenario, parts, violatedMs: violationTimeOf(run) };
+}
+
+/** Returns the scenario with only some of its parts. Each starts when it did in the failed run. */
+export function excerptOf({ scenario, parts }: Timeline, kept: readonly TimedPart[]): Scenario {
+  const keptSet = new Set(kept);
+  const hasAllOperations = parts.every((each) => keptSet.has(each) || !isOperation(each));
+  const firstNodes = new Map<number, number>();
+  const freeSinceMs = new Map<number, number>();
+  const retimed = parts.flatMap((timed, index): Part | [] => {
+    const { part, fromMs, toMs } = timed;
+    if (!keptSet.has(timed)) return [];
+    if (part.kind === 'override' || fromMs === Infinity) return part;
+    if (part.kind === 'fault') {
+      // A count of responses would select another one.
+      if (hasAllOperations || part.fault.after?.event !== 'answers') return part;
+      const { after: _, ...fault } = part.fault;
+      return { ...part, fault: { ...fault, atMs: Math.floor(fromMs) } };
+    }
+    const { client } = part;
+    const [previous, sinceMs] = [parts[index - 1], freeSinceMs.get(client)];
+    freeSinceMs.set(client, toMs);
+    const follows = previous?.part.kind === 'operation' && previous.part.client === client;
+    const { after, ...planned } = part.planned;
+    if (hasAllOperations || (after === undefined && (!follows || keptSet.has(previous))))
+      return part;
+    // A client stays with the node that answered it last.
+    if (follows && sinceMs === undefined && typeof previous.node === 'number')
+      firstNodes.set(client, previous.node);
+    const afterMs = Math.max(0, Math.round(fromMs - (sinceMs ?? 0)));
+    return { ...part, planned: { ...planned, afterMs } };
+  });
+  const excerpt = withParts(scenario, retimed);
+  const clients = excerpt.clients.map((plan, client): ClientPlan => {
+    const firstReplica = firstNodes.get(client);
+    return firstReplica === undefined ? plan : { ...plan, firstReplica };
+  });
+  return { ...excerpt, clients };
+}
+
+export const isOperation = ({ part }: TimedPart): boolean => part.kind === 'operation';
+
+const isScheduled = (fault: Fault): boolean => (fault.after ?? stopPointOf(fault)) === undefined;
+
+/** A fault that starts with the run is a condition for all other parts, such as a slow network. */
+export const isBackground = (fault: Fault): boolean => fault.atMs === 0 && isScheduled(fault);
+
+/**
+ * Removes idle clients and the time before the first operation or fault. The other clients keep
+ * their nodes.
+ */
+export function startAtOnce(scenario: Scenario): Scenario {
+  const active = scenario.clients
+    .map((plan, client): ClientPlan => ({ firstReplica: client % scenario.replicas, ...plan }))
+    .filter(({ operations }) => operations.length > 0);
+  if (active.length === 0) return scenario;
+  const isMovable = ({ after, atMs }: Fault): boolean => after === undefined && atMs > 0;
+  const idleMs = Math.min(
+    ...active.map(({ operations }) => operations[0]?.afterMs ?? 0),
+    ...scenario.faults.filter(isMovable).map(({ atMs }) => atMs - 1),
+  );
+  const clients = active.map((plan) => ({
+    ...plan,
+    operations: plan.operations.map((planned, nth) =>
+      nth === 0 ? { ...planned, afterMs: planned.afterMs - idleMs } : planned,
+    ),
+  }));
+  const faults = scenario.faults.map((fault): Fault => {
+    if (isBackground(fault)) return { ...fault, forMs: Math.max(1, fault.forMs - idleMs) };
+    return isMovable(fault) ? { ...fault, atMs: fault.atMs - idleMs } : fault;
+  });
+  return { ...scenario, clients, faults };
+}
+
+/** Prolongs each kept fault to cover the removed faults of its kind and target that overlap it. */
+export function mergeFaults(timeline: Timeline, kept: readonly TimedPart[]): Scenario {
+  const excerpt = excerptOf(timeline, kept);
+  const timed = timeline.parts.flatMap((each) =>
+    each.part.kind === 'fault'
+      ? { ...each.part, node: each.node, isKept: kept.includes(each) }
+      : [],
+  );
+  const endOf = ({ atMs, forMs }: Fault): number => atMs + forMs;
+  const nodes = timed.filter(({ isKept }) => isKept).map(({ node }) => node);
+  const faults = excerpt.faults.map((original, index) =>
+    timed.reduce((merged: Fault, { fault, node, isKept }) => {
+      const isSimilar = !isKept && fault.kind === merged.kind && node === nodes[index];
+      const overlaps = fault.atMs <= endOf(merged) && merged.atMs <= endOf(fault);
+      if (!isSimilar || !overlaps || ![fault, merged].every(isScheduled)) return merged;
+      const atMs = Math.min(merged.atMs, fault.atMs);
+      return { ...merged, atMs, forMs: Math.max(endOf(merged), endOf(fault)) - atMs };
+    }, original),
+  );
+  return { ...excerpt, faults };
+}
