@@ -158,7 +158,8 @@ describe('--exact and --budget', () => {
   it('shrink --budget applies --guarantee and saves the failure as the expected result', async () => {
     const flags = ['--budget', '30', '--guarantee', 'sequential', '--out', 'small.json'];
     const { stdout } = await cli.run('shrink', FILE, ...systemFlags('found'), ...flags);
-    expect(stdout).toContain('--guarantee sequential');
+    expect(stdout).toContain('replays exactly');
+    expect(JSON.parse(cli.read('small.json')).expected.guarantees).toEqual(['sequential']);
     expect(
       (await cli.run('replay', 'small.json', ...systemFlags('found'), '--expected')).code,
     ).toBe(0);

@@ -99,12 +99,15 @@ function addShrink(program: Command, context: Context): void {
     )
     .addOption(
       budgetFlag(
-        'shrink a flaky failure within a number of runs, such as 500, or a duration, such as 90s (default: 200 runs for a nondeterministic system)',
+        'limit shrinking to a number of runs, such as 500, or a duration, such as 90s (default: 3000 runs; 500 for simulated servers, 250 for Maelstrom nodes, 200 for a flaky failure)',
       ),
     )
     .option('--out <file>', 'output file (default: NAME.shrunk.json next to the input file)')
     .addOption(jsonFlag())
-    .addHelpText('after', examples('linlab shrink bug.json --budget 90s'))
+    .addHelpText(
+      'after',
+      examples('linlab shrink bug.json', 'linlab shrink bug.json --host live --budget 10m'),
+    )
     .action(async (file: string, flags: ShrinkFlags) => {
       const { shrinkCommand } = await import('../commands/shrink.ts');
       await shrinkCommand(context, file, flags);

@@ -178,10 +178,11 @@ export async function shrinkCommand(
     scenario: withGuarantees(system, original, flags.guarantee),
     signal,
     guarantees: flags.guarantee ?? guaranteesFor(original, system),
+    budget,
     repeats: {
       ...(budget ?? DEFAULT_BUDGET),
       times: times ?? DEFAULT_REPEAT_RUNS,
-      isForced: host !== 'sim' || times !== undefined || budget !== undefined,
+      isForced: host !== 'sim' || times !== undefined,
     },
   });
   const [finding] = findings;

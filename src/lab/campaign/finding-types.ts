@@ -1,8 +1,13 @@
-// Types that describe the failures a campaign found.
+// Types that describe the failures a campaign found, and the request to examine one.
 
+import type { GeneratedCase } from '../generate/generate.ts';
 import type { Rate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
+import type { HostName, SystemUnderTest } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { CheckedRun } from './batch.ts';
+import type { StartedHosts } from './hosts.ts';
 
 /** A distinct failure that a campaign found, with a scenario that reproduces it. */
 export interface Finding {
@@ -50,4 +55,49 @@ export interface OtherFailure {
   readonly case: number;
   /** The failing scenario, not shrunk. */
   readonly scenario: Scenario;
+}
+
+/** The limits for shrinking one failure. */
+interface Budget {
+  readonly runsMax: number;
+  readonly msMax: number;
+}
+
+/** `times` is the number of runs per candidate and per measurement of a rate. */
+export interface Repeats extends Budget {
+  readonly times: number;
+}
+
+export interface Examination extends Omit<StartedHosts, 'stop'> {
+  readonly system: SystemUnderTest;
+  /** The host on which the case failed. */
+  readonly host: HostName;
+  readonly firstCase: number;
+  readonly scenario: Scenario;
+  readonly signature: string;
+  readonly guarantees: readonly Guarantee[];
+  /** The maximum number of states that the checker may explore per run, or null for the default. */
+  readonly statesMax: number | null;
+  /** Null for a saved scenario. */
+  readonly drawn: GeneratedCase | null;
+  /** The failing run, or null if a custom backend did not keep it. */
+  readonly judged: CheckedRun | null;
+  /** The maximum number of new findings to produce. */
+  readonly findingsMax: number;
+  readonly signal: AbortSignal;
+  /** The time limit if runs are expensive, or null for the default. */
+  readonly secondsMax: number | null;
+  /** Whether `signal` also stops the shrinking of fast runs, whose result then varies. */
+  readonly isInterruptible?: boolean;
+  /** Replaces the system's run limit and `secondsMax` if one run decides about a candidate. */
+  readonly budget?: Budget | undefined;
+  /** Replaces the default limits for a flaky failure. `isForced` treats any failure as flaky. */
+  readonly repeats?: Repeats & { readonly isForced: boolean };
+  /** If false, the finding holds the scenario as it was generated. */
+  readonly shrink: boolean;
+  /** The signatures that have already been examined. */
+  readonly known: ReadonlyMap<string, unknown>;
+  /** The host errors of the campaign's cases so far. */
+  readonly hostErrors?: readonly { readonly message: string }[];
+  readonly onPhase: (phase: 'shrinking' | 'repeating' | 'confirming') => void;
 }

@@ -14,7 +14,7 @@ import { buildCheckedRecord } from './execute.ts';
 
 interface SavedFailure extends Pick<
   Examination,
-  'system' | 'host' | 'scenario' | 'guarantees' | 'signal'
+  'system' | 'host' | 'scenario' | 'guarantees' | 'signal' | 'budget'
 > {
   readonly repeats: NonNullable<Examination['repeats']>;
 }

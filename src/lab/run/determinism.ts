@@ -1,28 +1,32 @@
-// Checks that a scenario produces identical runs when time and randomness are simulated. If the
-// runs differ, the system depends on a real clock, unseeded randomness or state from an earlier
-// run, and its failures are flaky.
+// Repeats a scenario to measure its failure rate, and to check that its runs are identical. If they
+// differ although time and randomness are simulated, the system depends on a real clock, unseeded
+// randomness or state from an earlier run.
 
-import type { RunOutcome, TraceEntry } from './outcome.ts';
-import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { sessionMapping } from './guarantees.ts';
 import type { RunCheckResult } from './check-run.ts';
-import { checkRun } from './check-run.ts';
+import type { RunOutcome, TraceEntry } from './outcome.ts';
+import type { Rate } from './rate.ts';
+import { failureRate } from './rate.ts';
 import type { RunningSystem } from './system.ts';
 import { HostError } from './system.ts';
 
-export interface DeterministicResult {
-  readonly isDeterministic: true;
-  readonly outcome: RunOutcome;
-  readonly judgement: RunCheckResult;
+export interface Repetition {
+  /** The first run that reproduced the failure. It has a trace. */
+  readonly failed: { readonly outcome: RunOutcome; readonly judgement: RunCheckResult } | null;
+  readonly rate: Rate;
+  /** Describes the first divergence between the runs, without a final period. */
+  readonly parting: string | null;
 }
 
-export interface NondeterministicResult {
-  readonly isDeterministic: false;
-  /** Describes the first divergence between the runs, without a final period. */
-  readonly parting: string;
-  /** True if the runs were identical but did not reproduce the failure. */
-  readonly areRunsIdentical: boolean;
+export interface RepeatRequest {
+  readonly running: RunningSystem;
+  readonly scenario: Scenario;
+  /** Returns the verdict on a run if it reproduces the failure, and otherwise null. */
+  readonly judge: (outcome: RunOutcome) => RunCheckResult | null;
+  /** An earlier run, which all others must equal. Default: the first run. */
+  readonly reference?: RunOutcome | undefined;
+  /** Decides before each run whether to stop. `attempts` includes the runs in which the host failed. */
+  readonly isDone: (soFar: Repetition, attempts: number) => boolean;
 }
 
 const formatPosition = (entry: TraceEntry): string => {
@@ -54,47 +58,27 @@ function describeDivergence(first: RunOutcome, second: RunOutcome): string {
     : `two runs of the scenario diverge at ${formatPosition(entry)}`;
 }
 
-/**
- * The number of runs to compare. If a system makes one unseeded 50/50 choice per run, ten runs miss
- * that nondeterminism about once in 500 checks.
- */
-const RUNS = 10;
-
-/**
- * Runs a scenario several times and checks that the runs are identical. If `signature` is given,
- * the runs must also fail with that signature or with one that `acceptsSignature` allows.
- */
-export async function checkDeterminism(
-  running: RunningSystem,
-  scenario: Scenario,
-  guarantees: readonly Guarantee[],
-  signature?: string,
-  acceptsSignature: (signature: string) => boolean = () => false,
-  statesMax: number | null = null,
-): Promise<DeterministicResult | NondeterministicResult> {
-  try {
-    const outcome = await running.execute(scenario, { trace: true });
-    for (let runs = 1; runs < RUNS; runs++) {
-      const rerun = await running.execute(scenario, { trace: true });
-      if (outcome.traceHash !== null && outcome.traceHash === rerun.traceHash) continue;
-      return {
-        isDeterministic: false,
-        parting: describeDivergence(outcome, rerun),
-        areRunsIdentical: false,
+export async function repeatScenario(request: RepeatRequest): Promise<Repetition> {
+  const { running, scenario, judge, isDone } = request;
+  let { reference } = request;
+  let soFar: Repetition = { failed: null, rate: failureRate(0, 0), parting: null };
+  for (let attempts = 0; !isDone(soFar, attempts); attempts++) {
+    const { failed, rate, parting } = soFar;
+    try {
+      const outcome = await running.execute(scenario, { trace: true, callSites: failed === null });
+      const isSame = Boolean(outcome.traceHash) && outcome.traceHash === reference?.traceHash;
+      const judgement = isSame && parting === null && failed ? failed.judgement : judge(outcome);
+      soFar = {
+        failed: failed ?? (judgement && { outcome, judgement }),
+        rate: failureRate(rate.reproduced + Number(judgement !== null), rate.runs + 1),
+        parting: parting ?? (isSame || !reference ? null : describeDivergence(reference, outcome)),
       };
+      reference ??= outcome;
+    } catch (error) {
+      if (!(error instanceof HostError)) throw error;
+      const problem = `the host failed while rerunning the scenario: ${error.message}`;
+      soFar = { failed, rate, parting: parting ?? problem };
     }
-    const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
-    const actualSignature = judgement.signature;
-    const isWanted =
-      signature === undefined ||
-      actualSignature === signature ||
-      (actualSignature !== null && acceptsSignature(actualSignature));
-    if (isWanted) return { isDeterministic: true, outcome, judgement };
-    const parting = `the scenario failed once, but the failure did not recur in ${String(RUNS)} identical runs`;
-    return { isDeterministic: false, parting, areRunsIdentical: true };
-  } catch (error) {
-    if (!(error instanceof HostError)) throw error;
-    const parting = `the host failed while rerunning the scenario: ${error.message}`;
-    return { isDeterministic: false, parting, areRunsIdentical: false };
   }
+  return soFar;
 }

@@ -1,0 +1,279 @@
+// Shrinks one failure within a budget, and repeats the result. One failing run accepts a candidate as
+// long as runs are identical. Otherwise a candidate must fail in several runs, and the finding gets a
+// failure rate in place of an expected trace.
+
+import type { RunCheckResult } from '../run/check-run.ts';
+import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
+import type { RepeatRequest, Repetition } from '../run/determinism.ts';
+import { repeatScenario } from '../run/determinism.ts';
+import { sessionMapping } from '../run/guarantees.ts';
+import type { RunOutcome } from '../run/outcome.ts';
+import { recordOf, withExpectation } from '../run/record.ts';
+import { capabilitiesOf, isSlowRun } from '../run/system.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { FlakyShrinkResult } from '../shrink/flaky.ts';
+import { shrinkFlaky } from '../shrink/flaky.ts';
+import type { ShrinkResult } from '../shrink/shrink.ts';
+import { shrink } from '../shrink/shrink.ts';
+import { loadShrinkOptions } from '../shrink/system-options.ts';
+import type { CheckedRun } from './batch.ts';
+import type { Examination, Finding, Repeats } from './finding-types.ts';
+
+export interface Failure extends Examination {
+  /** Whether runs are known to differ. */
+  readonly isFlaky: boolean;
+  /** The `performance.now()` time at which shrinking must end. */
+  readonly deadlineMs: number;
+  /** Decides whether shrinking may change the signature to the given one. */
+  readonly willDo: (signature: string) => boolean;
+}
+
+export interface Reduction {
+  /** Null if the failing run was not kept and the failure did not recur. */
+  readonly finding: Finding | null;
+  readonly slipped: ShrinkResult['slipped'];
+}
+
+/** If a system makes one unseeded 50/50 choice per run, ten runs miss that about once in 500 checks. */
+const REPEAT_RUNS = 10;
+
+/** The limits for repeating a slow failure. Its runs count as identical after `identical` repetitions. */
+const SLOW_REPEAT = { identical: 4, ms: 5000 } as const;
+
+/** The time limit for measuring a failure rate. */
+const RATE_MS = 30_000;
+
+/** The default limits for a flaky failure. A run in real time takes about a second. */
+const REPEATS: Readonly<Record<'virtual' | 'live', Repeats>> = {
+  virtual: { times: 20, runsMax: 1000, msMax: 60_000 },
+  live: { times: 6, runsMax: 60, msMax: 180_000 },
+};
+
+/**
+ * The limits on the attempts to reproduce a flaky failure with a trace. The time limit applies only
+ * after `min` attempts, because the shrunk scenario is lost if none succeeds.
+ */
+const TRACE_ATTEMPTS = { min: 10, max: 200, ms: 60_000, afterInterrupt: 3 } as const;
+
+/** Without a time limit, a campaign finishes shrinking after an interrupt, so that its result does not vary. */
+const isOutOfTime = ({
+  deadlineMs,
+  signal,
+  isInterruptible = deadlineMs < Infinity,
+}: Failure): boolean => (isInterruptible && signal.aborted) || performance.now() > deadlineMs;
+
+/** `isDone` also receives the milliseconds since the first run began. */
+function repeat(
+  { running, signature, guarantees, statesMax, isFlaky, willDo }: Failure,
+  scenario: Scenario,
+  isDone: (...soFar: [...Parameters<RepeatRequest['isDone']>, ms: number]) => boolean,
+  reference?: RunOutcome,
+): Promise<Repetition> {
+  const startedAt = performance.now();
+  const judge = (outcome: RunOutcome): RunCheckResult | null => {
+    const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+    const actual = judgement.signature;
+    const isSame = isFlaky
+      ? mayBeSameFailure(actual, signature)
+      : actual === signature || (actual !== null && willDo(actual));
+    return isSame ? judgement : null;
+  };
+  return repeatScenario({
+    running,
+    scenario,
+    judge,
+    reference,
+    isDone: (soFar, attempts) => isDone(soFar, attempts, performance.now() - startedAt),
+  });
+}
+
+const isExact = ({ rate, parting }: Repetition): boolean => parting === null && rate.reproduced > 0;
+
+const checkExactness = (failure: Failure, scenario: Scenario): Promise<Repetition> =>
+  repeat(failure, scenario, ({ parting }, runs) => parting !== null || runs >= REPEAT_RUNS);
+
+/** Compares a few more runs with a slow one, and measures a failure rate only if they differ. */
+function repeatSlowly(failure: Failure, scenario: Scenario, run: RunOutcome): Promise<Repetition> {
+  const { isServer, roleNodes } = failure.system;
+  // A supporting role may be a real database, which draws random values. A runaway is too slow to repeat.
+  const ignoresTime =
+    isServer === true &&
+    roleNodes?.length !== 0 &&
+    run.failures.length === 0 &&
+    !run.complaint &&
+    !run.isCutShort;
+  // One repetition of a fast run is worth exceeding the time limit.
+  const isLate = (ms: number): boolean =>
+    !ignoresTime && (ms > SLOW_REPEAT.ms || (isOutOfTime(failure) && isSlowRun(run)));
+  return repeat(
+    failure,
+    scenario,
+    ({ parting }, runs, ms) =>
+      runs >= (parting === null ? SLOW_REPEAT.identical : REPEAT_RUNS) || isLate(ms),
+    run,
+  );
+}
+
+type Shrunk = Pick<ShrinkResult, 'scenario' | 'runs' | 'finished'>;
+
+/** Returns the finding for a failed run of the shrunk scenario. With `isReplayable`, its scenario expects that run. */
+function findingOf(
+  { system, host, firstCase, scenario: original }: Failure,
+  { scenario, runs, finished }: Shrunk,
+  run: CheckedRun,
+  isReplayable: boolean,
+  details: Pick<Finding, 'shrinkMs' | 'rate'> & Partial<Finding>,
+): Finding {
+  const plain = recordOf(system, host, scenario, run);
+  const record = isReplayable ? withExpectation(plain) : plain;
+  const signature = run.judgement.signature ?? run.judgement.verdict;
+  return {
+    signature,
+    anomaly: run.judgement.anomaly ?? signature,
+    firstCase,
+    original,
+    scenario: record.scenario,
+    shrinkRuns: runs,
+    shrunkToTheEnd: finished,
+    confirmed: { zeromq: null },
+    parting: null,
+    record,
+    ...details,
+  };
+}
+
+const unshrunk = ({ scenario }: Failure, runs = 0): Shrunk => ({ scenario, runs, finished: false });
+
+/** Shrinks the first of the scenarios that reproduces the failure. Returns null if none does. */
+async function shrinkByRepeatedRuns(
+  failure: Failure,
+  scenarios: readonly Scenario[],
+  { times, runsMax, msMax }: Repeats,
+): Promise<FlakyShrinkResult | null> {
+  const { system, host, running, signature, guarantees, statesMax, judged, signal } = failure;
+  const shrinking = await system.shrinking?.();
+  const startedAt = performance.now();
+  for (const [nth, scenario] of scenarios.entries()) {
+    const shrunk = await shrinkFlaky({
+      ...{ scenario, signature, guarantees, statesMax, signal, times },
+      ...(system.operations && { operations: system.operations }),
+      ...(shrinking && { shrinking }),
+      ...(judged && { failed: judged }),
+      execute: (candidate, options) => running.execute(candidate, options),
+      isRealTime: capabilitiesOf(system, host).followsOrder === true,
+      runsMax: runsMax - nth * times,
+      msMax: Math.min(msMax, failure.deadlineMs - startedAt),
+      elapsedMs: () => performance.now() - startedAt,
+    });
+    if (shrunk !== null) return shrunk;
+  }
+  return null;
+}
+
+/** `smaller` is a scenario that has failed once, and is tried before the original. */
+async function reduceFlaky(
+  failure: Failure,
+  parting: string | null,
+  smaller?: Scenario,
+): Promise<Finding | null> {
+  const { system, host, scenario, signature, judged, signal } = failure;
+  const repeats = failure.repeats ?? REPEATS[host === 'live' ? 'live' : 'virtual'];
+  const canShrink =
+    host !== 'live' || capabilitiesOf(system, host).followsOrder || failure.repeats !== undefined;
+  const shrinks = failure.shrink && canShrink;
+  if (parting === null) failure.onPhase(shrinks ? 'shrinking' : 'repeating');
+  const startedAt = performance.now();
+  const shrunk = shrinks
+    ? await shrinkByRepeatedRuns(failure, smaller ? [smaller, scenario] : [scenario], repeats)
+    : null;
+  const { min, max, ms: msMax, afterInterrupt } = TRACE_ATTEMPTS;
+  const traced =
+    shrunk &&
+    (await repeat(
+      failure,
+      shrunk.scenario,
+      ({ failed }, runs, ms) =>
+        failed !== null || runs >= (signal.aborted ? afterInterrupt : ms > msMax ? min : max),
+    ));
+  const details = { signature, parting, ...(shrunk && { rateBefore: shrunk.rateBefore }) };
+  const shrinkMs = shrinks ? performance.now() - startedAt : 0;
+  if (shrunk && traced?.failed) {
+    // The caller may have asked for repeated runs although they are identical.
+    const isReplayable =
+      parting === null &&
+      host !== 'live' &&
+      isExact(await checkExactness(failure, shrunk.scenario));
+    const { rate } = shrunk;
+    return findingOf(failure, shrunk, traced.failed, isReplayable, { ...details, shrinkMs, rate });
+  }
+  const times = canShrink ? repeats.times : REPEAT_RUNS;
+  const { failed, rate } = await repeat(
+    failure,
+    scenario,
+    (_, runs, ms) => runs >= times || signal.aborted || ms > RATE_MS,
+  );
+  const run = failed ?? judged;
+  const original = unshrunk(failure, shrunk?.runs);
+  return run && findingOf(failure, original, run, false, { ...details, shrinkMs, rate });
+}
+
+/** Shrinks a failure, and accepts each candidate after one failing run. */
+async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<ShrinkResult> {
+  const { system, running, scenario, signature, guarantees, statesMax, willDo } = failure;
+  const { drawn, judged, budget } = failure;
+  return shrink({
+    ...(await loadShrinkOptions(system)),
+    ...{ scenario, signature, guarantees, statesMax, willDo },
+    ...(drawn && { drawn }),
+    ...(judged && { failed: judged }),
+    ...(budget && { runsMax: budget.runsMax }),
+    shouldStop: () => isOutOfTime(failure),
+    // A slow failure may not recur, so the run that accepts a candidate must be fit for the report.
+    execute: (candidate, options) =>
+      running.execute(candidate, isSlow ? { ...options, trace: true } : options),
+  });
+}
+
+export async function reduceFailure(request: Failure): Promise<Reduction> {
+  if (request.isFlaky) return { finding: await reduceFlaky(request, null), slipped: new Map() };
+  request.onPhase(request.shrink ? 'shrinking' : 'repeating');
+  const { system, scenario, sim } = request;
+  const simulated: Failure = { ...request, host: 'sim', running: sim };
+  const isExpensive = capabilitiesOf(system, 'sim').isExpensive === true;
+  const judged = isExpensive
+    ? (request.judged ?? (await repeat(simulated, scenario, (_, runs) => runs > 0)).failed)
+    : null;
+  const failure = { ...simulated, judged };
+  // There is no time to test first whether slow runs are identical.
+  const slow = judged !== null && isSlowRun(judged.outcome) ? judged : null;
+  let repetition = slow ? null : await checkExactness(failure, scenario);
+  const startedAt = performance.now();
+  const shrinks = request.shrink && (repetition === null || isExact(repetition));
+  const shrunk = shrinks ? await shrinkBySingleRuns(failure, slow !== null) : null;
+  const shrinkMs = shrinks ? performance.now() - startedAt : 0;
+  const [result, slipped] = [shrunk ?? unshrunk(failure), shrunk?.slipped ?? new Map()];
+  if (slow) {
+    const run = shrunk?.failed ?? slow;
+    repetition = await repeatSlowly(failure, result.scenario, run.outcome);
+    const rate = isExact(repetition) ? null : repetition.rate;
+    const details = { shrinkMs, rate };
+    return {
+      finding: findingOf(failure, result, repetition.failed ?? run, !rate, details),
+      slipped,
+    };
+  }
+  // Nondeterminism may appear only in the shrunk scenario.
+  if (shrunk !== null || repetition === null)
+    repetition = await checkExactness(failure, result.scenario);
+  const { failed, parting } = repetition;
+  if (failed !== null && parting === null)
+    return { finding: findingOf(failure, result, failed, true, { shrinkMs, rate: null }), slipped };
+  // If the failure never occurs in the simulator, rerun it on the host where it was found.
+  const finding = await reduceFlaky(
+    { ...(parting === null ? request : simulated), isFlaky: true },
+    parting ??
+      `the scenario failed once, but the failure did not recur in ${String(REPEAT_RUNS)} identical runs`,
+    shrunk?.scenario,
+  );
+  return { finding, slipped };
+}

@@ -1,0 +1,80 @@
+// Tests how a slow or rare failure becomes a finding.
+
+import { kvModel } from 'linlab/porcupine';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Failure } from '../../../src/lab/campaign/reduction.ts';
+import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
+import { checkRun } from '../../../src/lab/run/check-run.ts';
+import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { crashAt, readAfter, scriptedOutcome } from '../shrink/scripted-system.ts';
+import { clientStep, scenario } from '../../systems/process/store.ts';
+
+const GET = { kind: 'get', key: 'x' };
+
+const outcomeOf = (output: string | null) =>
+  ({
+    model: kvModel,
+    history: [
+      { type: 'invoke', process: 0, time: 0, input: GET },
+      { type: 'ok', process: 0, time: 1, output },
+    ],
+    failures: [],
+    faultPeriods: [],
+  }) as unknown as RunOutcome;
+
+it('reports the original run if a slow failure does not recur within the time limit', async () => {
+  const RUN_MS = 10_000;
+  let runs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => runs * RUN_MS);
+  onTestFinished(() => clock.mockRestore());
+  const outcome = outcomeOf('never written');
+  const judgement = checkRun(outcome);
+  const { finding } = await reduceFailure({
+    system: { name: 'slow' },
+    host: 'live',
+    running: { execute: async () => (runs++ === 0 ? outcome : outcomeOf(null)) },
+    scenario: scenario([[clientStep(GET)]], []),
+    isFlaky: true,
+    onPhase: () => undefined,
+    signature: judgement.signature,
+    judged: { outcome, judgement },
+    signal: new AbortController().signal,
+    shrink: false,
+  } as unknown as Failure);
+  expect(finding?.rate?.reproduced).toBe(1);
+  expect(finding?.record.judgement.verdict).toBe('violation');
+  expect(runs * RUN_MS).toBeLessThanOrEqual(180_000);
+});
+
+it.each([
+  ['expects its trace if all runs are equal', () => '', null],
+  ['gets a failure rate if runs differ', (run: number) => String(run), { runs: 10 }],
+])('a shrunk slow failure %s', async (_, saltOf: (run: number) => string, rate) => {
+  let runs = 0;
+  const execute = async (candidate: Scenario): Promise<RunOutcome> => {
+    const outcome = scriptedOutcome(candidate, true);
+    return { ...outcome, traceHash: String(outcome.traceHash) + saltOf(runs++) };
+  };
+  const original = scenario([[readAfter(0), readAfter(0, 'bad')]], [crashAt(1)]);
+  const outcome = await execute(original);
+  const judgement = checkRun(outcome);
+  const { finding } = await reduceFailure({
+    system: { name: 'slow', shrinkRunsMax: 100, operations: { simpler: () => [] } },
+    sim: { execute },
+    scenario: original,
+    signature: judgement.signature,
+    guarantees: ['linearizable'],
+    judged: { outcome, judgement },
+    signal: new AbortController().signal,
+    shrink: true,
+    deadlineMs: Infinity,
+    onPhase: () => undefined,
+  } as unknown as Failure);
+  expect(finding).toMatchObject({
+    rate,
+    scenario: { faults: [] },
+    record: { history: { length: 2 } },
+  });
+  expect(finding?.scenario.expected !== undefined).toBe(rate === null);
+});
