@@ -7,6 +7,7 @@ import { describeRepeats, evidenceOf, shortPlace } from '../lab/narrative/cause.
 import { showText } from '../lab/narrative/descriptions.ts';
 import type { Line } from '../lab/narrative/lines.ts';
 import { storyLines } from '../lab/narrative/narrative.ts';
+import { skipPrelude } from '../lab/narrative/shorten.ts';
 import type { Cause, CauseStep } from '../lab/run/cause.ts';
 import { placesAround, placesOf, splitPlace } from '../lab/run/cause.ts';
 import type { Markup } from './markup.ts';
@@ -64,6 +65,11 @@ function renderSequence(record: ReportedRun, cause: Cause, run: number): Markup 
     </tr>`;
   const kindOf = ({ step, isFault, isFailure }: Line): string =>
     step?.problem ? 'troubled' : isFault ? 'injected' : isFailure ? 'decisive' : '';
+  const lines = skipPrelude(
+    storyLines(record),
+    ({ text, isFailure }) =>
+      isFailure || cause.values.some((value) => text.includes(showText(value))),
+  );
   const instead = (passing?.steps ?? []).map((step) =>
     renderRow({ when: formatTime(step.atMs), step }, 'only-pass'),
   );
@@ -76,7 +82,7 @@ function renderSequence(record: ReportedRun, cause: Cause, run: number): Markup 
       </tr>
     </thead>
     <tbody>
-      ${storyLines(record).map((line) => renderRow(line, kindOf(line)))}
+      ${lines.map((line) => renderRow(line, kindOf(line)))}
       ${instead.length === 0 ? NOTHING : renderRow({ text: `Instead, in the run that passes ${change}:` }, 'only-pass decisive')}
       ${instead}
     </tbody>

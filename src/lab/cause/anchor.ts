@@ -5,6 +5,7 @@ import { targetOf, withStopPoint } from '../faults/fault.ts';
 import { SERVER_FAULTS } from '../faults/server-faults.ts';
 import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
 import type { RecordedStep } from '../run/recording.ts';
+import { CLIENTS } from '../run/recording.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { RecordedRun, Trail } from './trail.ts';
 
@@ -14,7 +15,7 @@ const WAIT_MS = 1000;
 const takesPoint = ({ kind }: Fault): boolean =>
   'point' in SERVER_FAULTS[kind as keyof typeof SERVER_FAULTS].schema.shape;
 
-/** Returns the steps that a fault can follow: messages, replies, and its target's file calls. */
+/** Returns the program's steps that a fault can follow: messages, replies, and its target's file calls. */
 export function anchorsOf(
   trail: Trail,
   run: RecordedRun,
@@ -33,7 +34,9 @@ export function anchorsOf(
     })
     .filter(
       ({ point, kind, node, peer }) =>
-        point !== undefined && node !== peer && (kind !== 'file' || node === target),
+        point !== undefined &&
+        ![peer, CLIENTS].includes(node) &&
+        (kind !== 'file' || node === target),
     )
     .sort((left, right) => left.order - right.order);
 }

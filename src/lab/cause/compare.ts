@@ -1,6 +1,6 @@
 // Compares a failure with the most similar run that passes.
 
-import type { Comparison } from '../run/cause.ts';
+import type { CauseStep, Comparison } from '../run/cause.ts';
 import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { spansOf } from '../shrink/times.ts';
@@ -10,6 +10,8 @@ import type { RecordedRun, Trail } from './trail.ts';
 
 const STEPS_MAX = 2;
 const PLACES_MAX = 3;
+/** A difference counts only if it holds against this many passing runs. */
+export const PASSES_MIN = 3;
 /** The gap between operations that must not overlap. */
 const APART_MS = 500;
 /** Recovery continues for about this long after a fault has ended. */
@@ -21,13 +23,9 @@ export interface Variant {
 }
 
 /** A brief idle period postpones the final reads as the fault did, so that they do not shift the steps. */
-export function withoutFault(scenario: Scenario, { fault: index, fromMs }: FaultPeriod): Variant {
-  const { faults } = scenario;
-  const kind = faults[index]?.kind ?? '';
-  const isOnly = faults.filter((fault) => fault.kind === kind).length === 1;
-  const change = isOnly ? `without the ${kind} fault` : `without fault ${String(index + 1)}`;
+export function withoutFault(scenario: Scenario, { fault: index, fromMs }: FaultPeriod): Scenario {
   const idle = { kind: 'idle', atMs: Math.ceil(fromMs) + APART_MS, forMs: 1 } as const;
-  return { change, scenario: { ...scenario, faults: faults.with(index, idle) } };
+  return { ...scenario, faults: scenario.faults.with(index, idle) };
 }
 
 /** Returns the variants for a failure that needs no particular fault, the most similar first. */
@@ -57,6 +55,18 @@ export function calmerVariants(scenario: Scenario, outcome: RunOutcome): Variant
   ];
 }
 
+/** Returns scenarios that keep all faults and yet may pass: with other seeds, or with one fault very brief. */
+export function nearbyScenarios(scenario: Scenario): Scenario[] {
+  const { faults, seed } = scenario;
+  return [
+    ...faults.map((fault, index) => ({
+      ...scenario,
+      faults: faults.with(index, { ...fault, forMs: 1 }),
+    })),
+    ...[1, 2].map((offset) => ({ ...scenario, seed: seed + offset })),
+  ].reverse();
+}
+
 /** Removes one equal row for each of `others`, so that a mere change of order is no difference. */
 function subtract(rows: readonly Row[], others: readonly Row[]): Row[] {
   const counts = new Map<string, number>();
@@ -70,13 +80,21 @@ function subtract(rows: readonly Row[], others: readonly Row[]): Row[] {
 
 const endOf = ({ recording }: RecordedRun): number => recording.steps.at(-1)?.atMs ?? 0;
 
+export interface ComparedRuns {
+  readonly failing: RecordedRun;
+  /** The most similar run that passes, and how its scenario differs. */
+  readonly passing: RecordedRun;
+  readonly change: string;
+  /** All failing and all passing runs, including those two. */
+  readonly failures: readonly RecordedRun[];
+  readonly passes: readonly RecordedRun[];
+  /** The names of the nodes whose code is of no interest. */
+  readonly standIns: readonly string[];
+}
+
 /** Returns null if the runs took the same steps and executed the same statements. */
-export function compareRuns(
-  trail: Trail,
-  failing: RecordedRun,
-  passing: RecordedRun,
-  change: string,
-): Comparison | null {
+export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null {
+  const { failing, passing, change, failures, passes, standIns } = runs;
   const healedMs = Math.max(
     0,
     ...failing.outcome.faultPeriods.map(({ fromMs, toMs }) => toMs ?? fromMs),
@@ -89,36 +107,62 @@ export function compareRuns(
       ({ step, carries }) => carries || step.atMs <= untilMs,
     );
   const [failingRows, passingRows] = [findRows(failing), findRows(passing)];
-  const rowsOf = (run: RecordedRun): Row[] => (run === failing ? failingRows : passingRows);
-  const differenceOf = (run: RecordedRun, other: RecordedRun): Comparison['failing'] => {
-    const places = [...run.recording.statements].flatMap(([key, { place, atMs }]) =>
-      other.recording.statements.has(key) || atMs > untilMs ? [] : place,
-    );
+  const differenceOf = (rows: readonly Row[], others: readonly Row[]): Row[] => {
     // If the other run lost a reply, only the steps after that reply are of interest.
-    const unanswered = rowsOf(other).filter(({ step }) =>
+    const unanswered = others.filter(({ step }) =>
       /^(?:reply lost|no reply)/.test(step.problem ?? ''),
     );
-    const rows = foldRepeats(subtract(rowsOf(run), rowsOf(other))).filter(
+    return subtract(rows, others).filter(
       ({ step }) =>
         !unanswered.some(({ step: lost }) => lost.atMs === step.atMs && lost.node === step.node),
     );
-    return {
-      steps: rows.slice(0, STEPS_MAX).map(({ step }) => step),
-      places: [...new Set(places)].slice(0, PLACES_MAX),
-    };
   };
-  const sides = {
-    failing: differenceOf(failing, passing),
-    passing: differenceOf(passing, failing),
+  const hasEnoughPasses = passes.length >= PASSES_MIN;
+  const placesOnlyIn = (run: RecordedRun, holds: (key: string) => boolean): string[] => {
+    const places = [...run.recording.statements].flatMap(([key, { place, atMs, node }]) =>
+      hasEnoughPasses && atMs <= untilMs && !standIns.includes(node) && holds(key) ? place : [],
+    );
+    return [...new Set(places)].slice(0, PLACES_MAX);
   };
-  const [first] = sides.failing.steps;
+  const countPasses = (key: string): number =>
+    passes.filter(({ recording }) => recording.statements.has(key)).length;
+  const firstSteps = (rows: readonly Row[]): CauseStep[] =>
+    foldRepeats(rows)
+      .slice(0, STEPS_MAX)
+      .map(({ step }) => step);
+  const [extra, lacking] = [
+    differenceOf(failingRows, passingRows),
+    differenceOf(passingRows, failingRows),
+  ];
+  const [failureRows, passRows] = [failures.map(findRows), passes.map(findRows)];
+  const countsOf = (key: string, all: readonly Row[][]): number[] =>
+    all.map((rows) => rows.filter((row) => row.key === key).length);
+  // A message that is lost, late or refused only restates the fault.
+  const unique = extra.filter(
+    ({ key, step }) =>
+      hasEnoughPasses &&
+      step.problem === undefined &&
+      Math.min(...countsOf(key, failureRows)) > Math.max(...countsOf(key, passRows)),
+  );
   // The failure may have taken all steps of the pass, but later.
-  if (first !== undefined && sides.passing.steps.length === 0) {
-    const next = rowsOf(passing)
-      .map(({ step }) => step)
-      .filter(({ node, atMs }) => node === first.node && atMs >= first.atMs);
-    sides.passing = { ...sides.passing, steps: next.slice(0, STEPS_MAX) };
-  }
+  const { node, atMs = Infinity } = extra[0]?.step ?? {};
+  const instead =
+    lacking.length > 0
+      ? lacking
+      : passingRows.filter(({ step }) => step.node === node && step.atMs >= atMs);
+  const sides = {
+    failing: {
+      steps: firstSteps(unique),
+      places: placesOnlyIn(failing, (key) => countPasses(key) === 0),
+    },
+    passing: {
+      steps: firstSteps(instead),
+      places: placesOnlyIn(
+        passing,
+        (key) => countPasses(key) === passes.length && !failing.recording.statements.has(key),
+      ),
+    },
+  };
   return Object.values(sides).some(({ steps, places }) => steps.length + places.length > 0)
     ? { change, ...sides }
     : null;

@@ -1,18 +1,24 @@
 // Collects the evidence for the cause of a failure, by running its scenario again with small changes.
 
+import { CRASH_KINDS } from '../faults/fault.ts';
 import { isPass } from '../replay/search.ts';
 import type { Cause, FaultWindow } from '../run/cause.ts';
-import { placesAround, placesOf, splitPlace } from '../run/cause.ts';
+import { nameFault, placesAround, placesOf, splitPlace } from '../run/cause.ts';
 import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import type { RunOptions } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
+import type { Recording, Transfer } from '../run/recording.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { capabilitiesOf, HostError } from '../run/system.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { FailedRun } from '../shrink/state.ts';
-import { calmerVariants, compareRuns, withoutFault } from './compare.ts';
+import {
+  calmerVariants,
+  compareRuns,
+  nearbyScenarios,
+  PASSES_MIN,
+  withoutFault,
+} from './compare.ts';
 import { foldRepeats, limitRows, toRows } from './rows.ts';
 import type { RecordedRun } from './trail.ts';
 import { isSmall, Trail, valuesOf } from './trail.ts';
@@ -20,44 +26,72 @@ import { findWindow } from './window.ts';
 
 /** No further run starts after this many runs or simulated steps. Unlike time, they are the same on every machine. */
 const BUDGET = { runs: 20, steps: 300_000 } as const;
+/** The further runs that may look for more passes. */
+const NEARBY_RUNS = 6;
 const SOURCE_LINE_MAX = 240;
 
-/** Runs variants of a failure within the budget. A run is null if it is over budget or the host fails. */
-class Experiments {
-  readonly #running: RunningSystem;
-  readonly #record: RunRecord;
-  readonly #signal: AbortSignal | undefined;
-  readonly #left: Record<keyof typeof BUDGET, number> = { ...BUDGET };
+/** A role that cannot crash stands in for an outside service, so the mistake is not in its code. */
+const standInsOf = (
+  { nodeFaults = [] }: SystemUnderTest,
+  { nodeNames = [] }: RunRecord,
+): string[] =>
+  nodeNames.filter((_, node) => nodeFaults[node]?.every((kind) => !CRASH_KINDS.includes(kind)));
 
-  constructor(running: RunningSystem, record: RunRecord, signal: AbortSignal | undefined) {
-    [this.#running, this.#record, this.#signal] = [running, record, signal];
+function withoutPlacesOf(nodes: readonly string[], recording: Recording): Recording {
+  const hide = <T extends Transfer>(transfer: T): T =>
+    nodes.includes(transfer.node) ? { ...transfer, places: [] } : transfer;
+  const steps = recording.steps.map((step) => ({
+    ...hide(step),
+    ...(step.reply && { reply: hide(step.reply) }),
+  }));
+  return { ...recording, steps };
+}
+
+/** Records variants of a failure within the budget. A run is null if it is over budget or the host fails. */
+class Experiments {
+  readonly failures: RecordedRun[] = [];
+  readonly passes: RecordedRun[] = [];
+  readonly left: Record<keyof typeof BUDGET, number> = { ...BUDGET };
+  readonly #subject: Subject;
+
+  constructor(subject: Subject) {
+    this.#subject = subject;
   }
 
-  readonly run = async (
-    scenario: Scenario,
-    options: RunOptions = { callSites: false },
-  ): Promise<FailedRun | null> => {
-    if (this.#left.runs-- <= 0 || this.#left.steps <= 0 || this.#signal?.aborted) return null;
+  readonly record = async (scenario: Scenario): Promise<RecordedRun | null> => {
+    const { system, running, record, signal } = this.#subject;
+    if (this.left.runs-- <= 0 || this.left.steps <= 0 || signal?.aborted) return null;
     const guarantees =
-      this.#record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
+      record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
     try {
-      const outcome = await this.#running.execute(scenario, { ...options, stepsMax: BUDGET.steps });
-      this.#left.steps -= outcome.steps;
-      return { outcome, judgement: checkRun(outcome, guarantees, sessionMapping(scenario)) };
+      const outcome = await running.execute(scenario, { recording: true, stepsMax: BUDGET.steps });
+      this.left.steps -= outcome.steps;
+      if (outcome.recording === undefined) return null;
+      const run = {
+        outcome,
+        judgement: checkRun(outcome, guarantees, sessionMapping(scenario)),
+        recording: withoutPlacesOf(standInsOf(system, record), outcome.recording),
+      };
+      if (isPass(run.judgement.verdict)) this.passes.push(run);
+      else if (run.judgement.signature === record.judgement.signature) this.failures.push(run);
+      return run;
     } catch (error) {
       if (error instanceof HostError) return null;
       throw error;
     }
   };
+}
 
-  async record(scenario: Scenario): Promise<RecordedRun | null> {
-    const run = await this.run(scenario, { recording: true });
-    return run?.outcome.recording ? { ...run, recording: run.outcome.recording } : null;
-  }
+interface Subject {
+  readonly system: SystemUnderTest;
+  readonly running: RunningSystem;
+  readonly record: RunRecord;
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface Pass {
   readonly change: string;
+  readonly scenario: Scenario;
   readonly run: RecordedRun;
   /** The index of the one fault that the run lacks. */
   readonly fault?: number;
@@ -70,7 +104,8 @@ async function findPasses(
 ): Promise<Pass[]> {
   const passes: Pass[] = [];
   const faults = outcome.faultPeriods.map((period) => ({
-    ...withoutFault(scenario, period),
+    change: `without the ${nameFault(scenario, outcome, period.fault)}`,
+    scenario: withoutFault(scenario, period),
     fault: period.fault,
   }));
   for (const variant of [...faults, ...calmerVariants(scenario, outcome)]) {
@@ -79,6 +114,24 @@ async function findPasses(
     if (run !== null && isPass(run.judgement.verdict)) passes.push({ ...variant, run });
   }
   return passes;
+}
+
+/**
+ * Adds passes until there are enough to tell the failure's own code from the usual handling of its
+ * faults. Those that keep all faults are the best witnesses, so two of them are wanted.
+ */
+async function findNearbyPasses(
+  experiments: Experiments,
+  scenario: Scenario,
+  passes: readonly Pass[],
+): Promise<void> {
+  const wanted = Math.max(PASSES_MIN, passes.length + 2);
+  const reseeded = [1, 2].flatMap((offset) =>
+    passes.slice(0, 1).map((pass) => ({ ...pass.scenario, seed: scenario.seed + offset })),
+  );
+  experiments.left.runs = NEARBY_RUNS;
+  for (const variant of [...nearbyScenarios(scenario), ...reseeded])
+    if (passes.length > 0 && experiments.passes.length < wanted) await experiments.record(variant);
 }
 
 function excerptsOf(places: readonly string[], runs: readonly RecordedRun[]): Cause['source'] {
@@ -108,13 +161,10 @@ export const canExplain = (
   isSmall(scenario);
 
 /** Adds `cause` to the record of a failure, unless a recorded run takes a different course. */
-export async function withCause(
-  running: RunningSystem,
-  record: RunRecord,
-  signal?: AbortSignal,
-): Promise<RunRecord> {
+export async function withCause(subject: Subject): Promise<RunRecord> {
+  const { system, record } = subject;
   const { expected: _, ...scenario } = record.scenario;
-  const experiments = new Experiments(running, record, signal);
+  const experiments = new Experiments(subject);
   const failing = await experiments.record(scenario);
   if (
     failing?.judgement.signature !== record.judgement.signature ||
@@ -129,14 +179,21 @@ export async function withCause(
     const pass = passes.find(({ fault }) => fault === period.fault);
     if (pass === undefined || period.point?.firstStart) continue;
     const window = await findWindow(
-      { trail, scenario, failing, run: experiments.run },
+      { trail, scenario, failing, run: experiments.record },
       period,
       pass.run,
     );
     if (window !== null) windows.push(window);
   }
+  await findNearbyPasses(experiments, scenario, passes);
+  const compared = {
+    failing,
+    failures: experiments.failures,
+    passes: experiments.passes,
+    standIns: standInsOf(system, record),
+  };
   const [comparison] = passes.flatMap(
-    ({ run, change }) => compareRuns(trail, failing, run, change) ?? [],
+    ({ run, change }) => compareRuns(trail, { ...compared, passing: run, change }) ?? [],
   );
   const rows = foldRepeats(toRows(trail, trail.stepsOf(failing)));
   const steps = limitRows(rows);

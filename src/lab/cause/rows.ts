@@ -20,6 +20,8 @@ export interface Row {
   /** It is the same for steps that did the same with the followed values, in any run. */
   readonly key: string;
   readonly carries: boolean;
+  /** The whole text of the step and of its reply. */
+  readonly content: string;
 }
 
 function toLine({ label, text }: Transfer): string {
@@ -85,7 +87,12 @@ export function toRow(trail: Trail, recorded: RecordedStep, previous?: RecordedS
     reply?.label,
     problem?.replace(/\d.*/, ''),
   ]);
-  return { step, key, carries: values.flat().length > 0 };
+  return {
+    step,
+    key,
+    carries: values.flat().length > 0,
+    content: `${label} ${text} ${reply?.text ?? ''}`,
+  };
 }
 
 /** Joins the consecutive file calls of one line, as in `open, write, fsync`. */
@@ -99,7 +106,9 @@ function joinFileCalls(trail: Trail, steps: readonly RecordedStep[]): RecordedSt
       last.node === step.node &&
       trail.placeOf(last) === trail.placeOf(step) &&
       step.atMs - last.atMs < LATE_MS &&
-      !last.label.split(', ').includes(step.label);
+      // The directory is synced after a rename.
+      (!last.label.split(', ').includes(step.label) ||
+        (step.label === 'fsync' && last.label.endsWith('rename')));
     if (!continues) joined.push(step);
     else
       joined.splice(-1, 1, {
@@ -126,7 +135,7 @@ export function toRows(trail: Trail, steps: readonly RecordedStep[]): Row[] {
 /** Replaces each series of equal rows, such as retries, with its first row and a count. */
 export function foldRepeats(rows: readonly Row[]): Row[] {
   const series = new Map<string, Row[]>();
-  const keyOf = ({ key, step }: Row): string => key + blur(step.text + (step.reply ?? ''));
+  const keyOf = ({ key, content }: Row): string => key + content;
   for (const row of rows) if (!series.get(keyOf(row))?.push(row)) series.set(keyOf(row), [row]);
   return rows.flatMap((row) => {
     const all = series.get(keyOf(row)) ?? [];

@@ -19,7 +19,7 @@ const POLLS_MIN = 3;
 /** A step this close to one with a followed value belongs to the same work, as a commit does. */
 const NEIGHBOR_MS = 10;
 
-const SIZE_MAX = { operations: 12, faults: 3 } as const;
+const SIZE_MAX = { operations: 20, faults: 6 } as const;
 
 /** In a larger scenario, most steps have nothing to do with the failure. */
 export const isSmall = (scenario: Scenario): boolean =>
@@ -121,6 +121,18 @@ function stepsOfScenario({
   return steps.filter((step) => !reads.includes(step) && (isInConflict(step) || !servesRead(step)));
 }
 
+/** Returns whether an exchange with the clients' machine serves an operation, and not a poll by linlab. */
+function servesOperation(step: RecordedStep, { recording, outcome }: RecordedRun): boolean {
+  const { arrivedMs = Infinity } = step.reply ?? step;
+  const isSame = ({ label, text }: RecordedStep): boolean =>
+    label === step.label && text === step.text;
+  return (
+    outcome.history.some(({ type, time }) => type === 'ok' && Math.abs(time - arrivedMs) < 0.01) &&
+    // linlab asks for the leader before the clients start, and later polls are equal.
+    !recording.steps.some((other) => other.atMs < 0 && isSame(other))
+  );
+}
+
 /** Follows values through similar runs, which together reveal the routine steps. */
 export class Trail {
   readonly values: readonly string[];
@@ -194,14 +206,20 @@ export class Trail {
       (step.atMs < this.#firstMs &&
         others.some((value) => indexOfValue(`${step.label} ${step.text}`, value) >= 0));
     const kept = new Set(
-      steps.filter((step) => step.node === CLIENTS || this.carries(step) || !isUnrelated(step)),
+      steps.filter(
+        (step) =>
+          this.carries(step) ||
+          ([step.node, step.peer].includes(CLIENTS)
+            ? servesOperation(step, run)
+            : !isUnrelated(step)),
+      ),
     );
     const carriers = new Set(steps.filter((step) => this.carries(step)).map(this.#shapeOf));
     const latest = new Map<string, RecordedStep>();
     for (const step of steps.filter(({ kind }) => kind === 'request' || kind === 'local')) {
       const pair = [latest.get(step.node) ?? step, step] as const;
       latest.set(step.node, step);
-      if (this.#originOf(pair[0]) === this.#originOf(step)) continue;
+      if (step.node === CLIENTS || this.#originOf(pair[0]) === this.#originOf(step)) continue;
       if (step.atMs - pair[0].atMs > NEIGHBOR_MS || !pair.some((each) => this.carries(each)))
         continue;
       for (const each of pair) if (!carriers.has(this.#shapeOf(each))) kept.add(each);

@@ -52,6 +52,7 @@ export async function findWindow(
       .map(identityOf),
   );
   const start = anchors.findLastIndex((step) => done.has(identityOf(step)));
+  let hasRecurred = period.point !== undefined;
   const failsAfter = async (position: number): Promise<boolean | null> => {
     const moved = await run(withAnchor(scenario, period, anchors[position], passing.outcome));
     if (moved === null) return null;
@@ -61,14 +62,17 @@ export async function findWindow(
     const { fromMs = scenario.faults[period.fault]?.kind === 'client-link' ? atMs : Infinity } =
       moved.outcome.faultPeriods.find(({ fault }) => fault === period.fault) ?? {};
     if (Math.abs(fromMs - atMs) > 2) return null;
-    return (
-      moved.judgement.verdict === 'violation' || (isPass(moved.judgement.verdict) ? false : null)
-    );
+    if (moved.judgement.verdict !== 'violation')
+      return isPass(moved.judgement.verdict) ? false : null;
+    hasRecurred = true;
+    return true;
   };
   const later = await findEdge(anchors.length - 1 - start, (distance) =>
     failsAfter(start + distance),
   );
   const earlier = await findEdge(start + 1, (distance) => failsAfter(start - distance));
+  // If every move ends the failure, it depends on chance, and the passes show no limit.
+  if (!hasRecurred && (start < 0 || (await failsAfter(start)) !== true)) return null;
   const [after, before] = [
     earlier === null ? -1 : start - earlier + 1,
     later === null ? -1 : start + later,

@@ -3,14 +3,14 @@
 import { escapeInvisible } from '../../base/escape-invisible.ts';
 import { formatTime } from '../../base/numbers.ts';
 import type { Cause, CauseStep, FaultWindow } from '../run/cause.ts';
-import { splitPlace } from '../run/cause.ts';
+import { nameFault, splitPlace } from '../run/cause.ts';
 import type { RunEvent } from './events.ts';
 import type { NarratedRun } from './narrator.ts';
 import { describeFault, describeNoise } from './descriptions.ts';
 import { faultEvents } from './untraced.ts';
 
 const CODE_MAX = 76;
-const FAULTS_MAX = 3;
+const FAULTS_MAX = 6;
 
 function quote(text: string): string {
   const short = text.length > CODE_MAX ? `${text.slice(0, CODE_MAX)}…` : text;
@@ -55,21 +55,19 @@ export function stepEvents({ cause }: NarratedRun): RunEvent[] {
   }));
 }
 
-function describeWindow(
-  { scenario: { faults } }: NarratedRun,
-  cause: Cause,
-  window: FaultWindow,
-): string {
+function describeWindow(record: NarratedRun, cause: Cause, window: FaultWindow): string {
   const limits = (['after', 'before'] as const).flatMap((side) => {
     const step = window[side];
     if (step === undefined) return [];
     const name = quote(step.text).replace(/^(`+ ?)(reply to )/, '$2$1');
     return `${side} ${step.node}'s ${name}${locate(cause, step)}`;
   });
-  return `the ${faults.length > 1 ? `${String(faults[window.fault]?.kind)} ` : ''}fault must start ${limits.join(' and ')}`;
+  const { scenario } = record;
+  const name = scenario.faults.length > 1 ? nameFault(scenario, record, window.fault) : 'fault';
+  return `the ${name} must start ${limits.join(' and ')}`;
 }
 
-function describeFaults(record: NarratedRun): string {
+function describeFaults(record: NarratedRun): string[] {
   const { scenario, plugin, trace } = record;
   const faults =
     trace === null
@@ -77,8 +75,8 @@ function describeFaults(record: NarratedRun): string {
       : scenario.faults.map((fault) => describeFault(plugin, fault));
   const more = faults.length > FAULTS_MAX ? [`and ${String(faults.length - FAULTS_MAX)} more`] : [];
   if (faults.length > 0 || record.cause === undefined)
-    return [...faults.slice(0, FAULTS_MAX), ...more].join('; ');
-  return scenario.noise === null ? 'none' : `none, but ${describeNoise(scenario.noise, false)}`;
+    return [...faults.slice(0, FAULTS_MAX), ...more];
+  return [scenario.noise === null ? 'none' : `none, but ${describeNoise(scenario.noise, false)}`];
 }
 
 type Evidence = readonly [label: string, text: string];
@@ -107,14 +105,15 @@ function describeComparison(cause: Cause): Evidence[] {
   ];
 }
 
-/** Returns at most six labeled facts about a failure. The first one names its faults. */
+/** Returns labeled facts about a failure. The first ones name its faults. */
 export function evidenceOf(record: NarratedRun): Evidence[] {
   const { cause, judgement } = record;
   if (judgement.verdict !== 'violation') return [];
-  const facts: Evidence[] = [['Fault', describeFaults(record)]];
+  const facts: Evidence[] = describeFaults(record).map((text) => ['Fault', text]);
   if (cause !== undefined) {
-    const windows = cause.windows.map((window) => describeWindow(record, cause, window));
-    facts.push(['Window', windows.join(', and ')], ...describeComparison(cause));
+    for (const window of cause.windows)
+      facts.push(['Window', describeWindow(record, cause, window)]);
+    facts.push(...describeComparison(cause));
   }
   return facts.flatMap(([label, text]) => (text === '' ? [] : [[label, escapeInvisible(text)]]));
 }

@@ -131,11 +131,17 @@ function formatRetries(
   return `${text} (${formatCount(attempts.length, 'attempt')} until ${formatTime(last.atMs)})`;
 }
 
-function describeRepeats({ history }: NarratedRun, repeats: readonly RunOperation[]): string {
+function describeRepeats(
+  { history }: NarratedRun,
+  first: RunOperation,
+  repeats: readonly RunOperation[],
+): string {
   const untilMs = history[repeats.at(-1)?.completeIndex ?? -1]?.time;
-  return untilMs === undefined
-    ? ''
-    : ` (repeated ${String(repeats.length)} times until ${formatTime(untilMs)})`;
+  if (untilMs === undefined) return '';
+  const [count, until] = [String(repeats.length), formatTime(untilMs)];
+  return repeats.every(({ input }) => JSON.stringify(input) === JSON.stringify(first.input))
+    ? ` (repeated ${count} times until ${until})`
+    : ` (${count} more with other arguments end in the same way until ${until})`;
 }
 
 function groupRetries(events: readonly RunEvent[]): Map<RunOperation, Retry[]> {
@@ -216,7 +222,9 @@ export function formatEventLines(
     if (event.kind === 'other') return { ...event, when, text, isImportant: true };
     const isCore = core.has(event.operation);
     const isEnd = event.kind === 'end' || end !== null;
-    const suffix = isEnd ? describeRepeats(record, repeats.get(event.operation) ?? []) : '';
+    const suffix = isEnd
+      ? describeRepeats(record, event.operation, repeats.get(event.operation) ?? [])
+      : '';
     return {
       when,
       text: text + suffix,

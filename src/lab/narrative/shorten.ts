@@ -10,6 +10,26 @@ function collapseGap(lines: readonly Line[]): Line[] {
   return [{ when: '', text, isImportant: false, isFailure: false }];
 }
 
+/** Collapses the ordinary operations before the first line that `isRelevant` accepts. */
+export function skipPrelude(lines: readonly Line[], isRelevant: (line: Line) => boolean): Line[] {
+  const start = Math.max(0, lines.findIndex(isRelevant));
+  return keepLines(lines, (line, index) => index >= start || line.isImportant);
+}
+
+function keepLines(lines: readonly Line[], isKept: (line: Line, index: number) => boolean): Line[] {
+  const result: Line[] = [];
+  let omitted: Line[] = [];
+  lines.forEach((line, index) => {
+    if (!isKept(line, index)) {
+      omitted.push(line);
+      return;
+    }
+    result.push(...collapseGap(omitted), line);
+    omitted = [];
+  });
+  return [...result, ...collapseGap(omitted)];
+}
+
 /**
  * If more lines than this follow the failure, they are all omitted, because later events cannot
  * explain it.
@@ -34,17 +54,7 @@ export function shortenNarrative(lines: readonly Line[], max: number): Line[] {
       );
     });
   const kept = new Set(ranked.slice(0, max).map(({ index }) => index));
-  const result: Line[] = [];
-  let omitted: Line[] = [];
-  candidates.forEach((line, index) => {
-    if (!kept.has(index)) {
-      omitted.push(line);
-      return;
-    }
-    result.push(...collapseGap(omitted), line);
-    omitted = [];
-  });
-  result.push(...collapseGap(omitted));
+  const result = keepLines(candidates, (_, index) => kept.has(index));
   if (!isTruncated) return result;
   const text = `… ${formatCount(lines.length - candidates.length, 'more line')} after that`;
   return [...result, { when: '', text, isImportant: false, isFailure: false }];

@@ -117,7 +117,7 @@ export async function replayExactly(
     throw errors.at(-1) ?? new HostError('interrupted', 'interrupted before any run completed');
   const exact =
     request.needsCause === true && canExplain(system, first.exact)
-      ? await withCause(running, first.exact, signal)
+      ? await withCause({ system, running, record: first.exact, signal })
       : first.exact;
   const broken = errors.length;
   const verdict =

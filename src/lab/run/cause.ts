@@ -1,5 +1,9 @@
 // The evidence that relates a failure to the user's code. A place is a `file:line`.
 
+import { formatTime } from '../../base/numbers.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { RunOutcome } from './outcome.ts';
+
 /** One step of a program, as a report shows it. */
 export interface CauseStep {
   readonly atMs: number;
@@ -24,10 +28,10 @@ export interface FaultWindow {
   readonly before?: CauseStep;
 }
 
-/** The steps of one of two runs, from their first difference on. */
+/** The first steps that only one side of a comparison has. */
 export interface RunDifference {
   readonly steps: readonly CauseStep[];
-  /** The places of the statements that the other run never executed. */
+  /** The places of the statements that only the failure executed, or all nearby passes but not the failure. */
   readonly places: readonly string[];
 }
 
@@ -51,6 +55,19 @@ export interface Cause {
   readonly comparison?: Comparison;
   /** The source text of each place above and of the lines around it. */
   readonly source: Readonly<Record<string, string>>;
+}
+
+/** Returns a name that tells a fault from the others of its run, such as `crash fault of n0 at 83 ms`. */
+export function nameFault(
+  { faults }: Scenario,
+  { faultPeriods = [], nodeNames = [] }: Partial<Pick<RunOutcome, 'faultPeriods' | 'nodeNames'>>,
+  index: number,
+): string {
+  const { kind = '', atMs = 0 } = faults[index] ?? {};
+  if (faults.filter((fault) => fault.kind === kind).length === 1) return `${kind} fault`;
+  const { fromMs = atMs, replica } = faultPeriods.find(({ fault }) => fault === index) ?? {};
+  const node = nodeNames[replica ?? -1];
+  return `${kind} fault${node === undefined ? '' : ` of ${node}`} at ${formatTime(fromMs)}`;
 }
 
 export function splitPlace(place: string): [file: string, line: number] {

@@ -89,6 +89,25 @@ describe('a worker that crashes during an acknowledged job', () => {
     ]);
   });
 
+  it('has no source of a role that cannot crash', async () => {
+    const { cause } = await explain({ ...jobs, nodeFaults: [['partition']] }, scenario);
+    expect(JSON.stringify(cause)).toContain('jobs-worker');
+    expect(JSON.stringify(cause)).not.toContain('jobs-server');
+  });
+
+  it('gives each fault its own line', () => {
+    const twice = {
+      ...record,
+      scenario: { ...scenario, faults: [...scenario.faults, ...scenario.faults] },
+      faultPeriods: [0, 1].map((fault) => ({ fault, fromMs: 30 + fault, toMs: 99, replica: 1 })),
+    };
+    expect(causeLines(twice).slice(0, 3)).toEqual([
+      expect.stringMatching(/^Fault: /),
+      expect.stringMatching(/^Fault: /),
+      expect.stringMatching(/^Window: the crash fault of worker0 at 30 ms must start/),
+    ]);
+  });
+
   it('has the same trace hash while it is recorded', async () => {
     const outcome = await withSystem(jobs, 'sim', (sim) =>
       sim.execute(scenario, { recording: true }),

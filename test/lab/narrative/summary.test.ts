@@ -106,6 +106,11 @@ it('names the append that was duplicated', () => {
   );
 });
 
+it('does not call failed writes of different values a repetition', () => {
+  const writes = ['a', 'b', 'c', 'd'].map((value, nth): Step => ['put', value, 2 * nth, 'info']);
+  expect(narrateRun(recordOf(writes)).join('\n')).toContain('(3 more with other arguments end');
+});
+
 it('shows where a stalled run stopped, and folds the retries of its final readers', () => {
   const retries = Array.from({ length: 300 }, (_, nth): Step => [
     'get',

@@ -88,6 +88,7 @@ export class CodeTracker {
         this.statements.set([filename, index].join(), {
           place,
           atMs: this.#world.nowMs,
+          node: actor.machine.name,
         });
     };
     return function (this: unknown, ...locals: unknown[]) {

@@ -1,0 +1,162 @@
+// Tests that the evidence for a cause claims only what the recorded runs show.
+
+import { describe, expect, it } from 'vitest';
+import { anchorsOf } from '../../../src/lab/cause/anchor.ts';
+import { compareRuns } from '../../../src/lab/cause/compare.ts';
+import { foldRepeats, toRows } from '../../../src/lab/cause/rows.ts';
+import type { RecordedRun } from '../../../src/lab/cause/trail.ts';
+import { Trail } from '../../../src/lab/cause/trail.ts';
+import { findWindow } from '../../../src/lab/cause/window.ts';
+import { skipPrelude } from '../../../src/lab/narrative/shorten.ts';
+import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
+import type { RecordedStep } from '../../../src/lab/run/recording.ts';
+import { CLIENTS } from '../../../src/lab/run/recording.ts';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { scenario } from '../../systems/process/store.ts';
+import { crashAt, scriptedOutcome } from '../shrink/scripted-system.ts';
+
+const message = (atMs: number, text: string, rest: Partial<RecordedStep> = {}): RecordedStep => ({
+  kind: 'message',
+  node: 'n0',
+  peer: 'n1',
+  label: '',
+  text,
+  atMs,
+  order: atMs,
+  arrivedMs: atMs,
+  places: [],
+  point: { call: 'send', stack: [text], nth: 1 },
+  ...rest,
+});
+
+function runOf(
+  steps: readonly RecordedStep[],
+  lines: string[] = [],
+  history: object[] = [],
+): RecordedRun {
+  const statements = new Map(lines.map((place) => [place, { place, atMs: 0, node: 'n0' }]));
+  return {
+    recording: { steps, statements },
+    outcome: { ...EMPTY_OUTCOME, history },
+    judgement: { core: [] },
+  } as never;
+}
+
+const trailOf = (...runs: RecordedRun[]): Trail => new Trail(['1.'], runs);
+
+describe('a comparison', () => {
+  const compare = (
+    failures: [RecordedRun, ...RecordedRun[]],
+    passes: [RecordedRun, ...RecordedRun[]],
+  ) =>
+    compareRuns(trailOf(...failures, ...passes), {
+      failing: failures[0],
+      passing: passes[0],
+      change: '',
+      failures,
+      passes,
+      standIns: [],
+    });
+
+  it('marks a line only if three passes agree on it', () => {
+    const failing = runOf([], ['handler:1', 'bug:1']);
+    const [calm, troubled] = [
+      runOf([], ['commit:1', 'luck:1']),
+      runOf([], ['handler:1', 'commit:1']),
+    ];
+    expect(compare([failing], [calm, calm, troubled])).toMatchObject({
+      failing: { places: ['bug:1'] },
+      passing: { places: ['commit:1'] },
+    });
+    expect(compare([failing], [calm, calm])).toBeNull();
+  });
+
+  it('starts with a step that all failures have and that does not restate the fault', () => {
+    const lost = message(1, 'put 1.', { arrivedMs: undefined });
+    const [chance, bug] = [message(2, 'vote 1.'), message(3, 'ack 1.')];
+    const passing = runOf([]);
+    const comparison = compare(
+      [runOf([lost, chance, bug]), runOf([lost, bug])],
+      [passing, passing, passing],
+    );
+    expect(comparison?.failing.steps).toMatchObject([{ text: 'ack 1.' }]);
+  });
+});
+
+it('rows fold only if their whole messages are equal', () => {
+  const texts = ['prev:10', 'prev:11', 'prev:12', 'prev:13', 'prev:13', 'prev:13'];
+  const rows = foldRepeats(
+    toRows(
+      trailOf(),
+      texts.map((text, nth) => message(nth, text)),
+    ),
+  );
+  expect(rows.map(({ step }) => step.repeats?.times ?? 1)).toEqual([1, 1, 1, 3]);
+});
+
+it('a fault can follow the reply to an operation, but not a poll for the leader', () => {
+  const exchange = (atMs: number, label: string): RecordedStep =>
+    message(atMs, '', {
+      kind: 'request',
+      node: CLIENTS,
+      peer: 'n0',
+      label,
+      reply: message(atMs + 1, ''),
+    });
+  const run = runOf(
+    [
+      exchange(-5, 'GET /leader'),
+      exchange(10, 'GET /state'),
+      exchange(20, 'GET /leader'),
+      exchange(20, 'GET /x'),
+    ],
+    [],
+    [
+      { type: 'invoke', process: 0, time: 20, input: {} },
+      { type: 'ok', process: 0, time: 21 },
+    ],
+  );
+  expect(anchorsOf(trailOf(run), run, { fault: 0, fromMs: 0, toMs: 1 })).toMatchObject([
+    { node: 'n0', text: 'GET /x ' },
+  ]);
+});
+
+it.each([
+  [
+    'has a window if it fails just after the step before it',
+    [10],
+    { after: { atMs: 10 }, before: { atMs: 20 } },
+  ],
+  ['has no window if every move ends the failure', [], null],
+])('a fault %s', async (_, failingMs: number[], window) => {
+  const run = runOf([message(10, 'take 1.'), message(20, 'ack 1.')]);
+  const faults = [{ kind: 'restart', target: 0, atMs: 15, forMs: 1 }] as const;
+  const execute = async (moved: Scenario) => ({
+    outcome: scriptedOutcome(moved, false),
+    judgement: {
+      verdict: failingMs.includes((moved.faults[0] ?? crashAt(0)).atMs) ? 'violation' : 'holds',
+    },
+  });
+  const search = {
+    trail: trailOf(run),
+    scenario: scenario([], faults),
+    failing: run,
+    run: execute as never,
+  };
+  expect({
+    window: await findWindow(search, { fault: 0, fromMs: 15, toMs: 16 }, run),
+  }).toMatchObject({ window });
+});
+
+it('a diagram skips the ordinary operations before the followed value', () => {
+  const lines = ['read', 'read', 'fault', 'value', 'read', 'read'].map((text) => ({
+    when: '',
+    text,
+    isImportant: text === 'fault',
+    isFailure: false,
+  }));
+  expect(skipPrelude(lines, ({ text }) => text === 'value').map(({ text }) => text)).toEqual([
+    '… 2 more lines',
+    ...['fault', 'value', 'read', 'read'],
+  ]);
+});
