@@ -5,6 +5,7 @@ import { pairEvents } from 'linlab/porcupine';
 import type { Fault } from '../faults/fault.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
+import { spanOf } from '../scenario/span.ts';
 import { reduceToConflict } from './conflict.ts';
 import type { Part } from './parts.ts';
 import { partsOf, withParts } from './parts.ts';
@@ -79,8 +80,8 @@ export function excerptOf({ scenario, parts }: Timeline, kept: readonly TimedPar
     freeSinceMs.set(client, toMs);
     const follows = previous?.part.kind === 'operation' && previous.part.client === client;
     const { after, ...planned } = part.planned;
-    if (hasAllOperations || (after === undefined && (!follows || keptSet.has(previous))))
-      return part;
+    const isInPlace = after === undefined && (!follows || keptSet.has(previous));
+    if (hasAllOperations || isInPlace || spanOf(part.planned) !== null) return part;
     // A client stays with the node that answered it last.
     if (follows && sinceMs === undefined && typeof previous.node === 'number')
       firstNodes.set(client, previous.node);
@@ -113,7 +114,10 @@ export function startAtOnce(scenario: Scenario): Scenario {
   if (active.length === 0) return scenario;
   const isMovable = ({ after, atMs }: Fault): boolean => after === undefined && atMs > 0;
   const idleMs = Math.min(
-    ...active.map(({ operations }) => operations[0]?.afterMs ?? 0),
+    // A span is an absolute time, which stays.
+    ...active.map(({ operations }) =>
+      operations.some(spanOf) ? 0 : (operations[0]?.afterMs ?? 0),
+    ),
     ...scenario.faults.filter(isMovable).map(({ atMs }) => atMs - 1),
   );
   const clients = active.map((plan) => ({
