@@ -94,6 +94,7 @@ function markOf(cause: Cause, place: string): readonly [kind: string, note: stri
   const { comparison, windows } = cause;
   if (comparison?.failing.places.includes(place)) return ['only-failure', 'only in the failure'];
   if (comparison?.passing.places.includes(place)) return ['only-pass', 'only in the pass'];
+  if (comparison?.underFault?.includes(place)) return ['injected', 'only under the fault'];
   const [opens, closes] =
     windows
       .map(({ after, before }) => [after?.place === place, before?.place === place])

@@ -17,8 +17,8 @@ const step = z.strictObject({
 });
 
 const difference = z.strictObject({
-  steps: z.array(step).describe('Steps from the first difference on.'),
-  places: z.array(z.string()).describe('First statements that the other run did not execute.'),
+  steps: z.array(step).describe('First steps that the other side lacks.'),
+  places: z.array(z.string()).describe('First statements that the other side did not execute.'),
 });
 
 const window = z.strictObject({
@@ -33,7 +33,18 @@ export const causeSchema = z.strictObject({
   omitted: count('Further steps that did not fit.'),
   windows: z.array(window).describe('Steps between which a fault must start to cause the failure.'),
   comparison: z
-    .exactOptional(z.strictObject({ change: z.string(), failing: difference, passing: difference }))
+    .exactOptional(
+      z.strictObject({
+        change: z.string(),
+        failing: difference,
+        passing: difference,
+        underFault: z
+          .exactOptional(z.array(z.string()))
+          .describe(
+            'First statements that passes executed only if a fault started at another step.',
+          ),
+      }),
+    )
     .describe('Differences from a similar run that passes.'),
   source: z.record(z.string(), z.string()).describe('Source text, by file:line.'),
 });

@@ -85,16 +85,19 @@ export interface ComparedRuns {
   /** The most similar run that passes, and how its scenario differs. */
   readonly passing: RecordedRun;
   readonly change: string;
-  /** All failing and all passing runs, including those two. */
+  /** The nearby runs that fail and those that pass, including these two. */
   readonly failures: readonly RecordedRun[];
   readonly passes: readonly RecordedRun[];
+  /** Further passes, in which a fault starts at another step. */
+  readonly movedPasses: readonly RecordedRun[];
   /** The names of the nodes whose code is of no interest. */
   readonly standIns: readonly string[];
 }
 
 /** Returns null if the runs took the same steps and executed the same statements. */
 export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null {
-  const { failing, passing, change, failures, passes, standIns } = runs;
+  const { failing, passing, change, failures, standIns } = runs;
+  const passes = [...runs.passes, ...runs.movedPasses];
   const healedMs = Math.max(
     0,
     ...failing.outcome.faultPeriods.map(({ fromMs, toMs }) => toMs ?? fromMs),
@@ -124,8 +127,8 @@ export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null
     );
     return [...new Set(places)].slice(0, PLACES_MAX);
   };
-  const countPasses = (key: string): number =>
-    passes.filter(({ recording }) => recording.statements.has(key)).length;
+  const countRuns = (key: string, some: readonly RecordedRun[]): number =>
+    some.filter(({ recording }) => recording.statements.has(key)).length;
   const firstSteps = (rows: readonly Row[]): CauseStep[] =>
     foldRepeats(rows)
       .slice(0, STEPS_MAX)
@@ -153,17 +156,29 @@ export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null
   const sides = {
     failing: {
       steps: firstSteps(unique),
-      places: placesOnlyIn(failing, (key) => countPasses(key) === 0),
+      places: placesOnlyIn(failing, (key) => countRuns(key, passes) === 0),
     },
     passing: {
       steps: firstSteps(instead),
       places: placesOnlyIn(
         passing,
-        (key) => countPasses(key) === passes.length && !failing.recording.statements.has(key),
+        (key) => countRuns(key, passes) === passes.length && !failing.recording.statements.has(key),
       ),
     },
   };
-  return Object.values(sides).some(({ steps, places }) => steps.length + places.length > 0)
-    ? { change, ...sides }
+  // A wrong error handler often runs without harm if the fault comes at another moment.
+  const underFault = placesOnlyIn(
+    failing,
+    (key) =>
+      countRuns(key, failures) === failures.length &&
+      countRuns(key, runs.passes) === 0 &&
+      countRuns(key, runs.movedPasses) > 0,
+  );
+  const facts = [
+    ...Object.values(sides).flatMap(({ steps, places }) => [...steps, ...places]),
+    ...underFault,
+  ];
+  return facts.length > 0
+    ? { change, ...sides, ...(underFault.length > 0 && { underFault }) }
     : null;
 }

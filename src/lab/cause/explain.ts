@@ -185,11 +185,13 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
     );
     if (window !== null) windows.push(window);
   }
+  const movedPasses = experiments.passes.splice(passes.length);
   await findNearbyPasses(experiments, scenario, passes);
   const compared = {
     failing,
     failures: experiments.failures,
     passes: experiments.passes,
+    movedPasses,
     standIns: standInsOf(system, record),
   };
   const [comparison] = passes.flatMap(

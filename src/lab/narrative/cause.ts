@@ -83,7 +83,7 @@ type Evidence = readonly [label: string, text: string];
 
 function describeComparison(cause: Cause): Evidence[] {
   if (cause.comparison === undefined) return [];
-  const { change, failing, passing } = cause.comparison;
+  const { change, failing, passing, underFault = [] } = cause.comparison;
   const steps = (list: readonly CauseStep[]): string =>
     list.map((step) => describeStep(cause, step)).join(', then ');
   const lines = (places: readonly string[]): string =>
@@ -101,6 +101,7 @@ function describeComparison(cause: Cause): Evidence[] {
       change + (passing.steps.length === 0 ? '' : `, and has ${steps(passing.steps)}`),
     ],
     ['Only the failure ran', lines(failing.places)],
+    ['Ran only under the fault', lines(underFault)],
     ['Only the pass ran', lines(passing.places)],
   ];
 }

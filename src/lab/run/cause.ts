@@ -41,6 +41,8 @@ export interface Comparison {
   readonly change: string;
   readonly failing: RunDifference;
   readonly passing: RunDifference;
+  /** The places that all failures executed, and passes only if a fault started at another step. */
+  readonly underFault?: readonly string[];
 }
 
 /** The evidence for the cause of a failure. It has no influence on the verdict. */
@@ -92,6 +94,7 @@ export function placesOf({ steps, windows, comparison }: Omit<Cause, 'source'>):
   const places = [
     ...sides.map((side) => side.steps[0]?.place),
     ...(comparison?.failing.places ?? []),
+    ...(comparison?.underFault ?? []),
     ...windows.flatMap(({ after, before }) => [after?.place, before?.place]),
     ...(comparison?.passing.places ?? []),
     ...[...sides.flatMap((side) => side.steps), ...steps.toReversed()].map(({ place }) => place),

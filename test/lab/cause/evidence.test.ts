@@ -48,6 +48,7 @@ describe('a comparison', () => {
   const compare = (
     failures: [RecordedRun, ...RecordedRun[]],
     passes: [RecordedRun, ...RecordedRun[]],
+    movedPasses: RecordedRun[] = [],
   ) =>
     compareRuns(trailOf(...failures, ...passes), {
       failing: failures[0],
@@ -55,6 +56,7 @@ describe('a comparison', () => {
       change: '',
       failures,
       passes,
+      movedPasses,
       standIns: [],
     });
 
@@ -69,6 +71,14 @@ describe('a comparison', () => {
       passing: { places: ['commit:1'] },
     });
     expect(compare([failing], [calm, calm])).toBeNull();
+  });
+
+  it('sets a line apart if it passes when the fault moves', () => {
+    const [calm, troubled] = [runOf([]), runOf([], ['handler:1'])];
+    expect(compare([troubled], [calm, calm], [troubled])).toMatchObject({
+      failing: { places: [] },
+      underFault: ['handler:1'],
+    });
   });
 
   it('starts with a step that all failures have and that does not restate the fault', () => {
