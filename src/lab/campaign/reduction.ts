@@ -38,7 +38,7 @@ export interface Reduction {
 const REPEAT_RUNS = 10;
 
 /** The limits for repeating a slow failure. Its runs count as identical after `identical` repetitions. */
-const SLOW_REPEAT = { identical: 4, ms: 5000 } as const;
+const SLOW_REPEAT = { identical: 3, ms: 5000 } as const;
 
 /** The time limit for measuring a failure rate. */
 const RATE_MS = 30_000;

@@ -10,7 +10,7 @@ import type { RecordedRun, Trail } from './trail.ts';
 
 const STEPS_MAX = 2;
 const PLACES_MAX = 3;
-/** A difference counts only if it holds against this many passing runs. */
+/** A step or line is the failure's own only if at least this many passing runs lack it. */
 export const PASSES_MIN = 3;
 /** The gap between operations that must not overlap. */
 const APART_MS = 500;
@@ -123,7 +123,12 @@ export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null
   const hasEnoughPasses = passes.length >= PASSES_MIN;
   const placesOnlyIn = (run: RecordedRun, holds: (key: string) => boolean): string[] => {
     const places = [...run.recording.statements].flatMap(([key, { place, atMs, node }]) =>
-      hasEnoughPasses && atMs <= untilMs && !standIns.includes(node) && holds(key) ? place : [],
+      (hasEnoughPasses || run === passing) &&
+      atMs <= untilMs &&
+      !standIns.includes(node) &&
+      holds(key)
+        ? place
+        : [],
     );
     return [...new Set(places)].slice(0, PLACES_MAX);
   };

@@ -6,12 +6,14 @@ import type { Cause, FaultWindow } from '../run/cause.ts';
 import { nameFault, placesAround, placesOf, splitPlace } from '../run/cause.ts';
 import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
+import type { RunOptions } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { Recording, Transfer } from '../run/recording.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { capabilitiesOf, HostError } from '../run/system.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { FailedRun } from '../shrink/state.ts';
 import {
   calmerVariants,
   compareRuns,
@@ -47,7 +49,7 @@ function withoutPlacesOf(nodes: readonly string[], recording: Recording): Record
   return { ...recording, steps };
 }
 
-/** Records variants of a failure within the budget. A run is null if it is over budget or the host fails. */
+/** Runs variants of a failure within the budget. A run is null if it is over budget or the host fails. */
 class Experiments {
   readonly failures: RecordedRun[] = [];
   readonly passes: RecordedRun[] = [];
@@ -58,27 +60,33 @@ class Experiments {
     this.#subject = subject;
   }
 
-  readonly record = async (scenario: Scenario): Promise<RecordedRun | null> => {
-    const { system, running, record, signal } = this.#subject;
+  readonly run = async (
+    scenario: Scenario,
+    options: RunOptions = { callSites: false },
+  ): Promise<FailedRun | null> => {
+    const { running, record, signal } = this.#subject;
     if (this.left.runs-- <= 0 || this.left.steps <= 0 || signal?.aborted) return null;
     const guarantees =
       record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
     try {
-      const outcome = await running.execute(scenario, { recording: true, stepsMax: BUDGET.steps });
+      const outcome = await running.execute(scenario, { ...options, stepsMax: BUDGET.steps });
       this.left.steps -= outcome.steps;
-      if (outcome.recording === undefined) return null;
-      const run = {
-        outcome,
-        judgement: checkRun(outcome, guarantees, sessionMapping(scenario)),
-        recording: withoutPlacesOf(standInsOf(system, record), outcome.recording),
-      };
-      if (isPass(run.judgement.verdict)) this.passes.push(run);
-      else if (run.judgement.signature === record.judgement.signature) this.failures.push(run);
-      return run;
+      return { outcome, judgement: checkRun(outcome, guarantees, sessionMapping(scenario)) };
     } catch (error) {
       if (error instanceof HostError) return null;
       throw error;
     }
+  };
+
+  readonly record = async (scenario: Scenario): Promise<RecordedRun | null> => {
+    const { system, record } = this.#subject;
+    const plain = await this.run(scenario, { recording: true });
+    if (plain?.outcome.recording === undefined) return null;
+    const recording = withoutPlacesOf(standInsOf(system, record), plain.outcome.recording);
+    const run = { ...plain, recording };
+    if (isPass(run.judgement.verdict)) this.passes.push(run);
+    else if (run.judgement.signature === record.judgement.signature) this.failures.push(run);
+    return run;
   };
 }
 
@@ -174,19 +182,20 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
   const passes = await findPasses(experiments, scenario, failing);
   const runs = [failing, ...passes.map(({ run }) => run)];
   const trail = new Trail(valuesOf(failing), runs);
+  // Further recordings are slow, so they are made only if there is a line to verify.
+  const hasOwnLines = [...failing.recording.statements.keys()].some((key) =>
+    passes.every((pass) => !pass.run.recording.statements.has(key)),
+  );
+  const runMoved = hasOwnLines ? experiments.record : experiments.run;
   const windows: FaultWindow[] = [];
   for (const period of failing.outcome.faultPeriods) {
     const pass = passes.find(({ fault }) => fault === period.fault);
     if (pass === undefined || period.point?.firstStart) continue;
-    const window = await findWindow(
-      { trail, scenario, failing, run: experiments.record },
-      period,
-      pass.run,
-    );
+    const window = await findWindow({ trail, scenario, failing, run: runMoved }, period, pass.run);
     if (window !== null) windows.push(window);
   }
   const movedPasses = experiments.passes.splice(passes.length);
-  await findNearbyPasses(experiments, scenario, passes);
+  if (hasOwnLines) await findNearbyPasses(experiments, scenario, passes);
   const compared = {
     failing,
     failures: experiments.failures,

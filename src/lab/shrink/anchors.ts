@@ -4,6 +4,7 @@ import { anchorsOf, withAnchor } from '../cause/anchor.ts';
 import { withoutFault } from '../cause/compare.ts';
 import type { RecordedRun } from '../cause/trail.ts';
 import { Trail, valuesOf } from '../cause/trail.ts';
+import { stopPointOf } from '../faults/fault.ts';
 import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RecordedStep } from '../run/recording.ts';
@@ -62,6 +63,9 @@ export async function removeTimingProps(state: ShrinkState): Promise<boolean> {
     countParts(current) > PARTS_MAX
   )
     return false;
+  // A fault at the first occurrence of a call depends on no other operation.
+  const points = current.faults.map(stopPointOf);
+  if (points.every((point) => point !== undefined && point.nth === undefined)) return false;
   const failing = await record(state, current);
   const period = failing?.outcome.faultPeriods.at(-1);
   if (failing === null || period === undefined) return false;

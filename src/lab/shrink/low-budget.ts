@@ -1,6 +1,7 @@
 // The order of the passes when runs are deterministic but expensive. Removing parts comes first,
-// and all other simplifications share a small allowance.
+// and all other simplifications share a small allowance, unless runs are slow.
 
+import { isSlowRun } from '../run/system.ts';
 import { removeTimingProps } from './anchors.ts';
 import { simplifyCrashes, removePipelining } from './cluster.ts';
 import { focusOnViolation } from './focus.ts';
@@ -21,9 +22,6 @@ import { startAtOnce } from './timeline.ts';
 
 /** A scenario without noise and with at most this many parts needs no thorough search. */
 const SMALL_ENOUGH_PARTS = 3;
-
-/** Runs in real time are too slow to polish a scenario with this few parts. */
-const REAL_TIME_PARTS = 2;
 
 /** The simulated steps for polishing. Unlike time, they are the same on every machine. */
 const POLISH_STEPS = 20_000;
@@ -49,14 +47,17 @@ export async function shrinkOnLowBudget(
   await removeNoise(state);
   await removeByOdds(state);
   await removeNoise(state);
+  const reduced = state.current;
   await simplifyServerFaults(state);
+  // An earlier or shorter fault may need fewer operations.
+  if (state.current !== reduced) await removeByOdds(state);
   while (recordsSteps && (await removeTimingProps(state)));
-  const { traceHash = null, steps = 0 } = (await currentRun(state))?.outcome ?? {};
-  const isSmall = (): boolean => countParts(state.current) <= SMALL_ENOUGH_PARTS;
-  if (traceHash === null && countParts(state.current) <= REAL_TIME_PARTS) return;
   if (state.current.clients.some(({ operations }) => operations.length === 0))
     await tryCandidate(state, startAtOnce(state.current));
-  await withinRuns(state, Math.ceil(POLISH_STEPS / Math.max(1, steps)), async () => {
+  const run = await currentRun(state);
+  if (run === null || isSlowRun(run.outcome)) return;
+  const isSmall = (): boolean => countParts(state.current) <= SMALL_ENOUGH_PARTS;
+  await withinRuns(state, Math.ceil(POLISH_STEPS / Math.max(1, run.outcome.steps)), async () => {
     if (isSmall() && !isBudgetExhausted(state)) await convertToOverrides(state);
     for (const pass of CLEANUP_PASSES) await pass(state);
     if (state.current.noise !== null || !isSmall()) await searchThoroughly();

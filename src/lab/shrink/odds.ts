@@ -46,7 +46,8 @@ function suspectsOf(timeline: Timeline, evidence: readonly number[]): Suspect[] 
     .reverse()
     .map((timed) => {
       const index = indexes.get(timed) ?? 0;
-      const prior = timed.isNamed ? NAMED_ODDS : NEEDED_PER_KIND / counts[timed.part.kind];
+      const namedOdds = counts.operation > 1 ? NAMED_ODDS : Infinity;
+      const prior = timed.isNamed ? namedOdds : NEEDED_PER_KIND / counts[timed.part.kind];
       return { index, odds: prior * (evidence[index] ?? 1) };
     })
     .filter(({ odds }) => odds < NEEDED_ODDS)

@@ -70,7 +70,7 @@ describe('a comparison', () => {
       failing: { places: ['bug:1'] },
       passing: { places: ['commit:1'] },
     });
-    expect(compare([failing], [calm, calm])).toBeNull();
+    expect(compare([failing], [calm, calm])?.failing.places).toEqual([]);
   });
 
   it('sets a line apart if it passes when the fault moves', () => {
