@@ -94,96 +94,93 @@ export interface ComparedRuns {
   readonly standIns: readonly string[];
 }
 
+type Sides<T> = Readonly<Record<'failing' | 'passing', readonly T[]>>;
+
+/** If the other run lost a reply, only the steps after that reply are of interest. */
+function differenceOf(rows: readonly Row[], others: readonly Row[]): Row[] {
+  const unanswered = others.filter(({ step }) =>
+    /^(?:reply lost|no reply)/.test(step.problem ?? ''),
+  );
+  return subtract(rows, others).filter(
+    ({ step }) =>
+      !unanswered.some(({ step: lost }) => lost.atMs === step.atMs && lost.node === step.node),
+  );
+}
+
+const firstSteps = (rows: readonly Row[]): CauseStep[] =>
+  foldRepeats(rows)
+    .slice(0, STEPS_MAX)
+    .map(({ step }) => step);
+
+function compareSteps(trail: Trail, runs: ComparedRuns, untilMs: number): Sides<CauseStep> {
+  // Only a failure has final reads that its verdict names.
+  const findRows = (run: RecordedRun): Row[] =>
+    toRows(trail, trail.stepsOf({ ...run, judgement: runs.passing.judgement })).filter(
+      ({ step, carries }) => carries || step.atMs <= untilMs,
+    );
+  const [failing, passing] = [findRows(runs.failing), findRows(runs.passing)];
+  const failures = runs.failures.map(findRows);
+  const passes = [...runs.passes, ...runs.movedPasses].map(findRows);
+  const countsOf = (key: string, all: readonly Row[][]): number[] =>
+    all.map((rows) => rows.filter((row) => row.key === key).length);
+  const [extra, lacking] = [differenceOf(failing, passing), differenceOf(passing, failing)];
+  // A message that is lost, late or refused only restates the fault.
+  const own = extra.filter(
+    ({ key, step }) =>
+      passes.length >= PASSES_MIN &&
+      step.problem === undefined &&
+      Math.min(...countsOf(key, failures)) > Math.max(...countsOf(key, passes)),
+  );
+  // The failure may have taken all steps of the pass, but later.
+  const { node, atMs = Infinity } = extra[0]?.step ?? {};
+  const next = passing.filter(({ step }) => step.node === node && step.atMs >= atMs);
+  return { failing: firstSteps(own), passing: firstSteps(lacking.length > 0 ? lacking : next) };
+}
+
+function compareLines(
+  runs: ComparedRuns,
+  untilMs: number,
+): Sides<string> & { underFault: string[] } {
+  const { failing, passing, failures, passes, movedPasses, standIns } = runs;
+  const allPasses = [...passes, ...movedPasses];
+  const placesIn = (
+    { recording }: RecordedRun,
+    all: readonly RecordedRun[],
+    none: readonly RecordedRun[],
+  ): string[] => {
+    const places = [...recording.statements].flatMap(([key, { place, atMs, node = '' }]) => {
+      const hasRun = (run: RecordedRun): boolean => run.recording.statements.has(key);
+      const isRelevant = atMs <= untilMs && !standIns.includes(node);
+      return isRelevant && all.every(hasRun) && !none.some(hasRun) ? place : [];
+    });
+    return [...new Set(places)];
+  };
+  const hasEnoughPasses = allPasses.length >= PASSES_MIN;
+  const own = hasEnoughPasses ? placesIn(failing, [], allPasses) : [];
+  // A wrong error handler often runs without harm if the fault comes at another moment.
+  const underFault = hasEnoughPasses ? placesIn(failing, failures, passes) : [];
+  return {
+    failing: own.slice(0, PLACES_MAX),
+    passing: placesIn(passing, allPasses, [failing]).slice(0, PLACES_MAX),
+    underFault: underFault.filter((place) => !own.includes(place)).slice(0, PLACES_MAX),
+  };
+}
+
 /** Returns null if the runs took the same steps and executed the same statements. */
 export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null {
-  const { failing, passing, change, failures, standIns } = runs;
-  const passes = [...runs.passes, ...runs.movedPasses];
+  const { failing, passing, change } = runs;
   const healedMs = Math.max(
     0,
     ...failing.outcome.faultPeriods.map(({ fromMs, toMs }) => toMs ?? fromMs),
   );
   // One run may wait longer for its verdict, and then runs periodic work that has nothing to do with it.
   const untilMs = Math.max(Math.min(endOf(failing), endOf(passing)), healedMs + RECOVERY_MS);
-  // Only a failure has final reads that its verdict names.
-  const findRows = (run: RecordedRun): Row[] =>
-    toRows(trail, trail.stepsOf({ ...run, judgement: passing.judgement })).filter(
-      ({ step, carries }) => carries || step.atMs <= untilMs,
-    );
-  const [failingRows, passingRows] = [findRows(failing), findRows(passing)];
-  const differenceOf = (rows: readonly Row[], others: readonly Row[]): Row[] => {
-    // If the other run lost a reply, only the steps after that reply are of interest.
-    const unanswered = others.filter(({ step }) =>
-      /^(?:reply lost|no reply)/.test(step.problem ?? ''),
-    );
-    return subtract(rows, others).filter(
-      ({ step }) =>
-        !unanswered.some(({ step: lost }) => lost.atMs === step.atMs && lost.node === step.node),
-    );
+  const [steps, places] = [compareSteps(trail, runs, untilMs), compareLines(runs, untilMs)];
+  if ([...Object.values(steps), ...Object.values(places)].flat().length === 0) return null;
+  return {
+    change,
+    failing: { steps: steps.failing, places: places.failing },
+    passing: { steps: steps.passing, places: places.passing },
+    ...(places.underFault.length > 0 && { underFault: places.underFault }),
   };
-  const hasEnoughPasses = passes.length >= PASSES_MIN;
-  const placesOnlyIn = (run: RecordedRun, holds: (key: string) => boolean): string[] => {
-    const places = [...run.recording.statements].flatMap(([key, { place, atMs, node }]) =>
-      (hasEnoughPasses || run === passing) &&
-      atMs <= untilMs &&
-      !standIns.includes(node) &&
-      holds(key)
-        ? place
-        : [],
-    );
-    return [...new Set(places)].slice(0, PLACES_MAX);
-  };
-  const countRuns = (key: string, some: readonly RecordedRun[]): number =>
-    some.filter(({ recording }) => recording.statements.has(key)).length;
-  const firstSteps = (rows: readonly Row[]): CauseStep[] =>
-    foldRepeats(rows)
-      .slice(0, STEPS_MAX)
-      .map(({ step }) => step);
-  const [extra, lacking] = [
-    differenceOf(failingRows, passingRows),
-    differenceOf(passingRows, failingRows),
-  ];
-  const [failureRows, passRows] = [failures.map(findRows), passes.map(findRows)];
-  const countsOf = (key: string, all: readonly Row[][]): number[] =>
-    all.map((rows) => rows.filter((row) => row.key === key).length);
-  // A message that is lost, late or refused only restates the fault.
-  const unique = extra.filter(
-    ({ key, step }) =>
-      hasEnoughPasses &&
-      step.problem === undefined &&
-      Math.min(...countsOf(key, failureRows)) > Math.max(...countsOf(key, passRows)),
-  );
-  // The failure may have taken all steps of the pass, but later.
-  const { node, atMs = Infinity } = extra[0]?.step ?? {};
-  const instead =
-    lacking.length > 0
-      ? lacking
-      : passingRows.filter(({ step }) => step.node === node && step.atMs >= atMs);
-  const sides = {
-    failing: {
-      steps: firstSteps(unique),
-      places: placesOnlyIn(failing, (key) => countRuns(key, passes) === 0),
-    },
-    passing: {
-      steps: firstSteps(instead),
-      places: placesOnlyIn(
-        passing,
-        (key) => countRuns(key, passes) === passes.length && !failing.recording.statements.has(key),
-      ),
-    },
-  };
-  // A wrong error handler often runs without harm if the fault comes at another moment.
-  const underFault = placesOnlyIn(
-    failing,
-    (key) =>
-      countRuns(key, failures) === failures.length &&
-      countRuns(key, runs.passes) === 0 &&
-      countRuns(key, runs.movedPasses) > 0,
-  );
-  const facts = [
-    ...Object.values(sides).flatMap(({ steps, places }) => [...steps, ...places]),
-    ...underFault,
-  ];
-  return facts.length > 0
-    ? { change, ...sides, ...(underFault.length > 0 && { underFault }) }
-    : null;
 }

@@ -38,8 +38,8 @@ export interface RecordedStep extends Transfer {
 export interface ExecutedStatement {
   readonly place: string;
   readonly atMs: number;
-  /** The name of the node. */
-  readonly node: string;
+  /** The name of the node, if the host reports it. */
+  readonly node?: string;
 }
 
 /** The steps of a run. The clients start at time 0, so the first start has negative times. */
