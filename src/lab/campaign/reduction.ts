@@ -102,14 +102,17 @@ function repeatSlowly(failure: Failure, scenario: Scenario, run: RunOutcome): Pr
     run.failures.length === 0 &&
     !run.complaint &&
     !run.isCutShort;
-  // One repetition of a fast run is worth exceeding the time limit.
-  const isLate = (ms: number): boolean =>
-    !ignoresTime && (ms > SLOW_REPEAT.ms || (isOutOfTime(failure) && isSlowRun(run)));
+  // One repetition is worth exceeding the time limit, because it makes the finding replayable.
+  const runsMin = run.traceHash === null || run.isCutShort || failure.signal.aborted ? 0 : 1;
+  const isLate = (runs: number, ms: number): boolean =>
+    !ignoresTime &&
+    runs >= runsMin &&
+    (ms > SLOW_REPEAT.ms || (isOutOfTime(failure) && isSlowRun(run)));
   return repeat(
     failure,
     scenario,
     ({ parting }, runs, ms) =>
-      runs >= (parting === null ? SLOW_REPEAT.identical : REPEAT_RUNS) || isLate(ms),
+      runs >= (parting === null ? SLOW_REPEAT.identical : REPEAT_RUNS) || isLate(runs, ms),
     run,
   );
 }
