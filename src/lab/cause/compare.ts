@@ -1,6 +1,6 @@
 // Compares a failure with the most similar run that passes.
 
-import type { Comparison } from '../run/cause.ts';
+import type { CauseStep, Comparison } from '../run/cause.ts';
 import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { spansOf } from '../shrink/times.ts';
@@ -10,6 +10,8 @@ import type { RecordedRun, Trail } from './trail.ts';
 
 const STEPS_MAX = 2;
 const PLACES_MAX = 3;
+/** A step or line is the failure's own only if at least this many passing runs lack it. */
+export const PASSES_MIN = 3;
 /** The gap between operations that must not overlap. */
 const APART_MS = 500;
 /** Recovery continues for about this long after a fault has ended. */
@@ -21,13 +23,9 @@ export interface Variant {
 }
 
 /** A brief idle period postpones the final reads as the fault did, so that they do not shift the steps. */
-export function withoutFault(scenario: Scenario, { fault: index, fromMs }: FaultPeriod): Variant {
-  const { faults } = scenario;
-  const kind = faults[index]?.kind ?? '';
-  const isOnly = faults.filter((fault) => fault.kind === kind).length === 1;
-  const change = isOnly ? `without the ${kind} fault` : `without fault ${String(index + 1)}`;
+export function withoutFault(scenario: Scenario, { fault: index, fromMs }: FaultPeriod): Scenario {
   const idle = { kind: 'idle', atMs: Math.ceil(fromMs) + APART_MS, forMs: 1 } as const;
-  return { change, scenario: { ...scenario, faults: faults.with(index, idle) } };
+  return { ...scenario, faults: scenario.faults.with(index, idle) };
 }
 
 /** Returns the variants for a failure that needs no particular fault, the most similar first. */
@@ -57,6 +55,18 @@ export function calmerVariants(scenario: Scenario, outcome: RunOutcome): Variant
   ];
 }
 
+/** Returns scenarios that keep all faults and yet may pass: with other seeds, or with one fault very brief. */
+export function nearbyScenarios(scenario: Scenario): Scenario[] {
+  const { faults, seed } = scenario;
+  return [
+    ...faults.map((fault, index) => ({
+      ...scenario,
+      faults: faults.with(index, { ...fault, forMs: 1 }),
+    })),
+    ...[1, 2].map((offset) => ({ ...scenario, seed: seed + offset })),
+  ].reverse();
+}
+
 /** Removes one equal row for each of `others`, so that a mere change of order is no difference. */
 function subtract(rows: readonly Row[], others: readonly Row[]): Row[] {
   const counts = new Map<string, number>();
@@ -70,56 +80,107 @@ function subtract(rows: readonly Row[], others: readonly Row[]): Row[] {
 
 const endOf = ({ recording }: RecordedRun): number => recording.steps.at(-1)?.atMs ?? 0;
 
+export interface ComparedRuns {
+  readonly failing: RecordedRun;
+  /** The most similar run that passes, and how its scenario differs. */
+  readonly passing: RecordedRun;
+  readonly change: string;
+  /** The nearby runs that fail and those that pass, including these two. */
+  readonly failures: readonly RecordedRun[];
+  readonly passes: readonly RecordedRun[];
+  /** Further passes, in which a fault starts at another step. */
+  readonly movedPasses: readonly RecordedRun[];
+  /** The names of the nodes whose code is of no interest. */
+  readonly standIns: readonly string[];
+}
+
+type Sides<T> = Readonly<Record<'failing' | 'passing', readonly T[]>>;
+
+/** If the other run lost a reply, only the steps after that reply are of interest. */
+function differenceOf(rows: readonly Row[], others: readonly Row[]): Row[] {
+  const unanswered = others.filter(({ step }) =>
+    /^(?:reply lost|no reply)/.test(step.problem ?? ''),
+  );
+  return subtract(rows, others).filter(
+    ({ step }) =>
+      !unanswered.some(({ step: lost }) => lost.atMs === step.atMs && lost.node === step.node),
+  );
+}
+
+const firstSteps = (rows: readonly Row[]): CauseStep[] =>
+  foldRepeats(rows)
+    .slice(0, STEPS_MAX)
+    .map(({ step }) => step);
+
+function compareSteps(trail: Trail, runs: ComparedRuns, untilMs: number): Sides<CauseStep> {
+  // Only a failure has final reads that its verdict names.
+  const findRows = (run: RecordedRun): Row[] =>
+    toRows(trail, trail.stepsOf({ ...run, judgement: runs.passing.judgement })).filter(
+      ({ step, carries }) => carries || step.atMs <= untilMs,
+    );
+  const [failing, passing] = [findRows(runs.failing), findRows(runs.passing)];
+  const failures = runs.failures.map(findRows);
+  const passes = [...runs.passes, ...runs.movedPasses].map(findRows);
+  const countsOf = (key: string, all: readonly Row[][]): number[] =>
+    all.map((rows) => rows.filter((row) => row.key === key).length);
+  const [extra, lacking] = [differenceOf(failing, passing), differenceOf(passing, failing)];
+  // A message that is lost, late or refused only restates the fault.
+  const own = extra.filter(
+    ({ key, step }) =>
+      passes.length >= PASSES_MIN &&
+      step.problem === undefined &&
+      Math.min(...countsOf(key, failures)) > Math.max(...countsOf(key, passes)),
+  );
+  // The failure may have taken all steps of the pass, but later.
+  const { node, atMs = Infinity } = extra[0]?.step ?? {};
+  const next = passing.filter(({ step }) => step.node === node && step.atMs >= atMs);
+  return { failing: firstSteps(own), passing: firstSteps(lacking.length > 0 ? lacking : next) };
+}
+
+function compareLines(
+  runs: ComparedRuns,
+  untilMs: number,
+): Sides<string> & { underFault: string[] } {
+  const { failing, passing, failures, passes, movedPasses, standIns } = runs;
+  const allPasses = [...passes, ...movedPasses];
+  const placesIn = (
+    { recording }: RecordedRun,
+    all: readonly RecordedRun[],
+    none: readonly RecordedRun[],
+  ): string[] => {
+    const places = [...recording.statements].flatMap(([key, { place, atMs, node = '' }]) => {
+      const hasRun = (run: RecordedRun): boolean => run.recording.statements.has(key);
+      const isRelevant = atMs <= untilMs && !standIns.includes(node);
+      return isRelevant && all.every(hasRun) && !none.some(hasRun) ? place : [];
+    });
+    return [...new Set(places)];
+  };
+  const hasEnoughPasses = allPasses.length >= PASSES_MIN;
+  const own = hasEnoughPasses ? placesIn(failing, [], allPasses) : [];
+  // A wrong error handler often runs without harm if the fault comes at another moment.
+  const underFault = hasEnoughPasses ? placesIn(failing, failures, passes) : [];
+  return {
+    failing: own.slice(0, PLACES_MAX),
+    passing: placesIn(passing, allPasses, [failing]).slice(0, PLACES_MAX),
+    underFault: underFault.filter((place) => !own.includes(place)).slice(0, PLACES_MAX),
+  };
+}
+
 /** Returns null if the runs took the same steps and executed the same statements. */
-export function compareRuns(
-  trail: Trail,
-  failing: RecordedRun,
-  passing: RecordedRun,
-  change: string,
-): Comparison | null {
+export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null {
+  const { failing, passing, change } = runs;
   const healedMs = Math.max(
     0,
     ...failing.outcome.faultPeriods.map(({ fromMs, toMs }) => toMs ?? fromMs),
   );
   // One run may wait longer for its verdict, and then runs periodic work that has nothing to do with it.
   const untilMs = Math.max(Math.min(endOf(failing), endOf(passing)), healedMs + RECOVERY_MS);
-  // Only a failure has final reads that its verdict names.
-  const findRows = (run: RecordedRun): Row[] =>
-    toRows(trail, trail.stepsOf({ ...run, judgement: passing.judgement })).filter(
-      ({ step, carries }) => carries || step.atMs <= untilMs,
-    );
-  const [failingRows, passingRows] = [findRows(failing), findRows(passing)];
-  const rowsOf = (run: RecordedRun): Row[] => (run === failing ? failingRows : passingRows);
-  const differenceOf = (run: RecordedRun, other: RecordedRun): Comparison['failing'] => {
-    const places = [...run.recording.statements].flatMap(([key, { place, atMs }]) =>
-      other.recording.statements.has(key) || atMs > untilMs ? [] : place,
-    );
-    // If the other run lost a reply, only the steps after that reply are of interest.
-    const unanswered = rowsOf(other).filter(({ step }) =>
-      /^(?:reply lost|no reply)/.test(step.problem ?? ''),
-    );
-    const rows = foldRepeats(subtract(rowsOf(run), rowsOf(other))).filter(
-      ({ step }) =>
-        !unanswered.some(({ step: lost }) => lost.atMs === step.atMs && lost.node === step.node),
-    );
-    return {
-      steps: rows.slice(0, STEPS_MAX).map(({ step }) => step),
-      places: [...new Set(places)].slice(0, PLACES_MAX),
-    };
+  const [steps, places] = [compareSteps(trail, runs, untilMs), compareLines(runs, untilMs)];
+  if ([...Object.values(steps), ...Object.values(places)].flat().length === 0) return null;
+  return {
+    change,
+    failing: { steps: steps.failing, places: places.failing },
+    passing: { steps: steps.passing, places: places.passing },
+    ...(places.underFault.length > 0 && { underFault: places.underFault }),
   };
-  const sides = {
-    failing: differenceOf(failing, passing),
-    passing: differenceOf(passing, failing),
-  };
-  const [first] = sides.failing.steps;
-  // The failure may have taken all steps of the pass, but later.
-  if (first !== undefined && sides.passing.steps.length === 0) {
-    const next = rowsOf(passing)
-      .map(({ step }) => step)
-      .filter(({ node, atMs }) => node === first.node && atMs >= first.atMs);
-    sides.passing = { ...sides.passing, steps: next.slice(0, STEPS_MAX) };
-  }
-  return Object.values(sides).some(({ steps, places }) => steps.length + places.length > 0)
-    ? { change, ...sides }
-    : null;
 }

@@ -1,18 +1,26 @@
 // Collects the evidence for the cause of a failure, by running its scenario again with small changes.
 
+import { CRASH_KINDS } from '../faults/fault.ts';
 import { isPass } from '../replay/search.ts';
 import type { Cause, FaultWindow } from '../run/cause.ts';
-import { placesAround, placesOf, splitPlace } from '../run/cause.ts';
+import { nameFault, placesAround, placesOf, splitPlace } from '../run/cause.ts';
 import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunOptions } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
+import type { Recording, Transfer } from '../run/recording.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { capabilitiesOf, HostError } from '../run/system.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { FailedRun } from '../shrink/state.ts';
-import { calmerVariants, compareRuns, withoutFault } from './compare.ts';
+import {
+  calmerVariants,
+  compareRuns,
+  nearbyScenarios,
+  PASSES_MIN,
+  withoutFault,
+} from './compare.ts';
 import { foldRepeats, limitRows, toRows } from './rows.ts';
 import type { RecordedRun } from './trail.ts';
 import { isSmall, Trail, valuesOf } from './trail.ts';
@@ -20,29 +28,49 @@ import { findWindow } from './window.ts';
 
 /** No further run starts after this many runs or simulated steps. Unlike time, they are the same on every machine. */
 const BUDGET = { runs: 20, steps: 300_000 } as const;
+/** The further runs that may look for more passes. */
+const NEARBY_RUNS = 6;
 const SOURCE_LINE_MAX = 240;
+
+/** A role that cannot crash stands in for an outside service, so the mistake is not in its code. */
+const standInsOf = (
+  { nodeFaults = [] }: SystemUnderTest,
+  { nodeNames = [] }: RunRecord,
+): string[] =>
+  nodeNames.filter((_, node) => nodeFaults[node]?.every((kind) => !CRASH_KINDS.includes(kind)));
+
+function withoutPlacesOf(nodes: readonly string[], recording: Recording): Recording {
+  const hide = <T extends Transfer>(transfer: T): T =>
+    nodes.includes(transfer.node) ? { ...transfer, places: [] } : transfer;
+  const steps = recording.steps.map((step) => ({
+    ...hide(step),
+    ...(step.reply && { reply: hide(step.reply) }),
+  }));
+  return { ...recording, steps };
+}
 
 /** Runs variants of a failure within the budget. A run is null if it is over budget or the host fails. */
 class Experiments {
-  readonly #running: RunningSystem;
-  readonly #record: RunRecord;
-  readonly #signal: AbortSignal | undefined;
-  readonly #left: Record<keyof typeof BUDGET, number> = { ...BUDGET };
+  readonly failures: RecordedRun[] = [];
+  readonly passes: RecordedRun[] = [];
+  readonly left: Record<keyof typeof BUDGET, number> = { ...BUDGET };
+  readonly #subject: Subject;
 
-  constructor(running: RunningSystem, record: RunRecord, signal: AbortSignal | undefined) {
-    [this.#running, this.#record, this.#signal] = [running, record, signal];
+  constructor(subject: Subject) {
+    this.#subject = subject;
   }
 
   readonly run = async (
     scenario: Scenario,
     options: RunOptions = { callSites: false },
   ): Promise<FailedRun | null> => {
-    if (this.#left.runs-- <= 0 || this.#left.steps <= 0 || this.#signal?.aborted) return null;
+    const { running, record, signal } = this.#subject;
+    if (this.left.runs-- <= 0 || this.left.steps <= 0 || signal?.aborted) return null;
     const guarantees =
-      this.#record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
+      record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
     try {
-      const outcome = await this.#running.execute(scenario, { ...options, stepsMax: BUDGET.steps });
-      this.#left.steps -= outcome.steps;
+      const outcome = await running.execute(scenario, { ...options, stepsMax: BUDGET.steps });
+      this.left.steps -= outcome.steps;
       return { outcome, judgement: checkRun(outcome, guarantees, sessionMapping(scenario)) };
     } catch (error) {
       if (error instanceof HostError) return null;
@@ -50,14 +78,28 @@ class Experiments {
     }
   };
 
-  async record(scenario: Scenario): Promise<RecordedRun | null> {
-    const run = await this.run(scenario, { recording: true });
-    return run?.outcome.recording ? { ...run, recording: run.outcome.recording } : null;
-  }
+  readonly record = async (scenario: Scenario): Promise<RecordedRun | null> => {
+    const { system, record } = this.#subject;
+    const plain = await this.run(scenario, { recording: true });
+    if (plain?.outcome.recording === undefined) return null;
+    const recording = withoutPlacesOf(standInsOf(system, record), plain.outcome.recording);
+    const run = { ...plain, recording };
+    if (isPass(run.judgement.verdict)) this.passes.push(run);
+    else if (run.judgement.signature === record.judgement.signature) this.failures.push(run);
+    return run;
+  };
+}
+
+interface Subject {
+  readonly system: SystemUnderTest;
+  readonly running: RunningSystem;
+  readonly record: RunRecord;
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface Pass {
   readonly change: string;
+  readonly scenario: Scenario;
   readonly run: RecordedRun;
   /** The index of the one fault that the run lacks. */
   readonly fault?: number;
@@ -70,7 +112,8 @@ async function findPasses(
 ): Promise<Pass[]> {
   const passes: Pass[] = [];
   const faults = outcome.faultPeriods.map((period) => ({
-    ...withoutFault(scenario, period),
+    change: `without the ${nameFault(scenario, outcome, period.fault)}`,
+    scenario: withoutFault(scenario, period),
     fault: period.fault,
   }));
   for (const variant of [...faults, ...calmerVariants(scenario, outcome)]) {
@@ -79,6 +122,24 @@ async function findPasses(
     if (run !== null && isPass(run.judgement.verdict)) passes.push({ ...variant, run });
   }
   return passes;
+}
+
+/**
+ * Adds passes until there are enough to tell the failure's own code from the usual handling of its
+ * faults. Those that keep all faults are the best witnesses, so two of them are wanted.
+ */
+async function findNearbyPasses(
+  experiments: Experiments,
+  scenario: Scenario,
+  passes: readonly Pass[],
+): Promise<void> {
+  const wanted = Math.max(PASSES_MIN, passes.length + 2);
+  const reseeded = [1, 2].flatMap((offset) =>
+    passes.slice(0, 1).map((pass) => ({ ...pass.scenario, seed: scenario.seed + offset })),
+  );
+  experiments.left.runs = NEARBY_RUNS;
+  for (const variant of [...nearbyScenarios(scenario), ...reseeded])
+    if (passes.length > 0 && experiments.passes.length < wanted) await experiments.record(variant);
 }
 
 function excerptsOf(places: readonly string[], runs: readonly RecordedRun[]): Cause['source'] {
@@ -108,13 +169,10 @@ export const canExplain = (
   isSmall(scenario);
 
 /** Adds `cause` to the record of a failure, unless a recorded run takes a different course. */
-export async function withCause(
-  running: RunningSystem,
-  record: RunRecord,
-  signal?: AbortSignal,
-): Promise<RunRecord> {
+export async function withCause(subject: Subject): Promise<RunRecord> {
+  const { system, record } = subject;
   const { expected: _, ...scenario } = record.scenario;
-  const experiments = new Experiments(running, record, signal);
+  const experiments = new Experiments(subject);
   const failing = await experiments.record(scenario);
   if (
     failing?.judgement.signature !== record.judgement.signature ||
@@ -124,19 +182,29 @@ export async function withCause(
   const passes = await findPasses(experiments, scenario, failing);
   const runs = [failing, ...passes.map(({ run }) => run)];
   const trail = new Trail(valuesOf(failing), runs);
+  // Further recordings are slow, so they are made only if there is a line to verify.
+  const hasOwnLines = [...failing.recording.statements.keys()].some((key) =>
+    passes.every((pass) => !pass.run.recording.statements.has(key)),
+  );
+  const runMoved = hasOwnLines ? experiments.record : experiments.run;
   const windows: FaultWindow[] = [];
   for (const period of failing.outcome.faultPeriods) {
     const pass = passes.find(({ fault }) => fault === period.fault);
     if (pass === undefined || period.point?.firstStart) continue;
-    const window = await findWindow(
-      { trail, scenario, failing, run: experiments.run },
-      period,
-      pass.run,
-    );
+    const window = await findWindow({ trail, scenario, failing, run: runMoved }, period, pass.run);
     if (window !== null) windows.push(window);
   }
+  const movedPasses = experiments.passes.splice(passes.length);
+  if (hasOwnLines) await findNearbyPasses(experiments, scenario, passes);
+  const compared = {
+    failing,
+    failures: experiments.failures,
+    passes: experiments.passes,
+    movedPasses,
+    standIns: standInsOf(system, record),
+  };
   const [comparison] = passes.flatMap(
-    ({ run, change }) => compareRuns(trail, failing, run, change) ?? [],
+    ({ run, change }) => compareRuns(trail, { ...compared, passing: run, change }) ?? [],
   );
   const rows = foldRepeats(toRows(trail, trail.stepsOf(failing)));
   const steps = limitRows(rows);
