@@ -59,7 +59,9 @@ const largestOf = (left: Counts, right: Counts): Counts =>
 export function addReach(left?: Reach, right?: Reach): Reach | undefined {
   if (left === undefined || right === undefined) return left ?? right;
   // The order makes the merged error independent of the order of the cases.
-  const exits = [left, right].flatMap((reach) => Object.entries(reach.exits ?? {})).sort();
+  const exits = [left, right]
+    .flatMap((reach) => Object.entries(reach.exits ?? {}))
+    .sort((a, b) => (String(a) < String(b) ? -1 : 1));
   return {
     ...(exits.length > 0 && { exits: Object.fromEntries(exits) }),
     crashPoints: largestOf(left.crashPoints, right.crashPoints),

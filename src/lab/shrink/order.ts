@@ -42,11 +42,13 @@ export function withRecordedOrder(
 ): Scenario | null {
   if (scenario.clients.some(({ pipeline = 1 }) => pipeline > 1)) return null;
   const spans = spansOf(scenario, withoutProbes(outcome));
+  const answers = outcome.history.filter(({ type }) => type !== 'invoke');
   const startedFaults = outcome.faultPeriods.flatMap(({ fault: index, fromMs, toMs, point }) => {
     const fault = scenario.faults[index];
     if (fault === undefined) return [];
     // A fault with a crash point keeps the time from which it waits for that point.
-    const waitsFromMs = Math.min(fault.atMs, fromMs);
+    const triggerMs = fault.after?.event === 'answers' ? answers[fault.after.nth - 1]?.time : 0;
+    const waitsFromMs = Math.min((triggerMs ?? 0) + fault.atMs, fromMs);
     if (point !== undefined)
       return [{ fault, fromMs: waitsFromMs, toMs: waitsFromMs + fault.forMs }];
     // The recorded period includes the node's recovery time, so cap it at the planned duration.

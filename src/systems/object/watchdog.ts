@@ -7,18 +7,8 @@ import process from 'node:process';
 import timers from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, Worker } from 'node:worker_threads';
+import { BUSY_MS_MAX, LONG_BUSY_MS_MAX, REPEAT_BUSY_MS_MAX } from '../shared/busy-limits.ts';
 
-/**
- * Code that uses this much CPU time without yielding to the event loop is treated as an infinite
- * loop.
- */
-const BUSY_MS_MAX = 2_000;
-/** The limit while a program initializes, runs WebAssembly or makes many system calls. */
-const LONG_BUSY_MS_MAX = 60_000;
-/** A lower CPU time limit for functions that have already been stopped once. */
-const REPEAT_BUSY_MS_MAX = 300;
-/** A finding names the limits, because a long computation reaches them too. */
-export const BUSY_LIMIT_NOTE = `; linlab stops code that computes for ${String(BUSY_MS_MAX)} ms without yielding, or for ${String(REPEAT_BUSY_MS_MAX)} ms if it was stopped before`;
 const HEARTBEAT_INTERVAL_MS = 50;
 
 /**

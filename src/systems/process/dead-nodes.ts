@@ -7,7 +7,7 @@ import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { MS_MAX } from '../../lab/scenario/schema-parts.ts';
-import { BUSY_LIMIT_NOTE } from '../object/watchdog.ts';
+import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
 import type { Supervisor } from './supervisor.ts';
 import { ENDLESS_LOOP } from './supervisor.ts';
 

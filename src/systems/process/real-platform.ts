@@ -42,8 +42,7 @@ export async function openRealPlatform(
       throw error;
     },
   );
-  const [tags, clocks] = [[] as number[], [] as (Clock | null)[]];
-  const watchers: RealCalls[] = [];
+  const [tags, clocks, watchers] = [[] as number[], [] as (Clock | null)[], [] as RealCalls[]];
   return {
     ports: claimed.ports,
     disks,

@@ -1,7 +1,6 @@
 // Executes one scenario on a running cluster, and then checks that the cluster has recovered.
 
 import { CRASH_KINDS } from '../../lab/faults/fault.ts';
-import { mergeActivities } from '../../lab/run/activity.ts';
 import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
 import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
@@ -16,10 +15,9 @@ import { Triggers } from '../shared/triggers.ts';
 import { ProcessClients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import { Connections } from './connections.ts';
-import { hasFiles } from './data-directory.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
-import { exitFailures } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
+import { describeNodes, describeRun } from './describe-run.ts';
 import { FaultInjector, requireSupportedFaults } from './faults.ts';
 import { ClusterObserver } from './observer.ts';
 import type { Supervisor } from './supervisor.ts';
@@ -184,41 +182,6 @@ function livenessFailure(
   return { kind: 'liveness', atMs, detail };
 }
 
-function describeNodes(
-  cluster: Cluster,
-  supervisors: readonly Supervisor[] = [],
-): Pick<RunOutcome, 'nodeNames' | 'activity'> {
-  const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
-  const activities = nodes.map(({ calls }, index) => calls.activity(index));
-  if (nodes.some(({ database }) => database !== undefined))
-    activities.push({
-      calls: [],
-      timers: [],
-      unobserved: ['the loss of data that a database has committed'],
-    });
-  // The simulator notices such writes itself.
-  else if (
-    !cluster.isSimulated &&
-    cluster.disks !== null &&
-    !nodes.some(({ dir }) => hasFiles(dir))
-  )
-    activities.push({
-      calls: [],
-      timers: [],
-      unobserved: ["disk faults for files outside the node's `dir`"],
-    });
-  const exits = supervisors.flatMap((supervisor, index) =>
-    supervisor.exits.map(
-      ({ reason, error }) => [`${cluster.nodeAt(index).name} exited ${reason}`, error] as const,
-    ),
-  );
-  const activity = {
-    ...mergeActivities(activities),
-    ...(exits.length > 0 && { exits: Object.fromEntries(exits) }),
-  };
-  return { nodeNames: nodes.map(({ name }) => name), activity };
-}
-
 /** A run in progress, for a host that may end it early. */
 export interface StartedRun {
   readonly driver: ClientDriver;
@@ -278,12 +241,6 @@ export async function runScenario(
     sequencer,
     triggers,
   );
-  const { supervisors } = faults.effects;
-  const exits = (): ReturnType<typeof exitFailures> =>
-    exitFailures(
-      cluster.nodes.map((_, index) => cluster.nodeAt(index).name),
-      supervisors,
-    );
   const clients = new ProcessClients({
     ...target,
     sequencer,
@@ -300,29 +257,12 @@ export async function runScenario(
   const leftMs = (): number => healedMs + waitMsMax - clock.nowMs();
   const phases = finalPhasesFor(target, scenario, { driver, nowMs: clock.nowMs, leftMs }, faults);
   const outcomeSoFar = (): ServerOutcome => ({
-    ...exits(),
-    history: driver.history as unknown as RunOutcome['history'],
-    failures: [
-      ...exits().failures,
-      ...(observer.monitor.failure === null ? [] : [observer.monitor.failure]),
-    ],
-    ...observer.outcome(),
+    ...describeRun(cluster, driver, observer, faults, clock),
     ...phases.settling?.outcome,
     ...phases.rules?.outcome,
     ...propertyField(definition),
-    ...describeNodes(cluster, supervisors),
-    ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
-    traceHash: null,
-    steps: 0,
-    virtualMs: driver.history.at(-1)?.time ?? 0,
-    faultsBegun: faults.periods.length,
-    faultPeriods: faults.periods,
-    ineffectiveFaults: faults.effects.ineffective(),
-    ...cluster.log((ms) => Math.max(0, clock.msAt(ms))),
-    trace: null,
-    deviations: null,
   });
-  onStart?.({ driver, outcomeSoFar, supervisors });
+  onStart?.({ driver, outcomeSoFar, supervisors: faults.effects.supervisors });
   observer.start(scenario.pollMs);
   const injection = faults.injectAll(plannedFaults);
   await driver.run({ ...scenario, replicas: cluster.nodes.length });

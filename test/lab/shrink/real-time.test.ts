@@ -61,6 +61,17 @@ it('withRecordedOrder preserves sub-millisecond event order and keeps only fault
   );
 });
 
+it('withRecordedOrder makes a fault wait for its point from the reply that triggered it', () => {
+  const point = { call: 'write' } as const;
+  const after = { event: 'answers', nth: 2 } as const;
+  const crash = { kind: 'crash', target: 0, atMs: 3, forMs: 5, point } as const;
+  const ordered = withRecordedOrder(
+    { ...ORIGINAL, faults: [{ ...crash, after }] },
+    { ...STALE, faultPeriods: [{ fault: 0, fromMs: 30, toMs: 35, point }] },
+  );
+  expect(ordered?.faults).toEqual([{ ...crash, atMs: 23 }]);
+});
+
 it.each([true, false])(
   'shrinks with the recorded event order or the original delays, whichever fails more often (recorded order: %s)',
   async (byOrder) => {

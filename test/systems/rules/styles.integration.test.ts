@@ -247,6 +247,12 @@ describe('a forgotten await', () => {
   });
 });
 
+test('a list with both true and undefined is not a pass', async () => {
+  expect(await verdictOf(() => [true, undefined], CALM)).toMatch(
+    /^unknown.*both true and undefined/,
+  );
+});
+
 describe('the final wait', () => {
   test.each([asserts, throws])(
     'outlasts a backlog of many orders with one message (%#)',
