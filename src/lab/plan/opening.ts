@@ -100,7 +100,7 @@ const withAwaitedStart = (client: ClientPlan): ClientPlan => ({
   }),
 });
 
-/** A store may sync its first writes by chance, for example while its files grow. */
+/** A store may sync its first writes incidentally, for example while its files grow. */
 const WRITES_BEFORE_CRASH = 6;
 
 /** Clients write and poll one key on every node. */

@@ -90,7 +90,7 @@ function* candidatesOf({ current, shrinking }: ShrinkState, run: FailedRun): Ite
   const { parts, violatedMs } = timeline;
   for (const kept of selectionsOf(timeline))
     if (kept.length < parts.length) yield startAtOnce(excerptOf(timeline, kept));
-  // Earlier faults often only decide who wins an election, which another seed can do as well.
+  // Earlier faults often only decide which node wins an election, which another seed can do as well.
   const { leaders = [] } = run.outcome;
   const episodes = leaders.length > 1 ? episodesOf(timeline, leaders, shrinking) : [];
   for (let offset = 0; offset < EPISODES.seeds; offset++)

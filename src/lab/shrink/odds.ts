@@ -2,7 +2,7 @@
 // needed, which rise whenever a candidate without it passes. Each candidate lacks the parts that
 // promise the largest gain.
 //
-// In a chaotic system, any change can decide who wins the next election. A candidate with all needed
+// In a chaotic system, any change can decide which node wins the next election. A candidate with all needed
 // parts then fails only sometimes, so a pass is weak evidence, and each retry gets another seed.
 
 import type { Scenario } from '../scenario/scenario.ts';

@@ -22,7 +22,7 @@ export type Heal = () => Promise<void> | void | boolean;
 /** The fault has not begun, because it would be too much for a correct system. */
 const SKIPPED = null;
 
-/** These faults are optional, so whoever enables them expects files. */
+/** These faults are optional, so a user that enables them expects files. */
 const DISK_FAULTS: readonly string[] = ['wipe', 'disk-full', 'io-error'];
 
 /** A restarted program has recovered once it has been running for this long. */
