@@ -48,17 +48,18 @@ const urlPath = (from, to) => relative(from, to).replaceAll('\\', '/') || '.';
 
 /**
  * Gives each module a fixed `import.meta.url`, regardless of the chunk that contains it. For
- * example, src/a/b.ts gets the URL of dist/a/b.js.
+ * example, src/a/b.ts gets the URL of dist/a/b.js. It also drops the comments, and the bundler
+ * restores the rest of the whitespace.
  */
 const moduleUrls = {
   name: 'module-urls',
   setup(builder) {
     builder.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
       const source = readFileSync(path, 'utf8');
-      if (!source.includes('import.meta.url')) return null;
       const module = urlPath(join(root, 'src'), path).replace(/\.ts$/, '.js');
       const define = { 'import.meta.url': JSON.stringify(`${DIST_PLACEHOLDER}/${module}`) };
-      return { contents: (await builder.esbuild.transform(source, { loader: 'ts', define })).code };
+      const options = { loader: 'ts', define, minifyWhitespace: true };
+      return { contents: (await builder.esbuild.transform(source, options)).code };
     });
   },
 };
