@@ -328,8 +328,12 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
     printReplay(io, system, displayedRun, updated ?? displayedRun.scenario);
     if (flags.times !== undefined) {
       print(io, `reproduced in ${describeRate(rate)}`);
+      const { signature: shown, anomaly } = displayedRun.judgement;
       for (const [signature, runs] of signatures)
-        print(io, `  ${signature}: ${pluralize(runs, 'run')}`);
+        print(
+          io,
+          `  ${signature === shown ? (anomaly ?? shown) : signature}: ${pluralize(runs, 'run')}`,
+        );
     }
     await printNearby(replay, result);
   }

@@ -103,7 +103,7 @@ const describeRunLimit = (runs: number, out: string): string =>
   `shrinking reached its limit of ${pluralize(runs, 'run')}, so the scenario may not be minimal. To continue, run linlab shrink ${out}`;
 
 function printShrunk(io: Io, finding: Finding, output: ShrinkOutput, flags: HostedFlags): void {
-  const { signature, scenario, record, rate, rateBefore, shrunkToTheEnd } = finding;
+  const { anomaly, scenario, record, rate, rateBefore, shrunkToTheEnd } = finding;
   const size = `${describeSize(scenario)}, after ${pluralize(output.shrinkRuns, 'run')}`;
   if (rate === null) {
     for (const line of narrateRun(record)) print(io, line);
@@ -111,7 +111,7 @@ function printShrunk(io: Io, finding: Finding, output: ShrinkOutput, flags: Host
   } else {
     print(
       io,
-      `${signature}: ${size}${shrunkToTheEnd ? '' : '; the budget ran out before shrinking finished'}`,
+      `${anomaly}: ${size}${shrunkToTheEnd ? '' : '; the budget ran out before shrinking finished'}`,
     );
     const before =
       rateBefore === undefined ? '' : `; before shrinking: ${describeRate(rateBefore)}`;

@@ -126,10 +126,14 @@ async function liveView(
 
 function plainView(io: Io, format: ProgressFormatter): ProgressView {
   let writtenAt = performance.now();
+  let wasShrinking = false;
   return {
     update: (progress) => {
       const now = performance.now();
-      if (now - writtenAt < PLAIN_LINE_MS) return;
+      // Shrinking can take minutes without another update.
+      const startsShrinking = progress.phase === 'shrinking' && !wasShrinking;
+      wasShrinking = progress.phase === 'shrinking';
+      if (now - writtenAt < PLAIN_LINE_MS && !startsShrinking) return;
       writtenAt = now;
       printStderr(io, format(progress));
     },
