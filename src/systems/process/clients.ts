@@ -31,6 +31,17 @@ const RETRY_DELAY = { steps: 5, maxMs: 50 } as const;
 const RESEND_DELAY_MS = { first: 100, max: 5000 } as const;
 
 /**
+ * A client of real processes sends no more operations once it has waited this long for failed ones
+ * outside of faults. Otherwise, a stalled server would make a long case last for hours.
+ */
+const STALL_MS_MAX = 30_000;
+
+const GIVEN_UP: CallOutcome = {
+  type: 'fail',
+  note: 'not sent, because the server kept failing without a fault',
+};
+
+/**
  * Returns whether the connection was refused, which means that no part of the operation was sent.
  */
 function isConnectionRefused(error: unknown): boolean {
@@ -52,6 +63,7 @@ export interface ClientSettings {
   /** The scenario's `pollMs`. */
   readonly pollMs: number | undefined;
   readonly onResponse: () => void;
+  readonly isUnderFault: () => boolean;
   /** The active idle periods, which operations wait for. */
   readonly idlePeriods: ReadonlySet<Promise<void>>;
 }
@@ -61,6 +73,8 @@ export class ProcessClients implements ClientHost {
   probeTimeoutMs: number;
   readonly #settings: ClientSettings;
   readonly #results = new Results();
+  /** The time that each client has spent on failed operations outside of faults. */
+  readonly #stalledMs = new Map<number, number>();
 
   constructor(settings: ClientSettings) {
     this.#settings = settings;
@@ -107,15 +121,29 @@ export class ProcessClients implements ClientHost {
   }
 
   perform(call: Call, complete: (outcome: CallOutcome) => void): void {
-    const { operation, skip } = this.#results.resolve(call.operation);
+    const { client } = call.lane;
+    const { operation, skip = this.#hasGivenUp(client) ? GIVEN_UP : undefined } =
+      this.#results.resolve(call.operation);
+    const startedMs = this.nowMs();
+    const wasUnderFault = this.#settings.isUnderFault();
     const ended = skip ? Promise.resolve(skip) : this.#deliver({ ...call, operation });
     this.#results.track(operation.kind, ended);
     void ended.then((outcome) => {
+      if (outcome.type !== 'ok' && !wasUnderFault)
+        this.#stalledMs.set(client, (this.#stalledMs.get(client) ?? 0) + this.nowMs() - startedMs);
       complete(outcome);
       this.#settings.onResponse();
       const toMs = spanOf(call.planned)?.toMs;
       if (toMs !== undefined) this.#settings.sequencer.markDone(toMs);
     });
+  }
+
+  #hasGivenUp(client: number): boolean {
+    const { cluster, definition } = this.#settings;
+    const limitMs = Math.max(STALL_MS_MAX, 3 * (definition.failoverMs ?? 0));
+    // Probes have deadlines of their own.
+    if (cluster.isSimulated || client >= FIRST_PROBE_PROCESS) return false;
+    return (this.#stalledMs.get(client) ?? 0) >= limitMs;
   }
 
   #deliver(call: Call): Promise<CallOutcome> {

@@ -248,6 +248,7 @@ export async function runScenario(
     prefix,
     pollMs: scenario.pollMs,
     onResponse: () => triggers.record({ event: 'answers' }, clock.nowMs()),
+    isUnderFault: () => faults.periods.some(({ toMs }) => toMs === null),
     idlePeriods: faults.effects.idlePeriods,
   });
   const driver = new ClientDriver(clients);
