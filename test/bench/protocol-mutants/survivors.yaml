@@ -38,7 +38,6 @@ equivalent:
   'paxos/acceptor.ts: if (slot - openFrom < accepted.size) {': 'Both branches compute the same sum.'
   'paxos/acceptor.ts: if (affectsCounters) discardWhere(acceptor, ({ slot }) => slot <= base);': 'The branch is unreachable: a correct replica compacts only decided slots, and never while an acceptance is lost.'
   'paxos/acceptor.ts: contiguousRange.end >= decidedUpTo &&': 'A cached range that ends at the first undecided slot gives the same result as a new range that starts there.'
-  'replica/snapshots.ts: if (store.unhashedUnits >= SLICE_UNITS) hashLongValues(store, store.unhashedUnits - SLICE_UNITS);': 'In the additional case, the amount of data to hash is zero.'
 
 # These mutants shift an internal limit by one, which no guarantee depends on.
 off-by-one:

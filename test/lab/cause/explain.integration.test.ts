@@ -58,11 +58,11 @@ describe('a worker that crashes during an acknowledged job', () => {
       {
         node: 'n0',
         text: expect.stringMatching(/write.*"1\."/),
-        place: 'examples/jobs-server.mjs:18',
+        place: 'examples/jobs-server.mjs:20',
       },
       { node: 'worker0', peer: 'n0', text: 'POST /take', reply: 'HTTP 200 "1."' },
       { text: 'POST /ack/1.' },
-      { place: 'examples/jobs-server.mjs:25' },
+      { place: 'examples/jobs-server.mjs:27' },
     ]);
     expect(narrateRun(record).filter((line) => /s {2}final-n0/.test(line))).toHaveLength(1);
   });
@@ -83,8 +83,8 @@ describe('a worker that crashes during an acknowledged job', () => {
     });
     expect((await explain(jobs, background)).cause?.windows).toMatchObject([
       {
-        after: { place: 'examples/jobs-server.mjs:25' },
-        before: { place: 'examples/jobs-server.mjs:26' },
+        after: { place: 'examples/jobs-server.mjs:27' },
+        before: { place: 'examples/jobs-server.mjs:28' },
       },
     ]);
   });

@@ -91,7 +91,7 @@ it('the opening table has each fault on each scope', { tags: 'slow' }, async () 
   for (const kind of PROCESS_FAULTS.filter((each) => each !== 'idle'))
     for (const scope of ['leader', '1', '0,1', '0,1,2'])
       expect(cells.includes(`${kind} ${scope}`), `${kind} ${scope}`).toBe(
-        kind !== 'wipe' || !scope.includes(','),
+        !['wipe', 'damage'].includes(kind) || !scope.includes(','),
       );
 });
 

@@ -86,7 +86,7 @@ test('a snapshot with many large values is sent in bounded chunks', { tags: 'slo
   const cluster = smallCluster(3, { settings: { snapshotEverySlots: 16, keepSlots: 0 } });
   fireTimer(cluster, 0, 'election');
   cluster.route = isolate(2);
-  writeMaxSizeValues(cluster, WRITES + 16, WRITES);
+  writeMaxSizeValues(cluster, WRITES + 32, WRITES);
   cluster.route = deliverAll;
   fireTimer(cluster, 0, 'heartbeat');
   // The second heartbeat triggers catch-up for the slots after the snapshot.
