@@ -28,7 +28,7 @@ it.each([
 it.each([
   ['retry', undefined, 'duplicated-append'],
   ['no-directory-sync', ['tear'], 'lost-write'],
-  ['sweep', undefined, 'lost-write'],
+  ['sweep', undefined, 'lost-update'],
   ['save-at-exit-unhandled', ['restart'], 'lost-write'],
   ['ignore-errors', ['io-error', 'crash'], 'lost-write'],
 ] as const)('the bug %s is found with the faults %s', async (bug, faults, anomaly) => {
@@ -54,7 +54,7 @@ it('a single node gets no faults between nodes', () => {
 
 it('the default faults reveal a missing fsync', async () => {
   const { findings } = await campaignOn('no-sync');
-  expect(findings[0]?.scenario.faults).toMatchObject([{ kind: 'power-loss' }]);
+  expect(findings[0]?.scenario.faults).toMatchObject([{ kind: 'tear' }]);
 });
 
 it('a pass says that no disk fault reached the data', async () => {
@@ -67,7 +67,6 @@ it('a pass states what it did not cover', async () => {
   expect(verdicts.linearizable).toBe(cases);
   expect(Object.values(evidence?.reach?.crashPoints ?? {})).toEqual([1, 1, 1, 1, 1, 1, 1]);
   expect(evidence && describeUncovered(evidence)).toEqual([
-    'the loss of unsynced renames (add the fault tear)',
     expect.stringContaining('the records were too small to tear'),
     'timers that never fired, at durable.mjs:24',
   ]);
