@@ -155,6 +155,8 @@ async function shrinkByRepeatedRuns(
 ): Promise<FlakyShrinkResult | null> {
   const { system, host, running, signature, guarantees, statesMax, judged, signal } = failure;
   const shrinking = await system.shrinking?.();
+  // A node that cannot restart has one of these signatures. The traced run has the full wait.
+  const isImpatient = host === 'live' && ['liveness', 'crash'].includes(signature);
   const startedAt = performance.now();
   for (const [nth, scenario] of scenarios.entries()) {
     const shrunk = await shrinkFlaky({
@@ -162,7 +164,8 @@ async function shrinkByRepeatedRuns(
       ...(system.operations && { operations: system.operations }),
       ...(shrinking && { shrinking }),
       ...(judged && { failed: judged }),
-      execute: (candidate, options) => running.execute(candidate, options),
+      execute: (candidate, options) =>
+        running.execute(candidate, isImpatient ? { ...options, isImpatient } : options),
       isRealTime: capabilitiesOf(system, host).followsOrder === true,
       runsMax: runsMax - nth * times,
       msMax: Math.min(msMax, failure.deadlineMs - startedAt),

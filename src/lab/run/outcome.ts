@@ -232,6 +232,11 @@ export interface RunOptions {
   /** Ends the wait for real servers to settle after this long, without a verdict. Default: no limit. */
   readonly waitMsMax?: number;
   /**
+   * Counts a real node as dead after two exits outside of faults, which makes shrinking faster. A run
+   * without this option must confirm the result. Default: `false`.
+   */
+  readonly isImpatient?: boolean;
+  /**
    * Computes the trace hash, which takes about a fifth of the run time and is needed only to verify
    * exact replays. Default: `true`.
    */

@@ -82,6 +82,7 @@ interface InjectorTarget {
   readonly cluster: Cluster;
   /** Whether a program that exits by itself is restarted. */
   readonly isSupervised: boolean;
+  readonly isImpatient: boolean;
 }
 
 export class FaultInjector {
@@ -108,7 +109,7 @@ export class FaultInjector {
   readonly #leaders = new SeenLeaders((leader) => (leader + 1) % this.#cluster.nodes.length);
 
   constructor(
-    { definition, cluster, isSupervised }: InjectorTarget,
+    { definition, cluster, isSupervised, isImpatient }: InjectorTarget,
     { seed, backgroundMs, pollMs }: Pick<Scenario, 'seed' | 'backgroundMs' | 'pollMs'>,
     nowMs: () => number,
     sequencer: Sequencer,
@@ -123,6 +124,7 @@ export class FaultInjector {
     this.effects = new FaultEffects(definition, cluster, seed, {
       isSimulated: cluster.isSimulated,
       isEnabled: isSupervised,
+      isImpatient,
       readyWithinMs: definition.readyWithinMs ?? READY_WITHIN_MS,
       nowMs,
       hasActiveFaults: () => this.#activeCount > 0,

@@ -213,7 +213,7 @@ async function judgeRecovery(
   return { stall, ...explainRead(failed, cluster, scenario, driver) };
 }
 
-interface ScenarioOptions extends Pick<RunOptions, 'waitMsMax'> {
+interface ScenarioOptions extends Pick<RunOptions, 'waitMsMax' | 'isImpatient'> {
   /** Called at the run's time 0. */
   readonly onStart?: (run: StartedRun) => void;
   /** Whether a program that exits by itself is restarted. Default: `true`. */
@@ -226,7 +226,7 @@ export async function runScenario(
   cluster: Cluster,
   scenario: Scenario,
   prefix: string,
-  { onStart, waitMsMax = Infinity, isSupervised = true }: ScenarioOptions = {},
+  { onStart, waitMsMax = Infinity, isSupervised = true, isImpatient = false }: ScenarioOptions = {},
 ): Promise<ServerOutcome> {
   const plannedFaults = requireSupportedFaults(scenario.faults, definition);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
@@ -235,7 +235,7 @@ export async function runScenario(
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const target = { definition, cluster, connections };
   const faults = new FaultInjector(
-    { ...target, isSupervised },
+    { ...target, isSupervised, isImpatient },
     scenario,
     clock.nowMs,
     sequencer,

@@ -25,6 +25,8 @@ export interface SupervisorSettings {
   readonly readyWithinMs: number;
   /** False for a scenario of a release up to 0.5.0, which retried only a start during a fault. */
   readonly isEnabled: boolean;
+  /** See `RunOptions.isImpatient`. */
+  readonly isImpatient: boolean;
   readonly nowMs: () => number;
   readonly hasActiveFaults: () => boolean;
   readonly hasFaultBegun: () => boolean;
@@ -92,7 +94,7 @@ export class Supervisor {
 
   /** Returns false if the program is now dead. */
   #record(isDisturbed: boolean, isInStart: boolean): boolean {
-    const { isSimulated, readyWithinMs } = this.#settings;
+    const { isSimulated, isImpatient, readyWithinMs } = this.#settings;
     const { exitReason, output, crashStack: stack, outputLog } = this.#program;
     // A simulated process that is exiting has a clock of its own.
     const atMs = outputLog.now() - this.#startedMs;
@@ -106,7 +108,8 @@ export class Supervisor {
     const { length, 0: firstMs = exit.atMs } = this.#loopMs;
     const limitMs = Math.max(readyWithinMs, isSimulated ? SIMULATED_LOOP_MS : 0);
     const hasVerdict = isCrash && isInStart;
-    if (length < LOOP_EXITS || (!hasVerdict && exit.atMs - firstMs < limitMs)) return true;
+    const isLoop = length >= LOOP_EXITS && (hasVerdict || exit.atMs - firstMs >= limitMs);
+    if (isImpatient ? length < 2 : !isLoop) return true;
     const span = formatTime(Math.round(exit.atMs - firstMs));
     const reason = `it exited ${String(length)} times in ${span} while no fault was active, last ${exit.reason}`;
     this.death = { ...exit, reason };

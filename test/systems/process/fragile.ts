@@ -45,11 +45,12 @@ export async function runOn(
   host: 'sim' | 'live',
   system: ReturnType<typeof fragile>,
   given: Scenario,
+  options = {},
 ) {
   const running = await system.start(host);
   onTestFinished(() => running.stop());
   const planned = { ...given, replicas: system.nodes ?? 1 };
-  const outcome = await running.execute(planned, { trace: true });
+  const outcome = await running.execute(planned, { trace: true, ...options });
   const judgement = checkRun(outcome);
   return { outcome, judgement, record: recordOf(system, host, planned, { outcome, judgement }) };
 }

@@ -18,6 +18,14 @@ describe.skipIf(missing('fuse'))('on a disk that loses power', () => {
     );
     expect(data).toEqual([{ path: 'n0/header', size: 0, base64: '' }]);
   });
+
+  it('an impatient run gives up on that node after two exits', async () => {
+    const planned = around([TOTAL_LOSS]);
+    const { outcome } = await runOn('live', fragile('header'), planned, { isImpatient: true });
+    expect(outcome.failures).toMatchObject([
+      { detail: expect.stringContaining('it exited 2 times') },
+    ]);
+  });
 });
 
 it.for([
