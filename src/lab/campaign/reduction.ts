@@ -156,14 +156,18 @@ async function shrinkByRepeatedRuns(
   const { system, host, running, signature, guarantees, statesMax, judged, signal } = failure;
   const shrinking = await system.shrinking?.();
   // A node that cannot restart has one of these signatures. The traced run has the full wait.
-  const isImpatient = host === 'live' && ['liveness', 'crash'].includes(signature);
+  const isImpatient =
+    host === 'live' &&
+    ['liveness', 'crash'].includes(signature) &&
+    (judged === null || judged.outcome.activity?.exits !== undefined);
   const startedAt = performance.now();
   for (const [nth, scenario] of scenarios.entries()) {
     const shrunk = await shrinkFlaky({
       ...{ scenario, signature, guarantees, statesMax, signal, times },
       ...(system.operations && { operations: system.operations }),
       ...(shrinking && { shrinking }),
-      ...(judged && { failed: judged }),
+      // The recorded times of a patient run would make every candidate as slow.
+      ...(judged && !isImpatient && { failed: judged }),
       execute: (candidate, options) =>
         running.execute(candidate, isImpatient ? { ...options, isImpatient } : options),
       isRealTime: capabilitiesOf(system, host).followsOrder === true,
