@@ -1,4 +1,4 @@
-// Collects what the clients, faults and nodes have done so far into the outcome of a run.
+// Builds the outcome of a run so far from its clients, faults and nodes.
 
 import { mergeActivities } from '../../lab/run/activity.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';

@@ -68,7 +68,7 @@ export class FaultEffects {
   /** Resolves when the node of the last graceful restart is ready again. */
   #lastRestart: Promise<unknown> = Promise.resolve();
 
-  /** What each fault did to the files of its node, by fault index. */
+  /** The file changes that each fault lost on its node, by fault index. */
   readonly losses = new Map<number, readonly string[]>();
   readonly #definition: ProcessDefinition;
   readonly #settings: SupervisorSettings;

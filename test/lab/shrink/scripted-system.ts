@@ -18,7 +18,7 @@ export const readAfter = (afterMs: number, key = 'x'): PlannedOperation => ({
   operation: { kind: 'get', key },
 });
 
-/** Each operation takes 1 ms. In a failing run, a read of `bad` returns a value that nobody wrote. */
+/** Each operation takes 1 ms. In a failing run, a read of `bad` returns a value that no client wrote. */
 export function scriptedOutcome(scenario: Scenario, fails: boolean): RunOutcome {
   const history = scenario.clients.flatMap(({ operations }, process) => {
     let time = 0;

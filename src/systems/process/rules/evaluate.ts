@@ -1,4 +1,4 @@
-// Calls one rule of a definition, and classifies what it did.
+// Calls one rule of a definition, and classifies its result.
 
 import { setMaxListeners } from 'node:events';
 import { inspect, types } from 'node:util';
