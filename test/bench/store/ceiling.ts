@@ -3,12 +3,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { claimPorts } from '../../../src/platform/ports.ts';
 import type { LoadStatistics } from './loads.ts';
 import type { BenchmarkTarget } from './target.ts';
-import { nextMessage, freePorts, startProgram } from './target.ts';
+import { nextMessage, startProgram } from './target.ts';
 
 export async function startCeiling(dir: string): Promise<BenchmarkTarget> {
-  const endpoints = (await freePorts(3)).map((port) => `tcp://127.0.0.1:${String(port)}`);
+  const endpoints = (await claimPorts(3)).ports.map((port) => `tcp://127.0.0.1:${String(port)}`);
   const [leader = '', ...followers] = endpoints;
   const processes: ChildProcess[] = [];
   const start = async (role: string, endpointList: string): Promise<ChildProcess> => {

@@ -6,11 +6,11 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { claimPorts } from '../../../src/platform/ports.ts';
 import { LIVE_SETTINGS } from '../../../src/systems/kvpaxos/runtime/config.ts';
 import type { LoadStatistics } from './loads.ts';
 import { CONNECTIONS, KEYS, VALUE, WARM_UP_MS } from './loads.ts';
 import type { BenchmarkTarget } from './target.ts';
-import { freePorts } from './target.ts';
 
 const run = promisify(execFile);
 
@@ -72,7 +72,7 @@ interface Cluster {
 }
 
 async function start(dir: string, timers: Timers): Promise<Cluster> {
-  const ports = await freePorts(6);
+  const { ports } = await claimPorts(6);
   const members = [0, 1, 2].map((id): Member => {
     const urlAt = (index: number): string => `http://127.0.0.1:${String(ports[index])}`;
     return { name: `n${String(id)}`, client: urlAt(id), peer: urlAt(3 + id) };

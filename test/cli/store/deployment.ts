@@ -5,7 +5,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFailed, onTestFinished } from 'vitest';
+import { claimPorts } from '../../../src/platform/ports.ts';
 import { ownProgram } from '../../../src/runner/workers/own-program.ts';
 import type { Format } from '../../../src/systems/kvpaxos/protocol/configuration.ts';
 import { firstConfiguration } from '../../../src/systems/kvpaxos/protocol/configuration.ts';
@@ -16,7 +17,6 @@ import type { ReplicaConfig } from '../../../src/systems/kvpaxos/runtime/config.
 import { formatFiles } from '../../../src/systems/kvpaxos/runtime/files/files.ts';
 import type { ReplicaStatus } from '../../../src/systems/kvpaxos/runtime/status.ts';
 import { formatConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
-import { freePorts } from '../../bench/store/target.ts';
 import { createStoreCli } from './cli-harness.ts';
 
 /** Each status query connects to every replica, so frequent polling would be expensive. */
@@ -37,6 +37,7 @@ export class Deployment {
     this.ids = Array.from({ length: ports.length / 3 }, (_, id) => id);
     this.voters = this.ids.slice(0, 3);
     this.cli.env['KVPAXOS_ENDPOINTS'] = this.ids.map((id) => this.endpoint(id)).join();
+    onTestFailed(() => console.log(this.log));
     onTestFinished(async () => {
       await this.kill(...this.ids);
       this.cli.cleanUp();
@@ -45,7 +46,7 @@ export class Deployment {
 
   /** The first three replicas are the voters, and get directories of `format`. */
   static async create(size: number, format: Format = 4) {
-    const deployment = new Deployment(await freePorts(3 * size));
+    const deployment = new Deployment((await claimPorts(3 * size)).ports);
     const voters = deployment.voters.map(replicaId);
     const snapshot = initialSnapshot(firstConfiguration(voters, undefined, format));
     for (const id of voters)
