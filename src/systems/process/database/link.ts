@@ -24,6 +24,8 @@ export interface LinkHost {
   readonly monitor: Monitor;
   /** Returns the virtual time, which clock faults do not affect. */
   nowMs(): number;
+  /** Returns the time on the server's clock, in microseconds. */
+  serverMicros(): number;
   /** Sets the server's clock, and returns the bytes to send. Throws if the request cannot run in virtual time. */
   prepare(request: Received<Request>): Buffer;
 }
@@ -33,6 +35,9 @@ const SUSPECT_MS = 2;
 
 /** The timeouts of a PostgreSQL session are unknown, so it checks them at growing intervals. */
 const TICK = { minMs: 10, share: 0.1 } as const;
+
+/** PostgreSQL's timeouts are whole milliseconds. */
+const TIMEOUT_MICROS_MIN = 1000;
 
 const IDLE_IN_TRANSACTION = 'idle_in_transaction_session_timeout';
 const IDLE_TIMEOUTS = [IDLE_IN_TRANSACTION, 'idle_session_timeout', 'transaction_timeout'];
@@ -53,6 +58,8 @@ export class Link {
   #response: Promise<Received<Response>> | undefined;
   #id: number | null = null;
   #blockers = '';
+  /** The time on the server's clock at which the last request started. */
+  #sentMicros = 0;
   /** The idle timeouts that the session may have set. */
   readonly #timeouts = new Set<string>();
 
@@ -85,6 +92,7 @@ export class Link {
     const request = this.request ? null : requests.next(() => session.codec.readRequest(requests));
     if (request === null) return requests.hasEnded && session.close().then(() => true);
     const bytes = this.#host.prepare(request);
+    this.#sentMicros = this.#host.serverMicros();
     if (this.#id === null && this.#host.kind === 'redis') {
       await session.link.query(encodeCommand('auth', PASSWORD));
       this.#id = Number((await session.link.query(encodeCommand('client', 'id'))).rows?.[0]?.[0]);
@@ -110,8 +118,14 @@ export class Link {
     return this.request === null || this.#blockers !== blockers;
   }
 
+  /** Whether an idle timeout may have expired. Each request restarts all but `transaction_timeout`. */
+  get mayHaveTimedOut(): boolean {
+    if (this.request !== null || !this.#hasIdleTimeout || this.session.isClosed) return false;
+    const idleMicros = this.#host.serverMicros() - this.#sentMicros;
+    return idleMicros >= TIMEOUT_MICROS_MIN || this.#timeouts.has('transaction_timeout');
+  }
+
   async checkIdleTimeout(): Promise<void> {
-    if (this.request !== null || !this.#hasIdleTimeout || this.session.isClosed) return;
     if ((await this.backend?.wake()) === false) await this.session.close();
   }
 

@@ -98,6 +98,7 @@ export class Lockstep {
       url: this.#server.url,
       monitor,
       nowMs: clock.nowMs,
+      serverMicros: () => this.#server.micros,
       prepare: (request) => this.#prepare(request, link, clock),
     };
     const link: Link = this.#links.get(client) ?? new Link(host, client);
@@ -117,7 +118,7 @@ export class Lockstep {
   async #run(clock: Clock): Promise<void> {
     const links = [...this.#links.values()];
     this.#server.setTime(clock.epochMs());
-    for (const link of links) await link.checkIdleTimeout();
+    for (const link of links) if (link.mayHaveTimedOut) await link.checkIdleTimeout();
     const startAny = async (): Promise<boolean> => {
       for (const link of links) if (await link.startNext()) return true;
       return false;

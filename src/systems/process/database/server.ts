@@ -79,6 +79,11 @@ export class DatabaseServer {
       throw new HostError('setup', `${String(command[0])} failed; ${child.lastLines()}`);
   }
 
+  /** The time on the server's clock, in microseconds since 1970. */
+  get micros(): number {
+    return this.#micros;
+  }
+
   /** As on a real server, no two statements get the same time. */
   setTime(epochMs: number): void {
     const wanted = Math.round(epochMs * 1000);

@@ -17,6 +17,7 @@ export interface Statement {
 
 const SITE_LENGTH_MAX = 100;
 const DIGEST_LENGTH = 8;
+const CACHE = { entries: 200, textLength: 10_000 } as const;
 
 function nameCommand([command = '', first = '']: readonly string[]): string {
   const name = command.toUpperCase();
@@ -27,21 +28,37 @@ function nameCommand([command = '', first = '']: readonly string[]): string {
   return `EVAL ${digest.slice(0, DIGEST_LENGTH)}`;
 }
 
+/** A program that polls sends the same few statements thousands of times. */
+function withCache(convert: (text: string) => string): (text: string) => string {
+  const cache = new Map<string, string>();
+  return (text) => {
+    if (cache.size >= CACHE.entries) cache.clear();
+    const result = cache.get(text) ?? convert(text);
+    if (text.length <= CACHE.textLength) cache.set(text, result);
+    return result;
+  };
+}
+
+const toName = (text: string): string =>
+  `\`${shorten(foldStatement(toOneLine(text)), SITE_LENGTH_MAX)}\``;
+
+const nameSql = withCache((sql) =>
+  toName(sql.replaceAll(/'(?:[^']|'')*'|(?<![\w$])\d+|\/\*[^]*?\*\//g, '?')),
+);
+
 function nameOf({ content = { sql: '' } }: Request): string {
-  const text =
-    'sql' in content
-      ? content.sql.replaceAll(/'(?:[^']|'')*'|(?<![\w$])\d+|\/\*[^]*?\*\//g, '?')
-      : 'commands' in content
-        ? content.commands.map(nameCommand).join('; ')
-        : '';
-  return `\`${shorten(foldStatement(toOneLine(text)), SITE_LENGTH_MAX)}\``;
+  if ('sql' in content) return nameSql(content.sql);
+  return toName('commands' in content ? content.commands.map(nameCommand).join('; ') : '');
 }
 
 /** A long query in a `WITH` clause would hide the write that follows it. */
 const QUERY_BEFORE_WRITE = /^(with \S+ as \( ?select) .{40,}?\) ?(?=update |delete |insert )/i;
 
-export const describeRequest = (request: Request): string =>
-  shorten(foldStatement(toOneLine(request.describe()).replace(QUERY_BEFORE_WRITE, '$1 …) ')));
+const abridge = withCache((text) =>
+  shorten(foldStatement(toOneLine(text).replace(QUERY_BEFORE_WRITE, '$1 …) '))),
+);
+
+export const describeRequest = (request: Request): string => abridge(request.describe());
 
 /** Returns a function that must see every request of one connection, and returns its site. */
 export function createSiteNamer(): (request: Request) => string | null {

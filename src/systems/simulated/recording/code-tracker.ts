@@ -45,11 +45,10 @@ export class CodeTracker {
     for (const frame of readsStack ? captureFrames(STACK_DEPTH) : []) {
       // The functions that merely await this work are an incomplete list of its callers.
       if (frame.isAsync() && own.length === 0 && inherited.length > 0) break;
-      const place = this.places.at(
-        frame.getFileName() ?? '',
-        frame.getLineNumber() ?? 0,
-        frame.getColumnNumber() ?? 0,
-      );
+      const file = frame.getFileName() ?? '';
+      // V8 is slow to compute a frame's position.
+      if (!this.places.isUserFile(file)) continue;
+      const place = this.places.at(file, frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0);
       if (place !== null) own.push(place);
     }
     return own.length > 0 ? own : inherited;

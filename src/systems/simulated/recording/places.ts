@@ -54,9 +54,13 @@ export class Places {
     });
   }
 
+  isUserFile(file: string): boolean {
+    return isCompiled(file) && this.nameOf(file) !== null;
+  }
+
   /** Returns null unless the user wrote the code at this position. */
   at(file: string, line: number, column: number): string | null {
-    if (!isCompiled(file) || this.nameOf(file) === null) return null;
+    if (!this.isUserFile(file)) return null;
     return memoize(this.#places, [file, line, column].join(), () => this.#find(file, line, column));
   }
 
