@@ -37,6 +37,9 @@ export interface Reduction {
 /** If a system makes one unseeded 50/50 choice per run, ten runs miss that about once in 500 checks. */
 const REPEAT_RUNS = 10;
 
+/** Before shrinking, expensive runs need only select the method, because the result gets the full check. */
+const EARLY_REPEAT_RUNS = 3;
+
 /** The limits for repeating a slow failure. Its runs count as identical after `identical` repetitions. */
 const SLOW_REPEAT = { identical: 3, ms: 5000 } as const;
 
@@ -87,10 +90,22 @@ function repeat(
   });
 }
 
+const runAgain = async (failure: Failure, scenario: Scenario): Promise<CheckedRun | null> =>
+  (await repeat(failure, scenario, (_, runs) => runs > 0)).failed;
+
 const isExact = ({ rate, parting }: Repetition): boolean => parting === null && rate.reproduced > 0;
 
-const checkExactness = (failure: Failure, scenario: Scenario): Promise<Repetition> =>
-  repeat(failure, scenario, ({ parting }, runs) => parting !== null || runs >= REPEAT_RUNS);
+const checkExactness = (
+  failure: Failure,
+  scenario: Scenario,
+  times = REPEAT_RUNS,
+): Promise<Repetition> =>
+  repeat(
+    failure,
+    scenario,
+    ({ parting, failed }, runs) =>
+      parting !== null || runs >= (failed === null ? REPEAT_RUNS : times),
+  );
 
 /** Compares a few more runs with a slow one, and measures a failure rate only if they differ. */
 function repeatSlowly(failure: Failure, scenario: Scenario, run: RunOutcome): Promise<Repetition> {
@@ -250,20 +265,22 @@ export async function reduceFailure(request: Failure): Promise<Reduction> {
   const { system, scenario, sim } = request;
   const simulated: Failure = { ...request, host: 'sim', running: sim };
   const isExpensive = capabilitiesOf(system, 'sim').isExpensive === true;
-  const judged = isExpensive
-    ? (request.judged ?? (await repeat(simulated, scenario, (_, runs) => runs > 0)).failed)
-    : null;
+  const judged = isExpensive ? (request.judged ?? (await runAgain(simulated, scenario))) : null;
   const failure = { ...simulated, judged };
+  const times = isExpensive && request.shrink ? EARLY_REPEAT_RUNS : REPEAT_RUNS;
   // There is no time to test first whether slow runs are identical.
   const slow = judged !== null && isSlowRun(judged.outcome) ? judged : null;
-  let repetition = slow ? null : await checkExactness(failure, scenario);
+  let repetition = slow ? null : await checkExactness(failure, scenario, times);
   const startedAt = performance.now();
   const shrinks = request.shrink && (repetition === null || isExact(repetition));
   const shrunk = shrinks ? await shrinkBySingleRuns(failure, slow !== null) : null;
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
   const [result, slipped] = [shrunk ?? unshrunk(failure), shrunk?.slipped ?? new Map()];
   if (slow) {
-    const run = shrunk?.failed ?? slow;
+    let run = shrunk?.failed ?? slow;
+    // A campaign prolongs the wait within the case's own run, so a repetition has another trace.
+    if (run === request.judged && run.outcome.mayCatchUp)
+      run = (await runAgain(failure, scenario)) ?? run;
     repetition = await repeatSlowly(failure, result.scenario, run.outcome);
     const rate = isExact(repetition) ? null : repetition.rate;
     const details = { shrinkMs, rate };

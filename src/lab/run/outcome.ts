@@ -150,7 +150,10 @@ export interface RunOutcome extends RunLog, Observations {
   readonly complaint?: CustomViolation;
   /** The rules that kept throwing. Each becomes a `complaint` if it holds in a control run. */
   readonly suspicions?: readonly CustomViolation[];
-  /** Present if wrong results outlasted the usual wait while a timer or a backlog could still repair them. */
+  /**
+   * Present if wrong results outlasted the usual wait while a timer or a backlog could still repair them,
+   * or if `isImpatient` shortened that wait.
+   */
   readonly mayCatchUp?: true;
   /** The verdicts on convergence and delivery, if the run had such guarantees. */
   readonly eventual?: readonly EventualOutcome[];
@@ -232,8 +235,9 @@ export interface RunOptions {
   /** Ends the wait for real servers to settle after this long, without a verdict. Default: no limit. */
   readonly waitMsMax?: number;
   /**
-   * Counts a real node as dead after two exits outside of faults, which makes shrinking faster. A run
-   * without this option must confirm the result. Default: `false`.
+   * Makes shrinking faster. A real node counts as dead after two exits outside of faults, and simulated
+   * servers get no extra time for a backlog or a long timer. A run without this option must confirm the
+   * result. Default: `false`.
    */
   readonly isImpatient?: boolean;
   /**

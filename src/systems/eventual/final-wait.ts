@@ -40,6 +40,8 @@ export interface SettlingHost {
   readonly pendingTimers: () => readonly PendingTimer[];
   /** Whether to prolong the wait if the system may still catch up. Otherwise, a second run does so. */
   readonly isPatient: boolean;
+  /** Whether to ignore a backlog, which makes a violation a guess. */
+  readonly isImpatient?: boolean;
   /** Wrong results get at least this long to change, because a retry may still be pending. */
   readonly backoffMs?: number;
   /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
@@ -86,8 +88,12 @@ export class FinalWait {
     return Math.max(jobs * this.settleMs, this.#host.backoffMs ?? 0);
   }
 
-  /** Returns the wait after which wrong results are final. */
+  /** Returns the wait after which wrong results are final. `outcome` records if it is shortened. */
   wrongMs(backlog = 1): number {
+    if (this.#host.isImpatient && this.fullMs(backlog) > this.fullMs()) {
+      this.outcome = { mayCatchUp: true };
+      return this.fullMs();
+    }
     return Math.max(this.fullMs(backlog), Math.ceil(this.#prolongedUntilMs - this.#changedMs));
   }
 

@@ -32,6 +32,11 @@ export interface CallWatcher {
   /** Makes the program's writes to these peers wait, until the returned function is called. */
   blockWrites?(peers: SlowPeers): () => void;
   pendingTimers?(): PendingTimer[];
+  /**
+   * From now on, records only the first few timers of each duration up to `msMax`. Each costs a stack
+   * trace, and a program that polls sets thousands during the final wait.
+   */
+  sampleTimers?(msMax: number): void;
   /** `replica` is the node's index in the scenario. */
   activity(replica: number): Activity;
 }

@@ -87,7 +87,7 @@ interface FinalPhases {
 function finalPhasesFor(
   target: RuleTarget,
   scenario: FollowUp,
-  clients: Pick<SettlingHost, 'driver' | 'nowMs' | 'leftMs'>,
+  clients: Pick<SettlingHost, 'driver' | 'nowMs' | 'leftMs' | 'isImpatient'>,
   { effects }: FaultInjector,
 ): FinalPhases {
   const { definition, cluster } = target;
@@ -235,7 +235,7 @@ export async function runScenario(
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const target = { definition, cluster, connections };
   const faults = new FaultInjector(
-    { ...target, isSupervised, isImpatient },
+    { ...target, isSupervised, isImpatient: isImpatient && !cluster.isSimulated },
     scenario,
     clock.nowMs,
     sequencer,
@@ -256,7 +256,12 @@ export async function runScenario(
   faults.effects.onWipe = (index) => observer.forget(index);
   let healedMs = 0;
   const leftMs = (): number => healedMs + waitMsMax - clock.nowMs();
-  const phases = finalPhasesFor(target, scenario, { driver, nowMs: clock.nowMs, leftMs }, faults);
+  const phases = finalPhasesFor(
+    target,
+    scenario,
+    { driver, nowMs: clock.nowMs, leftMs, isImpatient: isImpatient && cluster.isSimulated },
+    faults,
+  );
   const outcomeSoFar = (): ServerOutcome => ({
     ...describeRun(cluster, driver, observer, faults, clock),
     ...phases.settling?.outcome,
@@ -272,6 +277,7 @@ export async function runScenario(
   faults.windDown();
   await injection;
   healedMs = clock.nowMs();
+  for (const { calls } of cluster.nodes) calls.sampleTimers?.(definition.settleMs ?? Infinity);
   let failed: ProbeFailure | null;
   // A node that exits during the checks is restarted, and the checks then start again.
   do {

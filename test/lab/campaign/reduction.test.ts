@@ -48,16 +48,22 @@ it('reports the original run if a slow failure does not recur within the time li
 });
 
 it.each([
-  ['expects its trace if all runs are equal', () => '', null],
-  ['gets a failure rate if runs differ', (run: number) => String(run), { runs: 10 }],
-])('a shrunk slow failure %s', async (_, saltOf: (run: number) => string, rate) => {
+  ['expects its trace if all runs are equal', () => '', null, true],
+  [
+    'expects the trace of the usual wait if only its first run was prolonged',
+    (run: number) => String(run === 0),
+    null,
+    false,
+  ],
+  ['gets a failure rate if runs differ', (run: number) => String(run), { runs: 10 }, true],
+])('a slow failure %s', async (_, saltOf: (run: number) => string, rate, shrink) => {
   let runs = 0;
   const execute = async (candidate: Scenario): Promise<RunOutcome> => {
     const outcome = scriptedOutcome(candidate, true);
     return { ...outcome, traceHash: String(outcome.traceHash) + saltOf(runs++) };
   };
   const original = scenario([[readAfter(0), readAfter(0, 'bad')]], [crashAt(1)]);
-  const outcome = await execute(original);
+  const outcome: RunOutcome = { ...(await execute(original)), mayCatchUp: true };
   const judgement = checkRun(outcome);
   const { finding } = await reduceFailure({
     system: { name: 'slow', shrinkRunsMax: 100, operations: { simpler: () => [] } },
@@ -67,14 +73,14 @@ it.each([
     guarantees: ['linearizable'],
     judged: { outcome, judgement },
     signal: new AbortController().signal,
-    shrink: true,
+    shrink,
     deadlineMs: Infinity,
     onPhase: () => undefined,
   } as unknown as Failure);
   expect(finding).toMatchObject({
     rate,
-    scenario: { faults: [] },
-    record: { history: { length: 2 } },
+    scenario: { faults: shrink ? [] : original.faults },
+    record: { history: { length: shrink ? 2 : 4 } },
   });
   expect(finding?.scenario.expected !== undefined).toBe(rate === null);
 });

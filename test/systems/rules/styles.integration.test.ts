@@ -290,6 +290,14 @@ describe('the final wait', () => {
     expect(await verdictOf(asserts, scenario, settings)).toMatch(/^holds/);
   });
 
+  test('ignores the backlog in an impatient run, and marks the violation as a guess', async () => {
+    const outcome = await withSystem(define(asserts), 'sim', (running) =>
+      running.execute(scenarioWith([place(), place(), place()], CRASH), { isImpatient: true }),
+    );
+    expect(outcome).toMatchObject({ mayCatchUp: true, complaint: { anomaly: 'rule:charged' } });
+    expect(outcome.waitedMs).toBeLessThan(2000);
+  });
+
   test('keeps the trace of a violation that a longer timer does not repair', async () => {
     const outcome = await execute(asserts, LOSS, { sweepMs: 30_000 });
     expect(outcome.complaint?.sentence).toMatch(/waited for the timer at .*charges.mjs:\d+/);

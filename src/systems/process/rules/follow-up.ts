@@ -2,7 +2,7 @@
 // failed run keeps its own trace.
 
 import { RULE_PREFIX } from '../../../lab/run/custom-violation.ts';
-import type { RunOptions, RunOutcome } from '../../../lab/run/outcome.ts';
+import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import type { RunningSystem, SystemUnderTest } from '../../../lab/run/system.ts';
 import { withStart } from '../../../lab/run/system.ts';
 import { LINEARIZABLE } from '../../../lab/scenario/guarantee.ts';
@@ -10,30 +10,12 @@ import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { ClientEvent } from '../../shared/clients.ts';
 import type { Control } from './control.ts';
 import { stepsOf } from './control.ts';
+import type { PatientScenario } from './patience.ts';
+import { withPatience } from './patience.ts';
 
 /** A scenario with the settings of a further run. These are never saved. */
-export interface FollowUp extends Scenario {
-  /** Prolongs the final wait while a timer or a backlog may repair wrong results. */
-  readonly isPatient?: true;
+export interface FollowUp extends PatientScenario {
   readonly control?: Control;
-}
-
-const anomaliesOf = ({ complaint, suspicions = [], eventual = [] }: RunOutcome): string =>
-  JSON.stringify([complaint, ...suspicions, ...eventual].map((found) => found?.anomaly));
-
-/** Real processes prolong the wait at once. In the simulator, that would change the trace of a true failure. */
-async function executePatiently(
-  running: RunningSystem,
-  scenario: FollowUp,
-  options: RunOptions | undefined,
-): Promise<RunOutcome> {
-  const first = await running.execute(scenario, options);
-  if (first.mayCatchUp !== true || first.traceHash === null) return first;
-  const { expected: _, ...rest } = scenario;
-  const patient: FollowUp = { ...rest, isPatient: true };
-  const second = await running.execute(patient, options);
-  // A database draws random values, so the second run may not have failed at all.
-  return second.mayCatchUp && anomaliesOf(second) !== anomaliesOf(first) ? second : first;
 }
 
 /** Lists the control runs in which a rule must hold, each with the meaning of a failure. */
@@ -79,7 +61,7 @@ async function judgeSuspicions(
   const findObjection = async (rule: string): Promise<string | null> => {
     for (const [control, meaning] of controlsFor(scenario, outcome, mainNodes)) {
       const run: FollowUp = { ...idle, guarantees: LINEARIZABLE, control: { ...control, rule } };
-      const result = await executePatiently(running, run, { hash: false, callSites: false });
+      const result = await running.execute(run, { hash: false, callSites: false });
       if ((result.complaint ?? result.suspicions) !== undefined) return meaning;
       if (result.undecided !== undefined || result.isCutShort === true)
         return `A run without faults had no verdict either: ${result.undecided ?? 'it reached the step limit'}`;
@@ -102,11 +84,11 @@ async function judgeSuspicions(
 export function withFollowUps(system: SystemUnderTest, mainCount: number): SystemUnderTest {
   const mainNodes = Array.from({ length: mainCount }, (_, index) => index);
   return withStart(system, async (host) => {
-    const running = await system.start(host);
+    const running = withPatience(await system.start(host));
     return {
       stop: () => running.stop(),
       async execute(scenario, options) {
-        const outcome = await executePatiently(running, scenario, options);
+        const outcome = await running.execute(scenario, options);
         return outcome.suspicions === undefined
           ? outcome
           : judgeSuspicions(running, scenario, outcome, mainNodes);

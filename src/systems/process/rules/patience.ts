@@ -1,0 +1,47 @@
+// Prolongs the final wait of a simulated run whose wrong results may still be repaired. That would
+// change the trace of a true failure, so it takes a second run. Real processes prolong the wait at once.
+
+import type { RunOutcome } from '../../../lab/run/outcome.ts';
+import type { RunningSystem } from '../../../lab/run/system.ts';
+import type { Scenario } from '../../../lab/scenario/scenario.ts';
+
+export interface PatientScenario extends Scenario {
+  /** Prolongs the final wait while a timer or a backlog may repair wrong results. */
+  readonly isPatient?: true;
+}
+
+const anomaliesOf = ({ complaint, suspicions = [], eventual = [] }: RunOutcome): string =>
+  JSON.stringify([complaint, ...suspicions, ...eventual].map((found) => found?.anomaly));
+
+export function withPatience(running: RunningSystem): RunningSystem {
+  /** Identifies the latest failure that outlasted a prolonged wait. Its repetitions need none. */
+  let confirmed = '';
+  return {
+    stop: () => running.stop(),
+    async execute(scenario, options = {}) {
+      if (options.isImpatient) return running.execute(scenario, options);
+      const { expected, ...rest } = scenario;
+      const patient: PatientScenario = { ...rest, isPatient: true };
+      const needsTrace = options.hash !== false || options.trace === true || expected !== undefined;
+      let prolonged = needsTrace ? null : await running.execute(patient, options);
+      // A run that reaches the step limit lacks the checks that follow the wait.
+      if (prolonged && !(prolonged.mayCatchUp && prolonged.isCutShort)) return prolonged;
+      const usual = await running.execute(scenario, options);
+      if (usual.mayCatchUp !== true || usual.traceHash === null) return usual;
+      const savedHash = expected?.traceHash ?? usual.traceHash;
+      const key = JSON.stringify([
+        { ...rest, provenance: undefined },
+        usual.traceHash,
+        anomaliesOf(usual),
+      ]);
+      if (key === confirmed && savedHash === usual.traceHash) return usual;
+      prolonged ??= await running.execute(patient, options);
+      // A database draws random values, so the prolonged run may not have failed at all.
+      if (!prolonged.mayCatchUp) return usual;
+      if (anomaliesOf(prolonged) !== anomaliesOf(usual)) return prolonged;
+      if (options.stepsMax === undefined) confirmed = key;
+      // A case that was saved without shrinking may expect the prolonged run.
+      return prolonged.traceHash === savedHash ? prolonged : usual;
+    },
+  };
+}
