@@ -42,6 +42,7 @@ import { countParts, weightOf } from './parts.ts';
 import { simplifyValues, simplifyServerFaults } from './simplify.ts';
 import { convertDelaysToPauses, rescheduleWithoutNoise } from './schedule.ts';
 import type { ShrinkHooks, StandardTier } from './hooks.ts';
+import { withGuesses } from './guesses.ts';
 import { shrinkOnLowBudget } from './low-budget.ts';
 import { removePreservingTimes } from './times.ts';
 import type { Execute, FailedRun, ShrinkState } from './state.ts';
@@ -112,7 +113,7 @@ export interface ShrinkRequest {
   readonly failed?: FailedRun;
   /** Ends shrinking early by returning true. Default: only `runsMax` ends it early. */
   readonly shouldStop?: () => boolean;
-  /** The maximum number of runs. Default: `3000`. */
+  /** The maximum number of runs, apart from those that confirm the result with the full wait. Default: `3000`. */
   readonly runsMax?: number;
   /**
    * Set this if runs are expensive. The search for alternatives stops once the scenario is small
@@ -353,8 +354,10 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   state.isThrifty = request.isThrifty === true;
   if (failed !== undefined) state.failedRuns.set(state.current, failed);
   if (state.isThrifty) {
-    await shrinkOnLowBudget(state, request.recordsSteps === true, () =>
-      shrinkThoroughly(state, request),
+    await withGuesses(state, () =>
+      shrinkOnLowBudget(state, request.recordsSteps === true, () =>
+        shrinkThoroughly(state, request),
+      ),
     );
   } else {
     await simplifyServerFaults(state);

@@ -66,6 +66,8 @@ export interface ShrinkState extends TargetFailure {
   isThrifty: boolean;
   /** The smallest scenario that has reproduced the failure. A pass may move on to a larger one. */
   smallest: Scenario;
+  /** The candidates that have failed only after a brief wait. Null if candidates get the full wait. */
+  guesses: Scenario[] | null;
   /** A run of each candidate that reproduced the failure. */
   readonly failedRuns: WeakMap<Scenario, FailedRun>;
   /** Caches whether each candidate reproduced the target failure, keyed by the candidate's JSON. */
@@ -103,6 +105,7 @@ export function newShrinkState(
     runsMax,
     isThrifty: false,
     smallest: bare,
+    guesses: null,
     failedRuns: new WeakMap(),
     resultCache: new Map(),
     tallies: new Map(),
@@ -123,9 +126,18 @@ export function tallyOf(state: ShrinkState, scenario: Scenario): RunTally {
  * Runs a scenario and returns its failure signature. Returns null if the run did not fail or the
  * host had an error.
  */
-async function runForSignature(state: ShrinkState, scenario: Scenario): Promise<string | null> {
+async function runForSignature(
+  state: ShrinkState,
+  scenario: Scenario,
+  guesses: Scenario[] | null = state.guesses,
+): Promise<string | null> {
   try {
-    const outcome = await state.execute(scenario, { hash: false, callSites: false });
+    const outcome = await state.execute(scenario, {
+      hash: false,
+      callSites: false,
+      ...(guesses && { isImpatient: true }),
+    });
+    const isGuess = guesses !== null && outcome.mayCatchUp === true;
     const judgement = checkRun(
       outcome,
       state.guarantees,
@@ -135,9 +147,13 @@ async function runForSignature(state: ShrinkState, scenario: Scenario): Promise<
     if (state.matchesTarget(judgement.signature)) {
       state.lastFailedRun = { outcome, judgement };
       state.failedRuns.set(scenario, state.lastFailedRun);
-      if (weightOf(scenario) <= weightOf(state.smallest)) state.smallest = scenario;
+      if (isGuess) guesses.push(scenario);
+      else if (weightOf(scenario) <= weightOf(state.smallest)) state.smallest = scenario;
       const conflict = reduceToConflict(scenario, outcome, judgement);
       if (conflict !== null) state.conflicts.push(conflict);
+    } else if (isGuess && judgement.signature !== null) {
+      // Another failure is reported, so it needs the full wait.
+      return await runForSignature(state, scenario, null);
     }
     return judgement.signature;
   } catch (error) {

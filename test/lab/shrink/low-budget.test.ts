@@ -109,3 +109,49 @@ it.each([true, false])(
     expect(countParts(large.scenario)).toBeLessThanOrEqual(countParts(small.scenario));
   },
 );
+
+describe('shrinking with brief waits', () => {
+  const needsTwo = (candidate: Scenario): boolean => hasCrashes(candidate, 3, 11);
+
+  /** `guess` gives the outcome of an impatient run. */
+  async function shrinkGuessing(guess: (candidate: Scenario) => RunOutcome, runsMax = 500) {
+    const fullRuns: Scenario[] = [];
+    const execute: ShrinkRequest['execute'] = async (candidate, options) => {
+      if (options?.isImpatient) return { ...guess(candidate), mayCatchUp: true };
+      fullRuns.push(candidate);
+      return scriptedOutcome(candidate, needsTwo(candidate));
+    };
+    return { ...(await shrinkWhere(STORM, needsTwo, { execute, runsMax })), fullRuns };
+  }
+
+  it('gives the full wait only to the result if all guesses are right', async () => {
+    const { scenario, failed, fullRuns } = await shrinkGuessing((each) =>
+      scriptedOutcome(each, needsTwo(each)),
+    );
+    expect(fullRuns).toEqual([scenario]);
+    expect(failed?.outcome).toEqual(scriptedOutcome(scenario, true));
+  });
+
+  it('returns a true failure that never grows with the budget if guesses are wrong', async () => {
+    const sizes: number[] = [];
+    for (const runsMax of [1, 4, 6, 8, 12, 16, 24, 32, 500]) {
+      const { scenario } = await shrinkGuessing(
+        (each) => scriptedOutcome(each, hasCrashes(each, 3)),
+        runsMax,
+      );
+      expect(needsTwo(scenario)).toBe(true);
+      sizes.push(countParts(scenario));
+    }
+    expect(sizes).toEqual(sizes.toSorted((left, right) => right - left));
+    expect(sizes.at(-1)).toBe(3);
+  });
+
+  it('does not report another failure that only a brief wait shows', async () => {
+    const complaint = { anomaly: 'rule:late', sentence: 'It is late.', core: [] };
+    const { slipped } = await shrinkGuessing(
+      (each) => ({ ...scriptedOutcome(each, false), complaint }),
+      1,
+    );
+    expect([...slipped.keys()]).toEqual([]);
+  });
+});

@@ -1,0 +1,40 @@
+// Lets the candidates of a search wait briefly, and confirms the result with the full wait. A failure
+// after a brief wait is only a guess, because the system might have caught up later.
+
+import type { Scenario } from '../scenario/scenario.ts';
+import { weightOf } from './parts.ts';
+import type { ShrinkState } from './state.ts';
+import { runOnce } from './state.ts';
+
+/**
+ * Finds the smallest guess that also fails with the full wait, and returns whether none was wrong. It
+ * ignores the budget, because a longer search could otherwise lose the result of a shorter one.
+ */
+async function confirmSmallest(state: ShrinkState, guesses: readonly Scenario[]): Promise<boolean> {
+  const currentKey = JSON.stringify(state.current);
+  const others = guesses.filter((guess) => JSON.stringify(guess) !== currentKey).reverse();
+  const preferred = others.length < guesses.length ? [state.current, ...others] : others;
+  let areRight = true;
+  for (const guess of preferred.sort((left, right) => weightOf(left) - weightOf(right))) {
+    if (guess !== state.current && weightOf(guess) >= weightOf(state.smallest)) break;
+    const fails = await runOnce(state, guess);
+    state.resultCache.set(JSON.stringify(guess), fails);
+    areRight &&= fails;
+  }
+  return areRight;
+}
+
+/** If a guess has misled `search`, it runs again from the smallest true failure, with the full wait. */
+export async function withGuesses(state: ShrinkState, search: () => Promise<void>): Promise<void> {
+  const guesses: Scenario[] = [];
+  state.guesses = guesses;
+  await search();
+  state.guesses = null;
+  for (const guess of guesses) {
+    state.failedRuns.delete(guess);
+    state.resultCache.delete(JSON.stringify(guess));
+  }
+  if (await confirmSmallest(state, guesses)) return;
+  state.current = state.smallest;
+  await search();
+}
