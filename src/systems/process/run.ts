@@ -99,6 +99,7 @@ function finalPhasesFor(
     timersMs: () => describeNodes(cluster).activity?.timers.map(({ ms }) => ms) ?? [],
     pendingTimers: () => cluster.nodes.flatMap(({ calls }) => calls.pendingTimers?.() ?? []),
     isPatient: !cluster.isSimulated || scenario.isPatient === true,
+    isImpatient: cluster.isSimulated && clients.isImpatient === true,
     backoffMs: backoffMsOf(scenario),
     findObstacle: () =>
       cluster.describeUnexpectedExit() ??
@@ -118,13 +119,15 @@ function finalPhasesFor(
 
 /** Reads every key from every node. With a liveness deadline, also writes to every node. */
 async function checkRecovery(
-  { operations, timeoutMs = OPERATION_TIMEOUT_MS, failoverMs = 0 }: ProcessDefinition,
+  { operations, timeoutMs = OPERATION_TIMEOUT_MS, failoverMs = 0, settleMs }: ProcessDefinition,
   scenario: Scenario,
   cluster: Cluster,
   [clients, driver]: readonly [ProcessClients, ClientDriver],
   { settling, rules, writes }: FinalPhases,
 ): Promise<ProbeFailure | null> {
   const { progressWithinMs } = scenario;
+  // A timer that is longer than `settleMs` can prolong the wait, so each of those is recorded.
+  for (const { calls } of cluster.nodes) calls.sampleTimers?.(settleMs ?? Infinity);
   if (settling !== null && progressWithinMs === null) {
     await settling.run(operationsIn(scenario));
     if (rules !== null) await rules.run();
@@ -256,12 +259,8 @@ export async function runScenario(
   faults.effects.onWipe = (index) => observer.forget(index);
   let healedMs = 0;
   const leftMs = (): number => healedMs + waitMsMax - clock.nowMs();
-  const phases = finalPhasesFor(
-    target,
-    scenario,
-    { driver, nowMs: clock.nowMs, leftMs, isImpatient: isImpatient && cluster.isSimulated },
-    faults,
-  );
+  const waiting = { driver, nowMs: clock.nowMs, leftMs, isImpatient };
+  const phases = finalPhasesFor(target, scenario, waiting, faults);
   const outcomeSoFar = (): ServerOutcome => ({
     ...describeRun(cluster, driver, observer, faults, clock),
     ...phases.settling?.outcome,
@@ -277,7 +276,6 @@ export async function runScenario(
   faults.windDown();
   await injection;
   healedMs = clock.nowMs();
-  for (const { calls } of cluster.nodes) calls.sampleTimers?.(definition.settleMs ?? Infinity);
   let failed: ProbeFailure | null;
   // A node that exits during the checks is restarted, and the checks then start again.
   do {
