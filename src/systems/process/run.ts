@@ -87,7 +87,7 @@ interface FinalPhases {
 function finalPhasesFor(
   target: RuleTarget,
   scenario: FollowUp,
-  clients: Pick<SettlingHost, 'driver' | 'nowMs' | 'leftMs'>,
+  clients: Pick<SettlingHost, 'driver' | 'nowMs' | 'leftMs' | 'isImpatient'>,
   { effects }: FaultInjector,
 ): FinalPhases {
   const { definition, cluster } = target;
@@ -99,6 +99,7 @@ function finalPhasesFor(
     timersMs: () => describeNodes(cluster).activity?.timers.map(({ ms }) => ms) ?? [],
     pendingTimers: () => cluster.nodes.flatMap(({ calls }) => calls.pendingTimers?.() ?? []),
     isPatient: !cluster.isSimulated || scenario.isPatient === true,
+    isImpatient: cluster.isSimulated && clients.isImpatient === true,
     backoffMs: backoffMsOf(scenario),
     findObstacle: () =>
       cluster.describeUnexpectedExit() ??
@@ -118,13 +119,15 @@ function finalPhasesFor(
 
 /** Reads every key from every node. With a liveness deadline, also writes to every node. */
 async function checkRecovery(
-  { operations, timeoutMs = OPERATION_TIMEOUT_MS, failoverMs = 0 }: ProcessDefinition,
+  { operations, timeoutMs = OPERATION_TIMEOUT_MS, failoverMs = 0, settleMs }: ProcessDefinition,
   scenario: Scenario,
   cluster: Cluster,
   [clients, driver]: readonly [ProcessClients, ClientDriver],
   { settling, rules, writes }: FinalPhases,
 ): Promise<ProbeFailure | null> {
   const { progressWithinMs } = scenario;
+  // A timer that is longer than `settleMs` can prolong the wait, so each of those is recorded.
+  for (const { calls } of cluster.nodes) calls.sampleTimers?.(settleMs ?? Infinity);
   if (settling !== null && progressWithinMs === null) {
     await settling.run(operationsIn(scenario));
     if (rules !== null) await rules.run();
@@ -235,7 +238,7 @@ export async function runScenario(
   const [clock, sequencer, triggers] = [new RunClock(), new Sequencer(scenario), new Triggers()];
   const target = { definition, cluster, connections };
   const faults = new FaultInjector(
-    { ...target, isSupervised, isImpatient },
+    { ...target, isSupervised, isImpatient: isImpatient && !cluster.isSimulated },
     scenario,
     clock.nowMs,
     sequencer,
@@ -256,7 +259,8 @@ export async function runScenario(
   faults.effects.onWipe = (index) => observer.forget(index);
   let healedMs = 0;
   const leftMs = (): number => healedMs + waitMsMax - clock.nowMs();
-  const phases = finalPhasesFor(target, scenario, { driver, nowMs: clock.nowMs, leftMs }, faults);
+  const waiting = { driver, nowMs: clock.nowMs, leftMs, isImpatient };
+  const phases = finalPhasesFor(target, scenario, waiting, faults);
   const outcomeSoFar = (): ServerOutcome => ({
     ...describeRun(cluster, driver, observer, faults, clock),
     ...phases.settling?.outcome,
