@@ -19,7 +19,7 @@ export interface IdOrigin {
 const ID_FIELDS = new Set(['id', '_id', 'insertId']);
 
 export class IdOrigins {
-  /** The calls that have sent a request which can create a record. */
+  /** The calls that may have sent a request which can create a record. */
   readonly creators = new Set<string>();
   /** Whether a service whose counters are unknown may have issued IDs. */
   isOpaque = false;

@@ -60,18 +60,22 @@ export class RowIds {
     for (const advance of this.#counters.values()) await advance();
   }
 
-  noteRequest({ ids }: World, message: Message, effects: Effects): void {
+  noteRequest({ ids, direct, requests }: World, message: Message, effects: Effects): void {
     const {
       content,
       origin: { owner },
     } = message;
     ids.isOpaque ||= effects.isWrite && message.service.kind === 'server' && content === undefined;
     const isSql = content !== undefined && 'sql' in content;
-    if (isSql ? effects.inserted.length > 0 : effects.isWrite) ids.creators.add(owner);
-    const issued = effects.isWrite ? this.#issued.get(owner) : undefined;
-    for (const id of issued === undefined ? [] : storedIntegers(message)) {
-      if (issued?.has(id)) ids.add(id, { source: '', position: 'new', owner });
-      for (const { name, advance } of issued?.get(id) ?? []) this.#counters.set(name, advance);
+    // If calls overlap, a pool or a batch may send the request of one in the context of another.
+    const senders = direct ? [owner] : [owner, ...requests.keys()];
+    if (isSql ? effects.inserted.length > 0 : effects.isWrite)
+      for (const sender of senders) ids.creators.add(sender);
+    const issued = effects.isWrite ? senders.flatMap((each) => this.#issued.get(each) ?? []) : [];
+    for (const id of issued.length === 0 ? [] : storedIntegers(message)) {
+      if (issued.some((each) => each.has(id))) ids.add(id, { source: '', position: 'new', owner });
+      for (const { name, advance } of this.#issued.get(owner)?.get(id) ?? [])
+        this.#counters.set(name, advance);
     }
     if (content !== undefined) this.#contents.set(owner, content);
     for (const table of effects.inserted) this.#inserted.add(bareName(table));

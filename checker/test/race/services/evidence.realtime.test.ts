@@ -7,7 +7,14 @@ import { missing } from '../../../../test/setup/prerequisites.ts';
 import { runs } from '../../trust/runs.ts';
 import { PASSED, directed, sleep } from './search.ts';
 import { startPostgres } from './servers.ts';
-import { TWO_CALLS, WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
+import {
+  TWO_CALLS,
+  WRONG_DATA,
+  raceOn,
+  search,
+  useService,
+  withSharedContext,
+} from './verdicts.ts';
 
 const OVERLAP = directed(`${TWO_CALLS} @ data A1 B1 A1:pg.update.tally?`);
 
@@ -42,7 +49,7 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
 
   it('renames the declared IDs of a counter in memory, and still finds a duplicate', async () => {
     let last = 0;
-    const options = { reset: () => reset().then(() => void (last = 0)) };
+    const options = { ...OVERLAP, reset: () => reset().then(() => void (last = 0)) };
     const create = async (id: number) => {
       await rows('insert into items (at) values ($1)', id);
       return { id, position: `${String(await add())}0` };
@@ -51,6 +58,21 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
     expect(String(limits)).toContain('op.id');
     const stale = () => create(last + 1).finally(() => last++);
     expect(await search(stale, options)).toMatch(/^not linearizable/);
+  });
+
+  it('renames a declared ID whose insert is sent in the context of another call', async () => {
+    let last = 0;
+    const op = withSharedContext(async (send) => {
+      const id = ++last;
+      await send(() => rows('insert into items (at) values ($1)', id));
+      await sleep(id === 1 ? 20 : 0);
+      return { id, position: `${String(await add())}0` };
+    });
+    const { limits } = await raceOn(op, {
+      reset: () => reset().then(() => void (last = 0)),
+      replay: `${TWO_CALLS} @ A1 B1`,
+    });
+    expect(String(limits)).toContain('op.id');
   });
 
   it('passes a value that is derived from an ID', async () => {

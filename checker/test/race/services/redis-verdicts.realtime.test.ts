@@ -9,7 +9,16 @@ import { runs } from '../../trust/runs.ts';
 import { PASSED, sleep } from './search.ts';
 import { startRedis } from './servers.ts';
 import type { Options } from './verdicts.ts';
-import { ONE_CALL, WRONG_DATA, allTrue, raceOn, search, useService } from './verdicts.ts';
+import {
+  ONE_CALL,
+  TWO_CALLS,
+  WRONG_DATA,
+  allTrue,
+  raceOn,
+  search,
+  useService,
+  withSharedContext,
+} from './verdicts.ts';
 
 describe.skipIf(missing('redis'))('verdicts with Redis', () => {
   let redis: Redis;
@@ -96,6 +105,16 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
       return { id: Number(await redis.get(`id:${n}`)) };
     };
     expect(await search(op)).toBe(PASSED);
+  });
+
+  it('renames an ID that is requested in the context of another call', async () => {
+    const op = withSharedContext(async (send) => {
+      const ticket = await send(() => redis.incr('tickets'));
+      await redis.sadd('open', ticket);
+      await sleep(ticket === 1 ? 20 : 0);
+      return { ticket, position: await redis.incrby('position', 100) };
+    });
+    expect(await search(op, { replay: `${TWO_CALLS} @ A1 B1` })).toBe(PASSED);
   });
 
   it('waits for the expiry of a key that `reset` wrote', async () => {

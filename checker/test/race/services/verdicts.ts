@@ -1,5 +1,6 @@
 /** Runs small races of one method against the service that a test file has selected. */
 
+import { AsyncResource } from 'node:async_hooks';
 import * as fc from 'fast-check';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
@@ -25,6 +26,17 @@ export const raceOn = (op: Service['op'], { read, ...options }: Options = {}) =>
     ...options,
   });
 export const search = (...args: Parameters<typeof raceOn>) => messageOf(raceOn(...args));
+
+/** Like a pool or a batch, `send` starts a request in the context of the first of the overlapping calls. */
+export function withSharedContext(op: (send: <T>(request: () => T) => T) => Promise<unknown>) {
+  let context: AsyncResource;
+  let active = 0;
+  return () => {
+    if (active++ === 0) context = new AsyncResource('batch');
+    return op((request) => context.runInAsyncScope(request)).finally(() => active--);
+  };
+}
+
 export const allTrue: Options = {
   invariant: (_, calls) => calls.every(({ result }) => result === true),
 };
