@@ -110,14 +110,28 @@ function readValue(type: number, fields: Fields): unknown {
   }
 }
 
-export function readDocument(outer: Fields): Document {
+/** A nested document or array whose name is in `rawNames` is returned as a Buffer. */
+export function readDocument(outer: Fields, rawNames?: readonly string[]): Document {
   const fields = new Fields(takeSized(outer, -4));
   const entries: [string, unknown][] = [];
   while (fields.remaining > 1) {
     const type = fields.take(1).readUInt8();
-    entries.push([fields.string(), readValue(type, fields)]);
+    const name = fields.string();
+    const isRaw = (type === TYPE.document || type === TYPE.array) && rawNames?.includes(name);
+    entries.push([name, isRaw ? fields.take(fields.peekInt32LE()) : readValue(type, fields)]);
   }
   return Object.fromEntries(entries);
+}
+
+/** Takes an encoded array of documents, and returns the bytes of each as a Latin-1 string. */
+export function splitDocuments(array: Buffer): string[] {
+  const documents: string[] = [];
+  for (let end = 4; end < array.length - 1;) {
+    const start = array.indexOf(0, end) + 1;
+    end = start + array.readUInt32LE(start);
+    documents.push(array.toString('latin1', start, end));
+  }
+  return documents;
 }
 
 export const toNumber = (value: unknown): number =>

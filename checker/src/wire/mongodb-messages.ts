@@ -23,7 +23,7 @@ export const hasMoreToCome = (bytes: Buffer): boolean =>
   bytes.readInt32LE(12) === OPCODE.message &&
   (bytes.readInt32LE(HEADER_LENGTH) & FLAG.moreToCome) !== 0;
 
-export function decodeMessage(bytes: Buffer): Document {
+export function decodeMessage(bytes: Buffer, rawNames?: readonly string[]): Document {
   const opcode = bytes.readInt32LE(12);
   if (opcode === OPCODE.compressed) throw new UnsupportedError('compression');
   const fields = new Fields(bytes.subarray(HEADER_LENGTH));
@@ -37,7 +37,7 @@ export function decodeMessage(bytes: Buffer): Document {
   let body: Document = {};
   while (fields.remaining > (flags & FLAG.checksum ? 4 : 0)) {
     if (fields.take(1)[0] === 0) {
-      body = { ...readDocument(fields), ...body };
+      body = { ...readDocument(fields, rawNames), ...body };
       continue;
     }
     const sequence = new Fields(takeSized(fields, -4));

@@ -2,22 +2,30 @@
 
 import type { Sender } from './sender.ts';
 import type { Document, Opaque } from './bson.ts';
-import { toNumber } from './bson.ts';
+import { readDocument, toNumber } from './bson.ts';
 import type { MongoRequest } from './mongodb-messages.ts';
 import { batchOf, decodeMessage, encodeMessage } from './mongodb-messages.ts';
 import type { Client, Monitor, Response, Transactions } from './protocol.ts';
 import { checked, credentialsOf, decodePart } from './protocol.ts';
+import { Fields } from './reader.ts';
 import { authenticateWithScram } from './scram.ts';
 
 export interface MongoMonitor extends Monitor<MongoRequest> {
   /** Returns the commands that change a database, in lower case. */
   listWriteCommands(): Promise<Set<string>>;
+  /** Yields the first `limit` documents of a collection, as encoded arrays. */
+  scan(database: string, collection: string, limit: number): AsyncIterable<Buffer>;
 }
 
-type Run = (command: Document, database?: string) => Promise<Document>;
+type Run = (
+  command: Document,
+  database?: string,
+  rawNames?: readonly string[],
+) => Promise<Document>;
 
 /** Reading a collection waits this long for a lock. */
 const READ_TIMEOUT_MS = 5_000;
+const BATCH_SIZE = 1_000;
 
 const sessionOf = ({ command }: MongoRequest): string => JSON.stringify(command['lsid'] ?? null);
 
@@ -85,8 +93,11 @@ async function logIn(run: Run, url: URL): Promise<void> {
 export async function createMongoMonitor(client: Client, url: URL): Promise<MongoMonitor> {
   if ((url.searchParams.get('tls') ?? url.searchParams.get('ssl')) === 'true')
     await client.startTls();
-  const run: Run = async (command, $db = 'admin') =>
-    decodeMessage((await checked(client.query)(encodeMessage({ ...command, $db }))).bytes);
+  const run: Run = async (command, $db = 'admin', rawNames) =>
+    decodeMessage(
+      (await checked(client.query)(encodeMessage({ ...command, $db }))).bytes,
+      rawNames,
+    );
   if ((await run({ hello: 1 }))['msg'] === 'isdbgrid')
     throw new Error('it is the router of a sharded cluster, which is not supported');
   await logIn(run, url);
@@ -135,16 +146,24 @@ export async function createMongoMonitor(client: Client, url: URL): Promise<Mong
     async unblock(id) {
       for (const { opid } of await findOperations([id])) await run({ killOp: 1, op: opid });
     },
-    async read([find, count], database) {
-      const limit = Number(count);
-      const reply = await run(
-        { find, limit, batchSize: limit + 1, maxTimeMS: READ_TIMEOUT_MS },
-        database,
-      );
-      const { id } = reply['cursor'] as Document;
-      if (toNumber(id) === 0) return (batchOf(reply) ?? []).map((each) => [JSON.stringify(each)]);
-      await run({ killCursors: find, cursors: [id] }, database);
-      throw new Error('it is larger than 16 MB');
+    read: () => Promise.reject(new Error('MongoDB has no queries in text form')),
+    async *scan(database, collection, limit) {
+      let command: Document = { find: collection, limit, maxTimeMS: READ_TIMEOUT_MS };
+      let id: unknown = 0;
+      try {
+        do {
+          const reply = await run({ ...command, batchSize: BATCH_SIZE }, database, ['cursor']);
+          const cursor = readDocument(new Fields(reply['cursor'] as Buffer), [
+            'firstBatch',
+            'nextBatch',
+          ]);
+          ({ id } = cursor);
+          command = { getMore: id, collection };
+          yield (cursor['firstBatch'] ?? cursor['nextBatch']) as Buffer;
+        } while (toNumber(id) !== 0);
+      } finally {
+        if (toNumber(id) !== 0) await run({ killCursors: collection, cursors: [id] }, database);
+      }
     },
   };
 }

@@ -123,12 +123,14 @@ const codec: Codec<MongoRequest> = {
   },
 
   *readResponse(reader): Parser<Response> {
-    const reply = decodeMessage(yield* readMessage(reader));
+    const bytes = yield* readMessage(reader);
+    const reply = decodeMessage(bytes, ['cursor']);
     const [{ errmsg, code, codeName = code } = reply] = (reply['writeErrors'] ?? []) as Document[];
     const error = typeof errmsg === 'string' ? `${errmsg} (${String(codeName)})` : undefined;
     return {
       error,
-      describe: () => (error === undefined ? describeResult(reply) : `error: ${error}`),
+      describe: () =>
+        error === undefined ? describeResult(decodeMessage(bytes)) : `error: ${error}`,
     };
   },
 

@@ -91,6 +91,10 @@ export class Fields {
     return this.#bytes.length - this.#offset;
   }
 
+  peekInt32LE(): number {
+    return this.#bytes.readInt32LE(this.#offset);
+  }
+
   take(length: number): Buffer {
     return this.#bytes.subarray(this.#offset, (this.#offset += length));
   }

@@ -18,10 +18,21 @@ export interface Change {
   readonly removed: readonly Row[];
 }
 
+const texts = new WeakMap<Row, string>();
+
+function textOf(row: Row): string {
+  let text = texts.get(row);
+  if (text === undefined) {
+    text = JSON.stringify(row, (_, value: unknown) =>
+      typeof value === 'bigint' ? String(value) : value,
+    );
+    texts.set(row, text);
+  }
+  return text;
+}
+
 /** Returns the rows of `rows` that `others` lacks, counting duplicates. */
 export function subtract(rows: readonly Row[], others: readonly Row[]): Row[] {
-  const textOf = (row: Row): string =>
-    JSON.stringify(row, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value));
   const counts = new Map<string, number>();
   for (const text of others.map(textOf)) counts.set(text, (counts.get(text) ?? 0) + 1);
   return rows.filter((row) => {

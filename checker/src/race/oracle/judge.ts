@@ -92,6 +92,7 @@ export class Judge {
     const own = new SequentialModel(object, ownComparer, false);
     const model = test.model ?? (test.invariant && !reference ? ANY_RESULT : undefined);
     const sequential = reference ? new SequentialModel(reference, comparer, true) : own;
+    if (services) services.gate.data.isIgnored = (name) => comparer.ignored.has(name);
     this.#test = test;
     this.#services = services;
     this.#comparer = comparer;

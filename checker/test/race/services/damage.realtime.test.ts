@@ -100,7 +100,7 @@ describe.skipIf(missing('postgres'))('wrong data in PostgreSQL', () => {
 
   it('that cannot be read is named beside a method that is checked', async () => {
     vi.spyOn(console, 'warn').mockReturnValue();
-    const op = () => rows('update large set n = 1 where n = 1').then(() => 'done');
+    const op = () => rows('update large set n = -n').then(() => 'done');
     const options = { calls: { op: [], other: [] }, replay: '[["op"]] [["other"]]' };
     expect((await raceOn(op, options)).unchecked).toContainEqual({
       code: 'unjudged-writes',

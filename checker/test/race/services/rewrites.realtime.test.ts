@@ -7,12 +7,34 @@ import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
+import { MongoCollection } from '../../../src/race/services/data/mongodb-collection.ts';
+import { loadReach } from '../../../src/race/services/data/mysql-reach.ts';
+import { MysqlTable } from '../../../src/race/services/data/mysql-table.ts';
+import { findTables } from '../../../src/race/services/data/postgres-table.ts';
+import type { MongoMonitor } from '../../../src/wire/mongodb-monitor.ts';
+import { mongodb } from '../../../src/wire/mongodb.ts';
+import { mysql as mysqlProtocol } from '../../../src/wire/mysql.ts';
+import { postgres } from '../../../src/wire/postgres.ts';
 import { deepOnly } from '../../trust/runs.ts';
 import type { Counter } from './counters.ts';
 import { MODE, expectVerdicts, raceCounter } from './counters.ts';
 import { useFewSamples } from './few-samples.ts';
 import { sleep } from './search.ts';
 import { PASSWORD, startMariadb, startMongodb, startPostgres, startRedis } from './servers.ts';
+import { expectExactSnapshots, openMonitor } from './snapshots.ts';
+
+/** More rows than one read returns. */
+const [MANY = 5_100] = deepOnly(20_000);
+
+const WRITES = [
+  'update big set a = 1 where id = 7',
+  'update big set a = b, b = a where id = 7',
+  'update big set b = case id when 7 then null else 1 end where id in (7, 8)',
+  'delete from big where id in (1, 255, 256, 1200)',
+  'insert into big (id) values (1), (5000)',
+  'update big set id = -9 where id = 9',
+  'alter table big add c int default 3',
+];
 
 /** Repeats `write` outside the race until the test ends. */
 function startBystander(write: () => Promise<unknown>, pauseMs: number) {
@@ -145,6 +167,32 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     await expectVerdicts({ ...(await create({ schema: trigger(), write })), finish() {} }, {});
   });
 
+  it('among many rows', async () => {
+    const schema = `alter table tally add id int unique default 0;
+      insert into tally select 0, generate_series(1, ${MANY}); create view own as select n from tally where id = 0`;
+    await expectVerdicts(await create({ schema, table: 'own', write: 'update own set n = $1' }));
+  });
+
+  it.each([
+    ['a table', ''],
+    [
+      'partitions',
+      `partition by range (id); create table low partition of big for values from (0) to (100);
+      create table high partition of big default`,
+    ],
+  ])('because snapshots show every change to %s', async (_, rest) => {
+    await create({
+      schema: `create table big (id int, a int, b int) ${rest}; insert into big select generate_series(1, 1200)`,
+    });
+    const monitor = await openMonitor(postgres, url);
+    const [table] = await findTables((sql) => monitor.read([sql]), "relname = 'big'");
+    const writes = [...WRITES, 'vacuum full big', 'delete from big where id = 600', 'truncate big'];
+    await expectExactSnapshots(
+      table ?? expect.unreachable(),
+      writes.map((sql) => () => admin.query(sql)),
+    );
+  });
+
   it('in a JSON number that a double cannot hold', async () => {
     const base = 10n ** 18n;
     const counter = await create({
@@ -245,6 +293,53 @@ describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', (
     ['behind a trigger', 'update inbox set k = ?'],
   ])('%s', async (_, write) => void (await expectVerdicts(counter(write))));
 
+  it('among many rows', async () => {
+    await pool.query(
+      `create table many (primary key (id)) as select seq id, 0 n from seq_0_to_${MANY}`,
+    );
+    onTestFinished(async () => void (await pool.query('drop table many')));
+    const write = (n: number) => pool.query('update many set n = ? where id = 0', [n]);
+    const read = async () =>
+      (await pool.query<mysql.RowDataPacket[]>('select n from many where id = 0'))[0][0]?.['n'];
+    await expectVerdicts({ url, read, write, reset: () => write(0) });
+  });
+
+  it.each(['int primary key', 'varchar(9) primary key', 'int'])(
+    'because snapshots show every change to a table with `id %s`',
+    async (type) => {
+      await pool.query(
+        `create or replace table big (id ${type}, a int, b int) as select seq id from seq_1_to_1200`,
+      );
+      const monitor = await openMonitor(mysqlProtocol, url);
+      await expectExactSnapshots(
+        new MysqlTable('shop', 'big', (sql) => monitor.read([sql])),
+        [...WRITES, 'truncate big'].map((sql) => () => pool.query(sql)),
+      );
+    },
+  );
+
+  it('because checksums cover the tables that a statement can reach', async () => {
+    for (const sql of [
+      'create table a (k int primary key)',
+      'create table b (k int unique, foreign key (k) references a (k) on delete set null)',
+      'create table c (k int, foreign key (k) references b (k) on update cascade)',
+      'create view shown as select k from inbox',
+      'create procedure relay() call unlisted.work',
+    ])
+      await pool.query(sql);
+    const monitor = await openMonitor(mysqlProtocol, url);
+    const reach = await loadReach((sql) => monitor.read([sql]), ['opaque']);
+    const tablesOf = (sql: string) =>
+      ['b', 'c', 'tally', 'noise'].filter(reach(sql.split(' ')) ?? Boolean);
+    expect(['insert a', 'delete a', 'update shown'].map(tablesOf)).toEqual([
+      [],
+      ['b', 'c'],
+      ['tally'],
+    ]);
+    for (const sql of ['call store', 'call relay', 'update opaque t'])
+      expect(tablesOf(sql)).toContain('noise');
+  });
+
   it('behind a conditional trigger that the user may not list', async () => {
     await pool.query(
       `grant select, update on shop.* to clerk@'127.0.0.1' identified by '${PASSWORD}'`,
@@ -341,8 +436,13 @@ describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () =>
   });
 
   it('in an undeclared key of a large database', async () => {
-    await redis.eval('for n = 1, 6000 do redis.call("set", n, n) end', 0);
+    await redis.eval(`for n = 1, ${MANY} do redis.call("set", n, n) end`, 0);
     await expectVerdicts(counter(inScript));
+    const log = (n: number) =>
+      redis.eval('redis.call("set", ARGV[1], 1)', 0, `log:${randomUUID()}`).then(() => inScript(n));
+    expect((await raceCounter(counter(log), true, MODE)).limits).not.toContainEqual(
+      expect.stringContaining('undeclared'),
+    );
   });
 
   it('but is inconclusive if the user may not watch scripts', async () => {
@@ -353,10 +453,44 @@ describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () =>
 });
 
 describe.skipIf(missing('mongodb'))('a counter in MongoDB keeps its verdicts', () => {
+  let url: string;
+  let client: MongoClient;
+  beforeAll(async () => {
+    const server = await startMongodb();
+    ({ url } = server);
+    client = await new MongoClient(url).connect();
+    return () => client.close().then(server.stop);
+  });
+
+  async function seed(name: string, length: number) {
+    const collection = client.db().collection<{ _id: number; n: number }>(name);
+    await collection.insertMany(Array.from({ length }, (_, _id) => ({ _id, n: 0 })));
+    return collection;
+  }
+
+  it('among many documents', async () => {
+    const [many, last] = [await seed('many', MANY), { _id: MANY - 1 }];
+    const write = (n: number) => many.updateOne(last, { $set: { n } });
+    await expectVerdicts({
+      url,
+      write,
+      reset: () => write(0),
+      read: async () => (await many.findOne(last))?.n,
+    });
+  });
+
+  it('because snapshots show every change to a collection', async () => {
+    const big = await seed('big', 1200);
+    const monitor = (await openMonitor(mongodb, url)) as MongoMonitor;
+    await expectExactSnapshots(new MongoCollection('app.big', monitor), [
+      () => big.updateOne({ _id: 7 }, { $set: { n: 0.5 } }),
+      () => big.deleteOne({ _id: 1 }),
+      () => big.insertOne({ _id: 1, n: 1 }),
+      () => big.drop(),
+    ]);
+  });
+
   it('in an update, and in the output of a pipeline in another database', async () => {
-    const { url, stop } = await startMongodb();
-    const client = await new MongoClient(url).connect();
-    onTestFinished(() => client.close().then(stop));
     const [seeds, tally] = [client.db().collection('seeds'), client.db('shop').collection('tally')];
     await tally.insertOne({ _id: (await seeds.insertOne({})).insertedId });
     const update = (n: number) => tally.updateOne({}, { $set: { n } });

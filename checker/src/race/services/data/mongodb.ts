@@ -2,13 +2,11 @@
 
 import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
 import type { Collections } from '../../../wire/protocol.ts';
-import type { Row } from '../../engine/changes.ts';
 import type { Effects } from '../effects.ts';
 import { NO_EFFECTS } from '../effects.ts';
+import { MongoCollection, nameOf } from './mongodb-collection.ts';
 import type { Source, Store } from './store.ts';
-import { ROWS_MAX, unreadableSource } from './store.ts';
-
-const nameOf = (namespace: string): string => namespace.slice(namespace.indexOf('.') + 1);
+import { unreadableSource } from './store.ts';
 
 export class MongoStore implements Store<Collections> {
   readonly #monitor: MongoMonitor;
@@ -42,20 +40,6 @@ export class MongoStore implements Store<Collections> {
     const namespaces = use === 'named' ? content.collections : this.#written(content);
     if (use === 'written' && namespaces.length === 0 && this.#writeCommands)
       return [unreadableSource(content.command, 'this command names no collection')];
-    return namespaces.map((id) => ({
-      id,
-      name: nameOf(id),
-      isTable: true,
-      read: () => this.#read(id),
-    }));
-  }
-
-  async #read(namespace: string): Promise<Row[]> {
-    const texts = await this.#monitor.read(
-      [nameOf(namespace), `${ROWS_MAX + 1}`],
-      namespace.split('.')[0],
-    );
-    if (texts.length > ROWS_MAX) throw new Error(`it has more than ${ROWS_MAX} documents`);
-    return texts.map(([text]) => JSON.parse(String(text)) as Row);
+    return namespaces.map((id) => new MongoCollection(id, this.#monitor));
   }
 }

@@ -3,16 +3,17 @@
  * the writer, so a table must change with the statement repeatedly, and never while the test is paused.
  */
 
-import { quoteName } from '../../../wire/mysql-monitor.ts';
 import type { Sql } from '../../../wire/protocol.ts';
 import { sleepRealTime } from '../../engine/event-loop.ts';
 import { realNow } from '../../engine/real-calls.ts';
-import type { Cells, Select, Statement } from './sql.ts';
-import { SqlStore, Table, WRITE_VERBS } from './sql.ts';
+import type { Reach } from './mysql-reach.ts';
+import { SYSTEM_SCHEMAS, listSchemasWithout, loadReach } from './mysql-reach.ts';
+import { MysqlTable, quoteText } from './mysql-table.ts';
+import { TABLE_ROWS_MAX } from './snapshot.ts';
+import type { Statement } from './sql.ts';
+import { SqlStore, WRITE_VERBS, wordsOf } from './sql.ts';
 import type { Source, Watch } from './store.ts';
-import { ROWS_MAX, WATCHES_MAX, getOrCreate } from './store.ts';
-
-const SYSTEM_SCHEMAS = "('information_schema', 'performance_schema', 'sys', 'mysql')";
+import { WATCHES_MAX, getOrCreate } from './store.ts';
 
 const CATALOG = `select routine_name, routine_definition, 'routine' from information_schema.routines
     where routine_schema not in ${SYSTEM_SCHEMAS}
@@ -24,71 +25,28 @@ const CATALOG = `select routine_name, routine_definition, 'routine' from informa
 const TABLES = `select table_schema, table_name, table_rows from information_schema.tables
   where table_type not like '%VIEW' and table_type <> 'SEQUENCE' and table_schema not in ${SYSTEM_SCHEMAS} order by 1, 2`;
 
-const MAY_LIST = `privilege_type = 'TRIGGER' and replace(grantee, '''', '') = current_user()`;
-/** The catalog omits the triggers of these databases. */
-const OPAQUE_SCHEMAS = `select schema_name from information_schema.schemata
-  where not exists (select 1 from information_schema.user_privileges where ${MAY_LIST})
-    and not exists (select 1 from information_schema.schema_privileges where ${MAY_LIST} and schema_name like table_schema)`;
-
 /** A table must change with a statement in this many consecutive runs. Each of them repeats the first. */
 const SIGHTINGS = 4;
 /** The pause after a sighting lasts `factor` times as long as the request. */
 const PAUSE = { factor: 20, msMax: 300 } as const;
-/** A checksum reads the whole table. */
-const CHECKSUM_ROWS_MAX = 10 * ROWS_MAX;
-
-const quoteText = (text: string): string => `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`;
-
-class MysqlTable extends Table {
-  readonly schema: string;
-  isLarge = false;
-  /** Whether it has changed while the test was paused, or often without repeating that. */
-  hasOtherWriters = false;
-  /** For each statement, the runs in which the table changed with it. */
-  readonly sightings = new Map<Statement, number[]>();
-
-  constructor(schema: string, name: string, select: Select) {
-    super(`${quoteName(schema)}.${quoteName(name)}`, name, select);
-    this.schema = schema;
-  }
-
-  get #where(): string {
-    return `where table_schema = ${quoteText(this.schema)} and table_name = ${quoteText(this.name)}`;
-  }
-
-  protected readCells(): Promise<Cells> {
-    return this.select(`select * from ${this.id} limit ${ROWS_MAX + 1}`);
-  }
-
-  protected describe(): Promise<Cells> {
-    return this.select(`select column_name, nullif(extra like '%auto_increment%', 0),
-        (select min(referenced_table_name) from information_schema.key_column_usage
-          ${this.#where} and column_name = c.column_name),
-        nullif(lower(column_default) like '%connection_id(%' or exists (select 1 from information_schema.triggers
-          where trigger_schema = ${quoteText(this.schema)} and lower(action_statement) like '%connection_id(%'
-            and instr(concat(event_object_table, action_statement), ${quoteText(this.name)})), 0)
-      from information_schema.columns c ${this.#where} and extra not like '%invisible%' order by ordinal_position`);
-  }
-
-  async skipIds(count: number): Promise<void> {
-    const definition = String(await this.select(`show create table ${this.id}`));
-    const next = BigInt(/^\).* AUTO_INCREMENT=(\d+)/m.exec(definition)?.[1] ?? 1);
-    if (definition.includes(' AUTO_INCREMENT'))
-      await this.select(`alter table ${this.id} auto_increment = ${next + BigInt(count)}`);
-  }
-}
+/** A checksum reads the whole table. This lower limit applies if a statement may write any table. */
+const UNRELATED_ROWS_MAX = 50_000;
 
 export class MysqlStore extends SqlStore {
   protected readonly catalogQuery = CATALOG;
   readonly #tables = new Map<string, MysqlTable>();
-  #opaqueSchemas: readonly unknown[] = [];
+  /** The catalog omits the triggers of these databases. */
+  #opaqueSchemas: readonly string[] = [];
+  #reach: Reach = () => null;
   #run = 0;
 
   override async load(): Promise<void> {
     for (const [schema, name, rows] of await this.select(TABLES))
-      this.#tableOf(String(schema), String(name)).isLarge = Number(rows) > CHECKSUM_ROWS_MAX;
+      this.#tableOf(String(schema), String(name)).estimatedRows = Number(rows);
     await super.load();
-    this.#opaqueSchemas = (await this.select(OPAQUE_SCHEMAS)).flat();
+    this.#opaqueSchemas = await listSchemasWithout('TRIGGER', this.select);
+    const withHiddenRoutines = await listSchemasWithout('EXECUTE', this.select);
+    this.#reach = await loadReach(this.select, [...this.#opaqueSchemas, ...withHiddenRoutines]);
   }
 
   async beginCalls(): Promise<Source[]> {
@@ -129,24 +87,27 @@ export class MysqlStore extends SqlStore {
       );
     if (!this.needsWatch(statement) && !(mayHaveTriggers && statement.watchCount < WATCHES_MAX))
       return null;
-    const isNamed = ({ name }: Table): boolean => words.has(name.toLowerCase());
+    const isNamed = ({ name }: MysqlTable): boolean => words.has(name.toLowerCase());
     return async (session, send) => {
+      const mayWrite = this.#reach([...words, ...wordsOf(content.database?.() ?? '')]);
+      const rowsMax = mayWrite ? TABLE_ROWS_MAX : UNRELATED_ROWS_MAX;
       const others = [...this.#tables.values()].filter(
         (table) =>
           !tables.has(table) &&
+          mayWrite?.(table.name) !== false &&
           (table.schema === content.database?.() || words.has(table.schema.toLowerCase())),
       );
       // An update can write any of the tables that it joins.
       statement.isIndirect ||= effects.isWrite && others.some(isNamed);
       const candidates = others.filter(
-        ({ isLarge, hasOtherWriters }) => !isLarge && !hasOtherWriters,
+        ({ estimatedRows, hasOtherWriters }) => estimatedRows <= rowsMax && !hasOtherWriters,
       );
-      for (const { name, isLarge } of statement.isIndirect
+      for (const { name, hasOtherWriters } of statement.isIndirect
         ? others.filter((each) => !candidates.includes(each))
         : [])
         this.recording.untraced.set(
           name,
-          isLarge ? `it has more than ${CHECKSUM_ROWS_MAX} rows` : 'other code writes it too',
+          hasOtherWriters ? 'other code writes it too' : `it has more than ${rowsMax} rows`,
         );
       const startMs = realNow();
       const findChanged = await this.#compare(candidates);

@@ -2,7 +2,8 @@
 
 import type { Row } from '../../engine/changes.ts';
 import type { Cells, Select } from './sql.ts';
-import { Table } from './sql.ts';
+import type { Layout } from './sql-table.ts';
+import { Table } from './sql-table.ts';
 import { ROWS_MAX } from './store.ts';
 
 export const quoteText = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
@@ -13,6 +14,15 @@ export const IS_USER_TABLE =
   "c.oid >= 16384 and c.relkind in ('r', 'p', 'f', 'm') and c.relpersistence <> 't'";
 export const IS_RESTRICTED = `(row_security_active(c.oid) or not has_table_privilege(c.oid, 'select')
   or not has_schema_privilege(c.relnamespace, 'usage'))`;
+
+/**
+ * Every write creates a row version with a new position or transaction ID, so the columns need no hash.
+ * The difference of two ages turns that ID into a number faster than a cast through text.
+ */
+const ROW_HASH = `hashtidextended(t.ctid, (t.tableoid::int8 << 32) + age(t.xmin) - (select age('3'::xid)))`;
+/** The planner overestimates the cost of many small ranges. */
+const RANGE_SCANS = 'set local enable_seqscan = off; set local jit = off';
+const BLOCKS_MAX = 256;
 
 const CONNECTION = "'inet_client_port|pg_backend_pid'";
 
@@ -51,7 +61,10 @@ export class PostgresTable extends Table {
   /** Whether the server has counted a write of the calls in a run that records data. */
   isWritten = false;
   readonly #hidesWrites: boolean;
+  readonly #relation: string;
   readonly #from: string;
+  /** Restricted tables, and those of an embedded database, are read whole. */
+  readonly #hasBlocks: boolean;
   /** The roles and settings of this run's writers, as JSON. */
   readonly #identities = new Map<string, Promise<void>>();
   #initialVersions: unknown[] = [];
@@ -59,7 +72,9 @@ export class PostgresTable extends Table {
 
   constructor([id, name, kind, access]: Cells[number], select: Select) {
     super(String(id), String(name), select);
-    this.#from = `from ${kind === 'p' ? '' : 'only '}${this.id} limit ${ROWS_MAX + 1}`;
+    this.#relation = `${kind === 'p' ? '' : 'only '}${this.id}`;
+    this.#from = `from ${this.#relation} limit ${ROWS_MAX + 1}`;
+    this.#hasBlocks = kind !== undefined && !access;
     this.isRestricted = Boolean(access);
     this.#hidesWrites = access === 'partial';
   }
@@ -111,6 +126,35 @@ export class PostgresTable extends Table {
     this.#hasShownWrite ||=
       rows.map(([, version]) => version).join() !== this.#initialVersions.join();
     return rows.map((row) => row.slice(2));
+  }
+
+  /** A block is a range of pages, which PostgreSQL can scan since version 14. */
+  protected async readLayout(): Promise<Layout | null> {
+    if (!this.#hasBlocks) return null;
+    const table = `${quoteText(this.id)}::regclass`;
+    const [[version, pages] = []] =
+      await this.select(`select concat(array_agg(relfilenode order by oid),
+        array(select xmin from pg_attribute where attrelid = ${table} order by attnum)),
+        max(pg_relation_size(oid)) / current_setting('block_size')::int
+      from pg_class where oid = any(array(select relid::oid from pg_partition_tree(${table})) || ${table}::oid)
+      having current_setting('server_version_num')::int >= 140000
+        and every(relkind = 'p' or relam = (select oid from pg_am where amname = 'heap'))`);
+    if (version === undefined) return null;
+    const step = 2 ** Math.max(0, Math.ceil(Math.log2(Number(pages) / BLOCKS_MAX)));
+    // `offset 0` keeps the planner from turning the ranges into a join.
+    const query = (blocks: string, columns: string, filter = ''): string => `${RANGE_SCANS};
+      select * from ${blocks} b(page), lateral (select ${columns} from ${this.#relation} t
+        where t.ctid >= format('(%s,0)', b.page)::tid and t.ctid < format('(%s,0)', b.page + ${step})::tid
+        ${filter} offset 0) found`;
+    return {
+      version: String(version),
+      digestsQuery: query(
+        `generate_series(0, ${String(pages)}, ${step})`,
+        `count(*), sum(${ROW_HASH})`,
+        'having count(*) > 0',
+      ),
+      rowsQuery: (blocks) => query(`unnest(array[${blocks.join()}])`, `${ROW_HASH}, t.*`),
+    };
   }
 
   protected describe(): Promise<Cells> {

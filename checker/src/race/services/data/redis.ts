@@ -8,6 +8,7 @@ import { outsideSimulation } from '../../engine/world.ts';
 import { QUEUE_KEY } from '../../libraries/bullmq.ts';
 import type { Effects } from '../effects.ts';
 import { NO_EFFECTS, REDIS_SCRIPT } from '../effects.ts';
+import { UndeclaredKeys } from './redis-undeclared.ts';
 import type { Recording, Source, Store } from './store.ts';
 import { ROWS_MAX, WATCHES_MAX, getOrCreate, parseCell, unreadableSource } from './store.ts';
 
@@ -102,10 +103,8 @@ export class RedisStore implements Store<Commands> {
   readonly #scripts = new Map<string, Script>();
   /** The script calls of this run, by database and text. */
   readonly #watched = new Map<string, Script>();
-  /** For each database in which scripts write undeclared keys, whether all its keys were read before the calls. */
-  readonly #isListed = new Map<string, boolean>();
-  /** The undeclared keys of databases that are too large for that. */
-  readonly #undeclared = new Map<string, Source>();
+  /** The databases in which scripts write undeclared keys. */
+  readonly #undeclared = new Map<string, UndeclaredKeys>();
   #feed: ReturnType<RedisMonitor['startFeed']> | undefined;
 
   constructor(service: string, monitor: RedisMonitor, recording: Recording) {
@@ -219,15 +218,18 @@ export class RedisStore implements Store<Commands> {
 
   async beginCalls(): Promise<Source[]> {
     await this.finishCalls();
-    const sources = [...this.#undeclared.values()];
-    for (const database of this.#recording.isRecording ? this.#isListed.keys() : []) {
-      const [[cursor, ...keys] = []] = await this.#monitor
-        .read(['scan', '0', 'count', `${ROWS_MAX}`], database)
-        .catch(() => []);
-      this.#isListed.set(database, cursor === '0');
-      if (cursor === '0') sources.push(...keys.map((key) => this.#sourceOf(database, String(key))));
-    }
+    const sources: Source[] = [];
+    for (const [database, keys] of this.#undeclared)
+      for (const key of await keys.choose((count) => this.#listKeys(database, count)))
+        sources.push(this.#sourceOf(database, key));
     return sources;
+  }
+
+  async #listKeys(database: string, count: number): Promise<string[] | null> {
+    const [[cursor, ...keys] = []] = await this.#monitor
+      .read(['scan', '0', 'count', `${count}`], database)
+      .catch(() => []);
+    return cursor === '0' ? keys.map(String) : null;
   }
 
   async finishCalls(): Promise<Source[]> {
@@ -252,17 +254,20 @@ export class RedisStore implements Store<Commands> {
   }
 
   #learn({ undeclared }: Script, database: string, source: Source): Source {
-    if (undeclared.size === 0 || !this.#isListed.has(database)) this.#recording.revision++;
+    const recording = this.#recording;
+    if (undeclared.size === 0) recording.revision++;
     if (undeclared.size < UNDECLARED_KEYS_KEPT) undeclared.add(source.name);
-    if (getOrCreate(this.#isListed, database, () => true) || this.#undeclared.has(source.id))
+    if (!recording.isRecording || recording.unreadable.has(this.#service)) return source;
+    if (getOrCreate(this.#undeclared, database, () => new UndeclaredKeys()).noteWrite(source.name))
       return source;
-    if (this.#undeclared.size >= UNDECLARED_KEYS_KEPT)
-      return unreadableSource(
+    recording.revision++;
+    if (!recording.needsRepeat) {
+      recording.unreadable.set(
         this.#service,
-        `scripts write undeclared keys among more than ${ROWS_MAX} others`,
+        'scripts write other undeclared keys of a large database in each run',
       );
-    this.#undeclared.set(source.id, source);
-    this.#recording.revision++;
+      this.#undeclared.clear();
+    }
     return source;
   }
 }

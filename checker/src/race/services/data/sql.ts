@@ -4,11 +4,10 @@
  */
 
 import type { Sql } from '../../../wire/protocol.ts';
-import type { Row } from '../../engine/changes.ts';
 import type { Effects } from '../effects.ts';
 import { bareName, sqlEffects } from '../effects.ts';
 import type { Recording, Source, Store, Watch } from './store.ts';
-import { ROWS_MAX, WATCHES_MAX, getOrCreate, parseCell } from './store.ts';
+import { WATCHES_MAX, getOrCreate } from './store.ts';
 
 export type Cells = readonly (readonly unknown[])[];
 export type Select = (sql: string) => Promise<Cells>;
@@ -34,58 +33,6 @@ const CALL = /(^|;)\s*(call|do|execute)\b/i;
 export const wordsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\d_$]+/gu) ?? [];
 
 export const withoutComments = (sql: string): string => sql.replaceAll(COMMENT, ' ');
-
-export abstract class Table implements Source {
-  readonly isTable = true;
-  readonly id: string;
-  readonly name: string;
-  protected readonly select: Select;
-  /** For each column: its name, its counter, the table that it refers to, and whether it may name a connection. Null means none. */
-  protected columns: Cells = [];
-
-  /** `id` is the quoted name with its schema. */
-  constructor(id: string, name: string, select: Select) {
-    [this.id, this.name, this.select] = [id, name, select];
-  }
-
-  get idColumns(): string[] {
-    return this.columns.flatMap(([name, counter]) => (counter ? String(name) : []));
-  }
-
-  get connectionColumns(): string[] {
-    return this.columns.flatMap(([name, , , namesConnection]) =>
-      namesConnection ? String(name) : [],
-    );
-  }
-
-  get references(): Record<string, string> {
-    return Object.fromEntries(
-      this.columns.flatMap(([name, , table]) => (table ? [[String(name), String(table)]] : [])),
-    );
-  }
-
-  protected abstract describe(): Promise<Cells>;
-
-  protected abstract readCells(isInitial: boolean): Promise<Cells>;
-
-  async read(isInitial = false): Promise<Row[]> {
-    const cells = await this.readCells(isInitial).catch(async (error: unknown) => {
-      // The calls may create the table.
-      if (isInitial && (await this.describe()).length === 0) return [];
-      throw error;
-    });
-    return this.toRows(cells);
-  }
-
-  protected async toRows(rows: Cells): Promise<Row[]> {
-    if (rows.length > ROWS_MAX) throw new Error(`it has more than ${ROWS_MAX} rows`);
-    if (rows.some(({ length }) => length !== this.columns.length))
-      this.columns = await this.describe();
-    return rows.map((row) =>
-      Object.fromEntries(this.columns.map(([name], at) => [String(name), parseCell(row[at])])),
-    );
-  }
-}
 
 export abstract class SqlStore implements Store<Sql> {
   protected readonly service: string;

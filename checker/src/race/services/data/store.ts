@@ -4,7 +4,9 @@ import type { Content, Query } from '../../../wire/protocol.ts';
 import type { Change, Row } from '../../engine/changes.ts';
 import { parseBody } from '../../libraries/service-results.ts';
 import type { Effects } from '../effects.ts';
+import type { Snapshot } from './snapshot.ts';
 
+/** The limit on the rows that one read returns, and on those that one run changes in a table. */
 export const ROWS_MAX = 5_000;
 /** In runs that record no data, a statement or script is watched at most this often. */
 export const WATCHES_MAX = 16;
@@ -19,6 +21,8 @@ export interface Source extends Partial<
   readonly isTable: boolean;
   /** `isInitial` marks the read that precedes the writes of a run. */
   read(isInitial?: boolean): Promise<readonly Row[]>;
+  /** Like `read`, but accepts a large table, and reuses the unchanged parts of earlier snapshots. */
+  snapshot?(isInitial: boolean): Promise<Snapshot>;
   /** Whether only the sessions that write it can read all its rows. */
   readonly isRestricted?: boolean;
   /** The rows that existed at the initial read, but became readable only later. */
@@ -49,6 +53,10 @@ export interface Recording {
   readonly isRecording: boolean;
   /** A store raises it to have the run repeated, because it has found writes that it did not expect. */
   revision: number;
+  /** Whether the run will be repeated. */
+  readonly needsRepeat: boolean;
+  /** For each table, key or service that could not be read, the reason. */
+  readonly unreadable: Map<string, string>;
   /** For each service or table whose indirect writes are unknown, the reason. */
   readonly untraced: Map<string, string>;
 }

@@ -3,8 +3,7 @@
 import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
 import type { Content } from '../../../wire/protocol.ts';
 import type { RedisMonitor } from '../../../wire/redis-monitor.ts';
-import type { Change, Row } from '../../engine/changes.ts';
-import { subtract } from '../../engine/changes.ts';
+import type { Change } from '../../engine/changes.ts';
 import { sleepRealTime } from '../../engine/event-loop.ts';
 import type { Effects } from '../effects.ts';
 import { NO_EFFECTS } from '../effects.ts';
@@ -18,8 +17,10 @@ import { MysqlStore } from './mysql.ts';
 import { listTables } from './postgres-table.ts';
 import { PostgresStore } from './postgres.ts';
 import { RedisStore } from './redis.ts';
+import type { Snapshot } from './snapshot.ts';
+import { diffSnapshots, snapshotOf } from './snapshot.ts';
 import type { Recording, Source, Store, Watch } from './store.ts';
-import { getOrCreate } from './store.ts';
+import { ROWS_MAX, getOrCreate } from './store.ts';
 
 /** Ends the repetitions of an application that writes other tables in each run. */
 const REPEATS_MAX = 20;
@@ -27,11 +28,12 @@ const ID_GAP = 10;
 const USES_HTTP = 'it uses HTTP';
 /** The number of reads during a pause that looks for other writers. */
 const PAUSE_READS = 10;
+const EMPTY = snapshotOf([]);
 
 interface Entry {
   readonly service: string;
   readonly source: Source;
-  before?: Promise<readonly Row[]> | undefined;
+  before?: Promise<Snapshot> | undefined;
   isWritten?: boolean;
 }
 
@@ -49,10 +51,11 @@ function createStore(
 export class WrittenData implements Recording {
   readonly isRecording: boolean;
   revision = 0;
-  /** For each table, key or service that could not be read, the reason. */
   readonly unreadable = new Map<string, string>();
   readonly untraced = new Map<string, string>();
   readonly stores = new Map<string, Store>();
+  /** An ignored table only supplies IDs, which does not justify scans of a large one. */
+  isIgnored: (name: string) => boolean = () => false;
   readonly #directories: readonly DirectorySettings[];
   readonly #embedded: readonly Embedded[];
   /** Tables outlast a run, so that they can be read before the calls, which may lock them. */
@@ -133,7 +136,7 @@ export class WrittenData implements Recording {
     const store = this.stores.get(name);
     if (store === undefined) this.unreadable.set(name, USES_HTTP);
     if (store === undefined || content === undefined) return;
-    const sources = await this.#read({ name, read: () => store.sourcesOf(content, 'written') });
+    const sources = await this.#attempt(name, [], () => store.sourcesOf(content, 'written'));
     const reads = this.#markWritten(name, sources).map(async (entry) => {
       if (entry.source.isTable && isUncommitted === true)
         this.unreadable.set(
@@ -164,12 +167,16 @@ export class WrittenData implements Recording {
     if (!this.isRecording) return null;
     await this.#addWholeServices();
     const changes: Change[] = [];
-    for (const { service, source, before: initial, isWritten } of this.#entries.values()) {
+    for (const { service, source, before, isWritten } of this.#entries.values()) {
       if (isWritten !== true) continue;
       const after = await this.#read(source);
-      const { name, isTable, idColumns = [], references = {}, revealed = [] } = source;
-      const before = [...((await initial) ?? []), ...revealed];
-      const [added, removed] = [subtract(after, before), subtract(before, after)];
+      const { name, isTable, idColumns = [], references = {}, revealed } = source;
+      if (this.unreadable.has(name)) continue;
+      const diff = diffSnapshots((await before) ?? EMPTY, after, revealed);
+      if (isTable && Math.max(diff.added.length, diff.removed.length) > ROWS_MAX) {
+        this.unreadable.set(name, `one run changes more than ${ROWS_MAX} of its rows`);
+        continue;
+      }
       changes.push({
         service,
         name,
@@ -177,9 +184,7 @@ export class WrittenData implements Recording {
         idColumns,
         references,
         connectionColumns: source.connectionColumns ?? [],
-        rowCount: after.length,
-        added,
-        removed,
+        ...diff,
       });
     }
     return changes.filter(({ added, removed }) => added.length + removed.length > 0);
@@ -190,11 +195,13 @@ export class WrittenData implements Recording {
     const sources = [...this.#entries.values()]
       .filter(({ service }) => this.stores.has(service))
       .map(({ source }) => source);
-    const readAll = async (): Promise<(readonly Row[])[]> => {
+    const readAll = async (): Promise<Snapshot[]> => {
       await sleepRealTime(pauseMs / PAUSE_READS);
       return Promise.all(
         sources.map(async (source) =>
-          this.unreadable.has(source.name) ? [] : source.read().catch(() => []),
+          this.unreadable.has(source.name)
+            ? EMPTY
+            : this.#snapshot(source, false).catch(() => EMPTY),
         ),
       );
     };
@@ -204,7 +211,7 @@ export class WrittenData implements Recording {
       const after = await readAll();
       // A key that has only disappeared may have expired.
       const shared = sources.filter(
-        (_, at) => subtract(after[at] ?? [], before[at] ?? []).length > 0,
+        (_, at) => diffSnapshots(before[at] ?? EMPTY, after[at] ?? EMPTY).added.length > 0,
       );
       for (const { name } of shared) this.unreadable.set(name, 'other code writes it too');
       if (shared.length > 0) return true;
@@ -232,20 +239,27 @@ export class WrittenData implements Recording {
   /** Directories and embedded databases belong to the test, so all their data is read. */
   async #addWholeServices(): Promise<void> {
     for (const { name, path } of this.#directories)
-      this.#markWritten(name, await this.#read({ name, read: async () => fileSources(path) }));
+      this.#markWritten(name, await this.#attempt(name, [], async () => fileSources(path)));
     for (const { name, query } of this.#embedded)
-      this.#markWritten(name, await this.#read({ name, read: () => listTables(query) }));
+      this.#markWritten(name, await this.#attempt(name, [], () => listTables(query)));
   }
 
-  async #read<T>(
-    source: { name: string; read(isInitial: boolean): Promise<readonly T[]> },
-    isInitial = false,
-  ): Promise<readonly T[]> {
+  #snapshot(source: Source, isInitial: boolean): Promise<Snapshot> {
+    return source.snapshot && !this.isIgnored(source.name)
+      ? source.snapshot(isInitial)
+      : source.read(isInitial).then(snapshotOf);
+  }
+
+  #read(source: Source, isInitial = false): Promise<Snapshot> {
+    return this.#attempt(source.name, EMPTY, () => this.#snapshot(source, isInitial));
+  }
+
+  async #attempt<T>(name: string, fallback: T, read: () => Promise<T>): Promise<T> {
     try {
-      return this.unreadable.has(source.name) ? [] : await source.read(isInitial);
+      return this.unreadable.has(name) ? fallback : await read();
     } catch (error) {
-      this.unreadable.set(source.name, (error as Error).message);
-      return [];
+      this.unreadable.set(name, (error as Error).message);
+      return fallback;
     }
   }
 }

@@ -1,0 +1,65 @@
+/** Reads a MongoDB collection. The server has no exact hash of a document, so its replies are hashed here. */
+
+import { createHash } from 'node:crypto';
+import { readDocument, splitDocuments } from '../../../wire/bson.ts';
+import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
+import { Fields } from '../../../wire/reader.ts';
+import type { Row } from '../../engine/changes.ts';
+import type { Block, Snapshot } from './snapshot.ts';
+import {
+  BlockCache,
+  TABLE_ROWS_MAX,
+  checkRowCount,
+  checkSize,
+  countRows,
+  createBlock,
+} from './snapshot.ts';
+import type { Source } from './store.ts';
+import { ROWS_MAX, getOrCreate } from './store.ts';
+
+export const nameOf = (namespace: string): string => namespace.slice(namespace.indexOf('.') + 1);
+
+export class MongoCollection implements Source {
+  readonly isTable = true;
+  readonly id: string;
+  readonly name: string;
+  readonly #monitor: MongoMonitor;
+  readonly #blocks = new BlockCache();
+  /** A deletion shifts all later batches, whose documents need not be decoded again. */
+  readonly #documents = new Map<string, Row>();
+
+  constructor(namespace: string, monitor: MongoMonitor) {
+    [this.id, this.name, this.#monitor] = [namespace, nameOf(namespace), monitor];
+  }
+
+  async read(): Promise<Row[]> {
+    const rows = [...(await this.#scan(ROWS_MAX)).values()].flatMap((block) => block.rows());
+    checkRowCount(rows.length, ROWS_MAX);
+    return rows;
+  }
+
+  async snapshot(isInitial: boolean): Promise<Snapshot> {
+    return this.#blocks.keep(await this.#scan(TABLE_ROWS_MAX), isInitial);
+  }
+
+  async #scan(rowsMax: number): Promise<Snapshot> {
+    const [database = ''] = this.id.split('.');
+    const snapshot = new Map<string, Block>();
+    for await (const batch of this.#monitor.scan(database, this.name, rowsMax + 1)) {
+      const digest = `${snapshot.size} ${createHash('sha1').update(batch).digest('hex')}`;
+      checkSize(snapshot.set(digest, this.#blocks.get(digest) ?? this.#toBlock(batch)));
+    }
+    if (this.#documents.size > 2 * countRows(snapshot)) this.#documents.clear();
+    return snapshot;
+  }
+
+  #toBlock(batch: Buffer): Block {
+    const documents = splitDocuments(batch);
+    return createBlock(documents.length, batch.length, () =>
+      documents.map((text) => getOrCreate(this.#documents, text, () => decode(text))),
+    );
+  }
+}
+
+const decode = (text: string): Row =>
+  JSON.parse(JSON.stringify(readDocument(new Fields(Buffer.from(text, 'latin1'))))) as Row;
