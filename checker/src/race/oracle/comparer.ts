@@ -61,9 +61,9 @@ export class Comparer {
     return match.finish(filter?.isExcused);
   }
 
-  /** Returns whether two results of a method differ at most in parts that hold generated values. */
-  isAlike(first: Outcome, second: Outcome): boolean {
-    return this.compare([first], [second]).mismatches.every(this.tolerance.mayExcuse);
+  /** Returns whether two executions differ at most in parts that hold generated values. */
+  isAlike(first: Outcomes, second: Outcomes): boolean {
+    return this.compare(first, second).mismatches.every(this.tolerance.mayExcuse);
   }
 
   /** Learns the varying parts of `first`. `repeat` executes the same sequential calls again. */

@@ -42,11 +42,15 @@ export interface ModelState {
   result?: CallResult;
   /** The results of all calls, from the execution that produced `result`. */
   outcomes?: readonly Outcome[];
+  /** The results of further executions, which made these calls at the start of a longer sequence. */
+  readonly samples: (readonly Outcome[])[];
   /** The rounds in which the sequence has been repeated to find varying parts. */
   rounds?: Set<unknown>;
   /** The results that the calls had in the run that is being checked. Null stands for any result. */
   readonly actual?: readonly (Outcome | null)[];
 }
+
+const SAMPLES_KEPT = 30;
 
 /** Calls start immediately, at their recorded times, or after a pause of this many milliseconds. */
 type Timing = 'immediate' | 'recorded' | number;
@@ -80,10 +84,12 @@ export class SequenceRunner {
   readonly #subject: ObjectFactory;
   readonly #timing: Timing;
   readonly #experiment: Experiment;
+  readonly #keepsSamples: boolean;
   #latest: Sequence | null = null;
 
-  constructor(subject: ObjectFactory, timing: Timing, experiment: Experiment = { seed: 1 }) {
-    this.#experiment = experiment;
+  constructor(subject: ObjectFactory, timing: Timing, experiment?: Experiment) {
+    this.#experiment = experiment ?? { seed: 1 };
+    this.#keepsSamples = experiment === undefined;
     this.#subject = subject;
     this.#timing = timing;
   }
@@ -121,6 +127,9 @@ export class SequenceRunner {
     for (const next of statesTo(state)) {
       sequence = await this.#call(sequence, next);
       if (sequence.result === 'waits') break;
+      // Executions with the same seed draw the same random values, so they are not independent.
+      if (this.#keepsSamples && next !== state && world.services !== null && !world.drew)
+        if (next.samples.length < SAMPLES_KEPT) next.samples.push(sequence.outcomes);
     }
     return (this.#latest = sequence);
   }

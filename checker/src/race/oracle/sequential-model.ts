@@ -68,6 +68,8 @@ export interface Repetition {
   readonly isQuick: boolean;
   /** Whether the sequence also runs with other IDs, to find the values that are derived from them. */
   readonly probes?: boolean;
+  /** Whether an earlier execution with the same results can replace a new one. */
+  readonly reusesSamples?: boolean;
   /** The real time that each of the first repetitions waits before its calls. */
   readonly delaysMs?: number[];
 }
@@ -188,10 +190,12 @@ export class SequentialModel {
     if (repetition.isQuick && !isSimulated && keys.some((key) => countOf(key) >= QUICK_REPETITIONS))
       return null;
     if (!rounds.has(repetition.round))
-      return () => {
+      return async () => {
         rounds.add(repetition.round);
         for (const key of new Set(keys)) this.#repeatedDifferences.set(key, countOf(key) + 1);
-        return this.#repeat(state, repetition);
+        // A part that is known to vary needs new values.
+        const mayReuse = repetition.reusesSamples && !mismatches.every(isDoubtful);
+        if (!mayReuse || !this.#takeSample(state)) await this.#repeat(state, repetition);
       };
     const mayBeReordered = ({ kind, place }: Mismatch): boolean =>
       kind === 'order' ||
@@ -224,7 +228,7 @@ export class SequentialModel {
   distinctOutputs(states: readonly ModelState[], call: Invocation): unknown[] {
     const outcomes = states.flatMap((state) => this.#follow(state, call).outcomes?.at(-1) ?? []);
     return outcomes
-      .filter((each) => each === outcomes.find((other) => this.#comparer.isAlike(other, each)))
+      .filter((each) => each === outcomes.find((other) => this.#comparer.isAlike([other], [each])))
       .map(({ method, output }) => this.#comparer.ignored.omitFrom(method, output));
   }
 
@@ -257,7 +261,7 @@ export class SequentialModel {
   }
 
   #createState(parent: ModelState | null, lastCall: Invocation | null): ModelState {
-    return { id: this.#nextId++, parent, lastCall, next: new Map() };
+    return { id: this.#nextId++, parent, lastCall, next: new Map(), samples: [] };
   }
 
   async #learn(state: ModelState): Promise<void> {
@@ -301,6 +305,14 @@ export class SequentialModel {
     const seed = this.#nextSeed++;
     const runner = new SequenceRunner(this.#subject, timing, { seed, ...experiment });
     return (await runner.runTo(state)).outcomes;
+  }
+
+  /** Uses up one earlier execution of a sequence. Returns false unless it had the cached results. */
+  #takeSample({ outcomes = [], samples }: ModelState): boolean {
+    const sample = samples.pop();
+    if (sample && this.#comparer.isAlike(outcomes, sample)) return true;
+    samples.length = 0;
+    return false;
   }
 
   async #repeat(state: ModelState, { pauseMs, probes, delaysMs }: Repetition): Promise<void> {

@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { race } from '../../../src/race/index.ts';
+import { SAMPLES } from '../../../src/race/runner.ts';
 import { deepOnly, runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH } from './search.ts';
+import { PASSED, SEARCH, sleep } from './search.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'race-generated-'));
 const file = join(directory, 'counter');
@@ -38,6 +39,46 @@ async function increment() {
 /** Returns a unique token of 8 characters, which contains a letter only in every third execution. */
 const token = (execution: number, call: number) =>
   `${execution % 3 === 1 ? 'c' : '7'}${1_000_000 + call}`;
+
+describe('the confirmation of a failure', () => {
+  /** Replays two overlapping calls. `op` receives the number of the execution. */
+  async function confirm(op: (execution: number) => unknown) {
+    let executions = 0;
+    const message = await messageOf(
+      race({
+        services: [directory],
+        reset: () => (executions++, writeFileSync(file, '0')),
+        object: () => ({ op: () => readFile(file).then(() => op(executions)) }),
+        calls: { op: [] },
+        replay: '[["op"]] [["op"]] @ A1 B1',
+      }),
+    );
+    return { message, executions };
+  }
+
+  let active = 0;
+  async function isOverlapped() {
+    active++;
+    await sleep(1);
+    return active-- > 1;
+  }
+
+  it('takes few samples if the failure is the same in every attempt', async () => {
+    const { message, executions } = await confirm(isOverlapped);
+    expect(message).toMatch(/^not linearizable/);
+    expect(executions).toBeLessThan(SAMPLES);
+  });
+
+  it.each<[string, (execution: number) => number]>([
+    ['differs between attempts', (execution) => execution],
+    ['comes from `Math.random`', () => Math.ceil(Math.random())],
+  ])('finds a rare variation if the wrong value %s', async (_, valueOf) => {
+    const { message } = await confirm(async (execution) => ({
+      ms: (await isOverlapped()) || execution === 25 ? valueOf(execution) : 0,
+    }));
+    expect(message).not.toMatch(/^not linearizable/);
+  });
+});
 
 describe('race with results that depend on chance', () => {
   it.each(['id', 'code'])('passes tokens in `%s` that sometimes have only digits', async (name) => {
