@@ -90,6 +90,30 @@ async function logIn(run: Run, url: URL): Promise<void> {
   });
 }
 
+async function* scan(
+  run: Run,
+  database: string,
+  collection: string,
+  limit: number,
+): AsyncIterable<Buffer> {
+  let command: Document = { find: collection, limit, maxTimeMS: READ_TIMEOUT_MS };
+  let id: unknown = 0;
+  try {
+    do {
+      const reply = await run({ ...command, batchSize: BATCH_SIZE }, database, ['cursor']);
+      const cursor = readDocument(new Fields(reply['cursor'] as Buffer), [
+        'firstBatch',
+        'nextBatch',
+      ]);
+      ({ id } = cursor);
+      command = { getMore: id, collection };
+      yield (cursor['firstBatch'] ?? cursor['nextBatch']) as Buffer;
+    } while (toNumber(id) !== 0);
+  } finally {
+    if (toNumber(id) !== 0) await run({ killCursors: collection, cursors: [id] }, database);
+  }
+}
+
 export async function createMongoMonitor(client: Client, url: URL): Promise<MongoMonitor> {
   if ((url.searchParams.get('tls') ?? url.searchParams.get('ssl')) === 'true')
     await client.startTls();
@@ -147,23 +171,6 @@ export async function createMongoMonitor(client: Client, url: URL): Promise<Mong
       for (const { opid } of await findOperations([id])) await run({ killOp: 1, op: opid });
     },
     read: () => Promise.reject(new Error('MongoDB has no queries in text form')),
-    async *scan(database, collection, limit) {
-      let command: Document = { find: collection, limit, maxTimeMS: READ_TIMEOUT_MS };
-      let id: unknown = 0;
-      try {
-        do {
-          const reply = await run({ ...command, batchSize: BATCH_SIZE }, database, ['cursor']);
-          const cursor = readDocument(new Fields(reply['cursor'] as Buffer), [
-            'firstBatch',
-            'nextBatch',
-          ]);
-          ({ id } = cursor);
-          command = { getMore: id, collection };
-          yield (cursor['firstBatch'] ?? cursor['nextBatch']) as Buffer;
-        } while (toNumber(id) !== 0);
-      } finally {
-        if (toNumber(id) !== 0) await run({ killCursors: collection, cursors: [id] }, database);
-      }
-    },
+    scan: (...args) => scan(run, ...args),
   };
 }

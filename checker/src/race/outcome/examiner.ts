@@ -33,6 +33,7 @@ import { isCausedByOtherWriter } from './other-writers.ts';
 import type { ShrinkContext } from './shrink.ts';
 import { shrink } from './shrink.ts';
 import { RANKS, callsOf, isSymptom, newDamage } from './signature.ts';
+import { STEADY_SAMPLES, isSteady } from './steady.ts';
 import type { Unchecked } from './unchecked.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
@@ -44,12 +45,6 @@ export const TEST_MS = 4_000;
 
 /** Once a test has failed, a further finding cannot cause a false alarm, and is sampled less. */
 const LATER_SAMPLES = 4;
-
-/**
- * Sampling ends after `samples` rounds if a failure then occurs `repeats` times in a row. A value that
- * is rare enough to escape the samples is too rare for that: p^4 (1 - p)^6 is at most 0.12%.
- */
-const STEADY = { samples: 6, repeats: 4 } as const;
 
 /** The attempts that a smaller case gets to fail with real concurrency. */
 const CONCURRENT_SHRINK_TRIES = 10;
@@ -342,8 +337,8 @@ export class Examiner {
     const hasWaitedLong = this.#runner.watchWaiting();
     for (let round = 1; round <= (this.#hasFailed ? LATER_SAMPLES : SAMPLES); round++) {
       if ((await this.#runner.recheck(run, round)) === null) return false;
-      if (round === STEADY.samples && !hasWaitedLong() && (await this.#isSteady({ run, fault })))
-        break;
+      const mayEnd = round === STEADY_SAMPLES && !hasWaitedLong();
+      if (mayEnd && (await isSteady(this.#runner, { run, fault }, this.#occurrences))) break;
       if (!hasWaitedLong()) continue;
       this.#caveats.add('samples');
       break;
@@ -351,19 +346,6 @@ export class Examiner {
     // A time in whole seconds differs only if it ticks during a run, which enough attempts achieve.
     if (this.#hasFailed || !mayShareTick(this.#occurrences)) return true;
     return (await this.#runner.recheck(run, 'after a tick')) !== null;
-  }
-
-  async #isSteady(failure: FailedRun): Promise<boolean> {
-    const { plan, isConcurrent, hasUsedRandomness } = failure.run;
-    // `Math.random` has the same seed in each repeated run, so even its rare values recur.
-    if (isConcurrent || hasUsedRandomness) return false;
-    for (let count = 0; count < STEADY.repeats; count++) {
-      const { run, fault } = await this.#runner.attemptOnce(plan);
-      if (fault === null || !(await this.#runner.judge.isSameFailure(failure, { run, fault })))
-        return false;
-      this.#occurrences.push(run.provenance);
-    }
-    return true;
   }
 
   async #repeat({ run, fault }: FailedRun, conditions?: Conditions): Promise<FailedRun | null> {

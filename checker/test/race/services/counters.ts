@@ -1,7 +1,7 @@
 /** Races a counter with and without a lock. */
 
 import { randomUUID } from 'node:crypto';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { deepOnly } from '../../trust/runs.ts';
@@ -51,6 +51,15 @@ export const [MODE = { replay: '[["add"]] [["add"]] @ A1 B1' }] = deepOnly<Optio
 export async function expectVerdicts(counter: Counter, options: Options = MODE) {
   await expect(raceCounter(counter, false, options)).rejects.toMatchObject({ name: 'RaceError' });
   return raceCounter(counter, true, options);
+}
+
+/** Repeats `write` outside the race until the test ends. */
+export function startBystander(write: () => Promise<unknown>, pauseMs: number) {
+  const state = { isOver: false };
+  const loop = (async () => {
+    while (!state.isOver) await write().then(() => sleep(pauseMs));
+  })();
+  onTestFinished(() => ((state.isOver = true), loop));
 }
 
 const recentSeconds = Math.floor(Date.now() / 1e7) * 1e4;

@@ -6,6 +6,20 @@ import { diffSnapshots } from '../../../src/race/services/data/snapshot.ts';
 import type { Source } from '../../../src/race/services/data/store.ts';
 import { SocketClient } from '../../../src/wire/client.ts';
 import type { Protocol } from '../../../src/wire/protocol.ts';
+import { deepOnly } from '../../trust/runs.ts';
+
+/** More rows than one read returns. */
+export const [MANY = 5_100] = deepOnly(20_000);
+
+export const WRITES = [
+  'update big set a = 1 where id = 7',
+  'update big set a = b, b = a where id = 7',
+  'update big set b = case id when 7 then null else 1 end where id in (7, 8)',
+  'delete from big where id in (1, 255, 256, 1200)',
+  'insert into big (id) values (1), (5000)',
+  'update big set id = -9 where id = 9',
+  'alter table big add c int default 3',
+];
 
 export async function openMonitor(protocol: Protocol, address: string) {
   const url = new URL(address);

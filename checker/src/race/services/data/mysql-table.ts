@@ -10,10 +10,20 @@ const IDS_PER_BLOCK = 256;
 /** Higher IDs could give too many blocks. */
 const DENSE_ID_MAX = 2_000_000;
 const HASHED_BLOCKS = 1_021;
+const INTEGER = /^(tiny|small|medium|big)?int\b/;
 
-/** Hashing each column first keeps NULL, separators and different character sets apart. */
+/** Returns an expression that is never NULL, and whose text has no comma and a fixed character set. */
+function encodeColumn([name, type]: Cells[number]): string {
+  const column = quoteName(String(name));
+  // These two cases only save time, by skipping a hash and a time zone conversion.
+  if (INTEGER.test(String(type))) return `ifnull(${column}, '')`;
+  if (String(type).startsWith('timestamp'))
+    return `ifnull(unix_timestamp(${column}), -1 - isnull(${column}))`;
+  return `ifnull(crc32(${column}), -1)`;
+}
+
 const hashOf = (columns: Cells): string =>
-  `crc32(concat_ws(',', ${columns.map(([name]) => `ifnull(crc32(${quoteName(String(name))}), -1)`).join()}))`;
+  `crc32(concat_ws(',', ${columns.map(encodeColumn).join()}))`;
 
 export const quoteText = (text: string): string =>
   `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`;
@@ -60,7 +70,7 @@ export class MysqlTable extends Table {
 
   async #findDenseKey(keys: Cells): Promise<string | null> {
     const [name, type] = keys[0] ?? [];
-    if (keys.length !== 1 || !/^(small|medium|big)?int\b/.test(String(type))) return null;
+    if (keys.length !== 1 || !INTEGER.test(String(type))) return null;
     const id = quoteName(String(name));
     const [[min, max] = []] = await this.select(`select min(${id}), max(${id}) from ${this.id}`);
     return Number(min) >= 0 && Number(max) < DENSE_ID_MAX ? id : null;
