@@ -58,7 +58,8 @@ describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', (
     'because snapshots show every change to a table with `id %s`',
     async (type) => {
       await pool.query(
-        `create or replace table big (id ${type}, a int, b text, at timestamp(6) null) as select seq id from seq_1_to_1200`,
+        `create or replace table big (id ${type}, a int, b text, at timestamp(6) null,
+          j json, u uuid, p point, f bit, e enum('x') charset latin1) as select seq id from seq_1_to_1200`,
       );
       const monitor = await openMonitor(mysqlProtocol, url);
       await expectExactSnapshots(
