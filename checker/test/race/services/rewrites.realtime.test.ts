@@ -3,25 +3,19 @@
 import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
-import { deepOnly } from '../../trust/runs.ts';
+import { MongoCollection } from '../../../src/race/services/data/mongodb-collection.ts';
+import { findTables } from '../../../src/race/services/data/postgres-table.ts';
+import type { MongoMonitor } from '../../../src/wire/mongodb-monitor.ts';
+import { mongodb } from '../../../src/wire/mongodb.ts';
+import { postgres } from '../../../src/wire/postgres.ts';
 import type { Counter } from './counters.ts';
-import { MODE, expectVerdicts, raceCounter } from './counters.ts';
+import { MODE, expectVerdicts, raceCounter, startBystander } from './counters.ts';
 import { useFewSamples } from './few-samples.ts';
-import { sleep } from './search.ts';
-import { PASSWORD, startMariadb, startMongodb, startPostgres, startRedis } from './servers.ts';
-
-/** Repeats `write` outside the race until the test ends. */
-function startBystander(write: () => Promise<unknown>, pauseMs: number) {
-  const state = { isOver: false };
-  const loop = (async () => {
-    while (!state.isOver) await write().then(() => sleep(pauseMs));
-  })();
-  onTestFinished(() => ((state.isOver = true), loop));
-}
+import { PASSWORD, startMongodb, startPostgres, startRedis } from './servers.ts';
+import { MANY, WRITES, expectExactSnapshots, openMonitor } from './snapshots.ts';
 
 useFewSamples();
 
@@ -145,6 +139,32 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     await expectVerdicts({ ...(await create({ schema: trigger(), write })), finish() {} }, {});
   });
 
+  it('among many rows', async () => {
+    const schema = `alter table tally add id int unique default 0;
+      insert into tally select 0, generate_series(1, ${MANY}); create view own as select n from tally where id = 0`;
+    await expectVerdicts(await create({ schema, table: 'own', write: 'update own set n = $1' }));
+  });
+
+  it.each([
+    ['a table', ''],
+    [
+      'partitions',
+      `partition by range (id); create table low partition of big for values from (0) to (100);
+      create table high partition of big default`,
+    ],
+  ])('because snapshots show every change to %s', async (_, rest) => {
+    await create({
+      schema: `create table big (id int, a int, b int) ${rest}; insert into big select generate_series(1, 1200)`,
+    });
+    const monitor = await openMonitor(postgres, url);
+    const [table] = await findTables((sql) => monitor.read([sql]), "relname = 'big'");
+    const writes = [...WRITES, 'vacuum full big', 'delete from big where id = 600', 'truncate big'];
+    await expectExactSnapshots(
+      table ?? expect.unreachable(),
+      writes.map((sql) => () => admin.query(sql)),
+    );
+  });
+
   it('in a JSON number that a double cannot hold', async () => {
     const base = 10n ** 18n;
     const counter = await create({
@@ -215,59 +235,6 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     });
     if (rule === '') await raceCounter(counter, true, { ...MODE, ignore: ['vault'] });
   });
-});
-
-describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', () => {
-  let url: string;
-  let pool: mysql.Pool;
-  beforeAll(async () => {
-    const server = await startMariadb();
-    ({ url } = server);
-    const admin = await mysql.createConnection({ uri: url, multipleStatements: true });
-    // The application's database differs from that of the listed URL.
-    await admin.query(`create table tally as select 0 n; create database shop; use shop;
-      create table tally as select 0 n; create table inbox as select 0 k; create table noise as select 0 k;
-      create trigger apply before update on inbox for each row begin update tally set n = new.k; set new.k = 0; end;
-      create procedure store(n int) execute immediate concat('update ', reverse('yllat'), ' set n = ', n)`);
-    await admin.end();
-    pool = mysql.createPool(url.replace(/app$/, 'shop'));
-    return () => pool.end().then(server.stop);
-  });
-  const counter = (write: string): Counter => ({
-    url,
-    reset: () => pool.query('update tally set n = 0'),
-    read: async () => (await pool.query<mysql.RowDataPacket[]>('select n from tally'))[0][0]?.['n'],
-    write: (n) => pool.query(write, [n]),
-  });
-
-  it.each([
-    ['in a multi-table update', 'update noise, tally t set t.n = ?'],
-    ['behind a trigger', 'update inbox set k = ?'],
-  ])('%s', async (_, write) => void (await expectVerdicts(counter(write))));
-
-  it('behind a conditional trigger that the user may not list', async () => {
-    await pool.query(
-      `grant select, update on shop.* to clerk@'127.0.0.1' identified by '${PASSWORD}'`,
-    );
-    const own = url.replace('//admin', '//clerk').replace(/app$/, 'shop');
-    const clerk = mysql.createPool(own);
-    onTestFinished(() => clerk.end());
-    const store = (n: number) => clerk.query('update inbox set k = ?', [n]);
-    // The first execution of the statement changes nothing.
-    const write = (n: number) => store(0).then(() => store(n));
-    const { limits } = await expectVerdicts({ ...counter(''), url: own, write });
-    expect(String(limits)).toContain('TRIGGER privilege');
-  });
-
-  it.each([5, ...deepOnly(400)])(
-    'behind dynamic SQL, while another program writes every %i ms',
-    async (pauseMs) => {
-      const other = await mysql.createConnection(url);
-      onTestFinished(() => other.end());
-      startBystander(() => other.query('update shop.noise set k = k + 1'), pauseMs);
-      await expectVerdicts(counter('call store(?)'));
-    },
-  );
 });
 
 describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () => {
@@ -341,8 +308,13 @@ describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () =>
   });
 
   it('in an undeclared key of a large database', async () => {
-    await redis.eval('for n = 1, 6000 do redis.call("set", n, n) end', 0);
+    await redis.eval(`for n = 1, ${MANY} do redis.call("set", n, n) end`, 0);
     await expectVerdicts(counter(inScript));
+    const log = (n: number) =>
+      redis.eval('redis.call("set", ARGV[1], 1)', 0, `log:${randomUUID()}`).then(() => inScript(n));
+    expect((await raceCounter(counter(log), true, MODE)).limits).not.toContainEqual(
+      expect.stringContaining('undeclared'),
+    );
   });
 
   it('but is inconclusive if the user may not watch scripts', async () => {
@@ -353,10 +325,46 @@ describe.skipIf(missing('redis'))('a counter in Redis keeps its verdicts', () =>
 });
 
 describe.skipIf(missing('mongodb'))('a counter in MongoDB keeps its verdicts', () => {
+  let url: string;
+  let client: MongoClient;
+  beforeAll(async () => {
+    const server = await startMongodb();
+    ({ url } = server);
+    client = await new MongoClient(url).connect();
+    return () => client.close().then(server.stop);
+  });
+
+  async function seed(name: string, length: number) {
+    const collection = client.db().collection<{ _id: number; n: number }>(name);
+    await collection.insertMany(Array.from({ length }, (_, _id) => ({ _id, n: 0 })));
+    return collection;
+  }
+
+  it('among many documents', async () => {
+    const [many, last] = [await seed('many', MANY), { _id: MANY - 1 }];
+    const write = (n: number) => many.updateOne(last, { $set: { n } });
+    await expectVerdicts({
+      url,
+      write,
+      reset: () => write(0),
+      read: async () => (await many.findOne(last))?.n,
+    });
+  });
+
+  it('because snapshots show every change to a collection', async () => {
+    const big = await seed('big', 1200);
+    const monitor = (await openMonitor(mongodb, url)) as MongoMonitor;
+    const source = new MongoCollection('app.big', monitor);
+    source.read = () => big.find().toArray();
+    await expectExactSnapshots(source, [
+      () => big.updateOne({ _id: 7 }, { $set: { n: 0.5 } }),
+      () => big.deleteOne({ _id: 1 }),
+      () => big.insertOne({ _id: 1, n: 1 }),
+      () => big.drop(),
+    ]);
+  });
+
   it('in an update, and in the output of a pipeline in another database', async () => {
-    const { url, stop } = await startMongodb();
-    const client = await new MongoClient(url).connect();
-    onTestFinished(() => client.close().then(stop));
     const [seeds, tally] = [client.db().collection('seeds'), client.db('shop').collection('tally')];
     await tally.insertOne({ _id: (await seeds.insertOne({})).insertedId });
     const update = (n: number) => tally.updateOne({}, { $set: { n } });
