@@ -81,7 +81,14 @@ export const CODES = {
     'crash-kept-connection',
     'slow-recovery',
   ],
-  remark: ['never-succeeded', 'results-only', 'invariant-only', 'generated-values', 'other-cases'],
+  remark: [
+    'never-succeeded',
+    'results-only',
+    'invariant-only',
+    'generated-values',
+    'other-cases',
+    'shared-connection',
+  ],
 } as const;
 
 export type Effect = keyof typeof CODES;

@@ -294,6 +294,10 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
     '`exhaustive` leaves out other calls and arguments, faults, delays, calls that start between microtasks, and memory that the object shares with a dependency',
     'Also run the test without `exhaustive`.',
   ],
+  'shared-connection': [
+    'calls waited for each other on one connection or on a lock in memory, which ruled out orders that a second process permits',
+    'If the application runs in several processes, set `instances: 2` and give each instance its own connections.',
+  ],
 };
 
 function fill(template: string, { names = [], detail, count }: Unchecked): string {

@@ -169,6 +169,8 @@ function formatPass(conclusion: Conclusion, runs: number): string {
       !test.thorough &&
       !test.exhaustive &&
       `${test.runs === undefined ? 'set' : 'raise'} \`runs\` to search further`,
+    codes.some(({ code }) => code === 'shared-connection') &&
+      'other orders need `instances` with separate connections',
     excused.length > 0
       ? `written data differs in ${abridge(excused)}`
       : hasComparedData && 'written data compared',

@@ -18,6 +18,7 @@ export interface PlanProgress extends Omit<Coverage, 'neverSucceeded' | 'neverWr
     | 'unlearned-setups'
     | 'unplanned-paths'
     | 'unplanned-orders'
+    | 'shared-connection'
     | 'other-cases'
   )[];
 }

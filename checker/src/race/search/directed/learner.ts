@@ -30,6 +30,7 @@ const RANKS = {
   variety: 2,
 } as const;
 
+const FRUITLESS_ROUNDS_MAX = 20;
 /** The number of methods in a random round. */
 const SUBSET_SIZE = 3;
 
@@ -64,6 +65,7 @@ export class Learner {
   readonly #args: Arguments;
   readonly #random: Rng;
   readonly #listener: Discoveries;
+  #fruitlessRounds = 0;
 
   constructor(args: Arguments, random: Rng, listener: Discoveries) {
     this.#args = args;
@@ -81,6 +83,11 @@ export class Learner {
 
   get paths(): Path[] {
     return [...this.#paths.values()];
+  }
+
+  /** Whether only variations of known states are left, or many rounds have found no path or shorter setup. */
+  get isStale(): boolean {
+    return this.rounds.rank >= RANKS.reverse || this.#fruitlessRounds >= FRUITLESS_ROUNDS_MAX;
   }
 
   hasEffect(path: Path): boolean {
@@ -124,6 +131,7 @@ export class Learner {
     const candidates = [...paths, ...revised];
     for (const path of candidates) if (path.hasReturned) this.#keep(path);
     const current = candidates.filter((path) => this.isCurrent(path));
+    this.#fruitlessRounds = current.length > 0 ? 0 : this.#fruitlessRounds + 1;
     // An early cancel() hides what pay() would have done, and a call that blocks hides all later ones.
     const cause = calls.findIndex(([method]) =>
       paths

@@ -48,7 +48,8 @@ export interface Path {
 }
 
 /** `stock:pen` and `stock:ink` belong to one family. */
-const familyOf = (name: string): string => name.replace(/(?<=.)[:/].*|[\da-f-]{8,}.*|\d.*/s, '');
+export const familyOf = (name: string): string =>
+  name.replace(/(?<=.)[:/].*|[\da-f-]{8,}.*|\d.*/s, '');
 
 const toFamilies = (access: Access): Access => ({
   ...access,
@@ -95,7 +96,7 @@ export const needs = ({ setup }: Path, { method }: Path): boolean =>
   setup.some(([name]) => name === method);
 
 /** Keeps words such as "sold out" and status codes, but no data or IDs, which would multiply the paths. */
-function kindOf(output: unknown): string {
+export function kindOf(output: unknown): string {
   const { status = output } = Object(output) as { status?: unknown };
   const isWord = typeof status === 'string' && /^[a-z _]{2,20}$/i.test(status);
   const isCode = typeof status === 'number' && status !== output;

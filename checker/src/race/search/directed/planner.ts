@@ -30,6 +30,7 @@ import {
   findFaults,
   findReversals,
   follow,
+  hasQueued,
   isFutile,
 } from './preemptions.ts';
 
@@ -41,6 +42,8 @@ const LONG_PAUSES_MAX = 3;
 export interface Case {
   readonly setup: readonly Call[];
   readonly clients: readonly (readonly Call[])[];
+  /** The calls that can see the outcome, best first. By default, the learned paths determine them. */
+  readonly readers?: readonly Call[];
 }
 
 export interface PlannerContext {
@@ -95,6 +98,8 @@ const rankOf = ({ tasks, runs, failures }: Group): number =>
   tasks.rank + COSTS.runs * Math.log2(1 + runs) + COSTS.failures * Math.log2(1 + failures);
 
 export class Planner {
+  /** Whether a queue inside the process has ruled out orders that two processes would permit. */
+  hasQueuedCalls = false;
   readonly #groups = new Map<string, Group>();
   readonly #entries = new Map<string, Entry>();
   readonly #context: PlannerContext;
@@ -361,6 +366,9 @@ export class Planner {
     const { decisions } = result.schedule;
     group.failures += Number(result.hasFailed);
     this.#keepsRequestOrder ||= isGuess && isFutile(decisions);
+    // A third client shares an instance even if there are two.
+    const isQueued = clients.length === 2 && hasQueued(decisions);
+    this.hasQueuedCalls ||= isQueued;
     if (clients.length === 1) {
       if (deviations.length > 0) return;
       // The case without a retry already covers the faults of the job.
@@ -371,6 +379,12 @@ export class Planner {
       return;
     }
     if (entry.isGuess || decisions.some(({ preempted }) => preempted?.kind === 'answer')) return;
+    // Calls in one queue take turns, so each start of the second call gives another order.
+    for (const { turn, preempted } of isQueued ? decisions : []) {
+      if (preempted !== null) break;
+      if (turn.kind === 'question' && turn.owner === 'A1')
+        this.#addOrder(entry, [{ at: turn.name, to: 'B1' }], COSTS.preemption);
+    }
     const reversals = findReversals(decisions);
     // A preemption before the first conflict only lets the other call start, so it is free.
     const opening = reversals[0]?.length === 1 ? reversals[0][0] : deviations[0];

@@ -129,6 +129,27 @@ export function isFutile(decisions: readonly Decision[]): boolean {
   return index >= 0 && next?.turn === decisions[index]?.preempted;
 }
 
+/**
+ * Returns whether the first preemption ended because the other call had to queue behind the held request
+ * inside the process, as on a shared connection. A call that waits for a server or sleeps would continue
+ * with a response or a timer instead.
+ */
+export function hasQueued(decisions: readonly Decision[]): boolean {
+  const { turn: start, preempted: held } = decisions.find(({ preempted }) => preempted) ?? {};
+  if (start?.kind !== 'call' || held?.kind !== 'question') return false;
+  const [resumed, ...later] = decisions.slice(decisions.findIndex(({ turn }) => turn === held));
+  const next = later.find(({ turn }) => turn.owner === start.owner)?.turn;
+  // A single request fits anywhere in a queue.
+  const hasSeveralRequests = ({ owner }: PendingEvent): boolean =>
+    decisions.filter(({ turn }) => turn.owner === owner && turn.kind === 'question').length > 1;
+  return (
+    next?.kind === 'question' &&
+    resumed?.preempted === null &&
+    !resumed.rivals.includes(start.owner) &&
+    [start, held].every(hasSeveralRequests)
+  );
+}
+
 /** Returns each fault at each write of one call or job, at its response and at the request after it. */
 export function findFaults(own: readonly Decision[]): Deviation[] {
   const accesses = accessesOf(own);

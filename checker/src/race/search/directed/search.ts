@@ -1,14 +1,14 @@
-/** The default search. It divides its work between learning, the planned cases and random cases. */
+/** The default search. It divides its work between flows, learning, the planned cases and random cases. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { UNKNOWN_ACCESS } from '../../engine/access.ts';
 import type { PlanProgress } from '../coverage.ts';
+import { Flows } from '../flows/flows.ts';
 import type { CaseGenerator } from '../generate.ts';
 import type { Schedule } from '../../engine/pending-event.ts';
 import type { Call, Plan } from '../../engine/plan.ts';
 import { clientsOf, isSetup } from '../../engine/plan.ts';
 import type { Rng } from '../../engine/rng.ts';
-import { createRng, pick } from '../../engine/rng.ts';
+import { createRng } from '../../engine/rng.ts';
 import type { Run } from '../../engine/run.ts';
 import type { Runner } from '../../runner.ts';
 import type { CheckedRun, FailedRun } from '../../oracle/check-run.ts';
@@ -16,30 +16,24 @@ import type { CallLists } from '../../engine/workflow.ts';
 import type { Arguments } from './arguments.ts';
 import { Learner } from './learner.ts';
 import type { Path } from './paths.ts';
-import { conflictsWith, mayAffect, usesMemory } from './paths.ts';
+import { mayAffect, usesMemory } from './paths.ts';
 import type { Case, Group } from './planner.ts';
 import { Planner } from './planner.ts';
-import { createPreemptingSchedule } from './preemptions.ts';
+import { createPreemptingSchedule, follow } from './preemptions.ts';
 
 /**
  * The share of the calls that each activity makes while it has work. Conflict detection is only a
  * guess and knows no timers, so `blind` ignores all that was learned.
  */
-const SHARES = { learn: 2.5, plan: 5, related: 1.2, blind: 1.8 } as const;
-/** The share of learning once only variations of known states are left. */
+const SHARES = { learn: 2.5, plan: 5, flows: 36, blind: 1.8 } as const;
+/** The share of learning once it has stopped finding paths. */
 const LATE_LEARNING_SHARE = 1;
 /** The share of learning while it shortens setups, which makes all later runs cheaper. */
 const SHORTENING_SHARE = 10;
+/** The share of flows in a test with faults or jobs, which only the plan covers. */
+const REDUCED_FLOW_SHARE = 8;
+const FLOW_SHARE_MIN = 0.4;
 const READERS_MAX = 3;
-const RELATED_CLIENTS_MAX = 4;
-/** Further schedules of a random case are cheap, because its sequential results are known. */
-const SCHEDULES_PER_CASE = 3;
-
-interface RelatedCase {
-  readonly each: Case;
-  readonly chosen: readonly Path[];
-  runs: number;
-}
 
 type Activity = keyof typeof SHARES;
 
@@ -64,12 +58,12 @@ export class DirectedSearch {
   readonly #random: Rng;
   readonly #learner: Learner;
   readonly #planner: Planner;
+  readonly #flows: Flows | undefined;
   readonly #plans = new WeakMap<Case, Plan>();
-  /** The random activities start late, because a few planned runs find most races. */
-  readonly #spent: Record<Activity, number> = { learn: 0, plan: 0, related: 12, blind: 12 };
+  /** The blind runs start late, because a few planned runs find most races. */
+  readonly #spent: Record<Activity, number> = { learn: 0, plan: 0, flows: 0, blind: 12 };
   #stepCost = 0;
   #hasFaults = false;
-  #related: RelatedCase | null = null;
 
   constructor(context: SearchContext) {
     this.#context = context;
@@ -85,18 +79,33 @@ export class DirectedSearch {
       onPath: (path) => this.#planner.addPath(path, this.#learner.paths),
       onBoundary: (...boundary) => this.#planner.addBoundary(...boundary),
     });
+    if (context.runner.services === null || context.clients < 2) return;
+    this.#flows = new Flows({
+      args: context.args,
+      random: createRng(context.runner.seed ^ 0x2545f491),
+      fixedSetup: context.runner.setup,
+      walk: (calls) => this.#runSequence(calls),
+      race: (each, order) =>
+        this.#runCase(each, (late) => createPreemptingSchedule(late, follow([...order]))),
+    });
   }
 
   get hasWork(): boolean {
-    return !this.#learner.rounds.isEmpty || this.#planner.hasWork;
+    const hasPlan = !this.#learner.rounds.isEmpty || this.#planner.hasWork;
+    return hasPlan || (this.#flows?.unfinishedPairs ?? []).length > 0;
   }
 
   get progress(): PlanProgress {
     const { groups } = this.#planner;
-    const isFinished = ({ tasks, isCutShort }: Group): boolean => tasks.isEmpty && !isCutShort;
+    const flowPairs = this.#flows?.unfinishedPairs ?? [];
+    const isFinished = ({ tasks, isCutShort, methods }: Group): boolean =>
+      tasks.isEmpty && !isCutShort && !flowPairs.some((pair) => isDeepStrictEqual(pair, methods));
     const pairs = groups.filter(({ methods }) => methods.length === 2);
     const faults = groups.filter(({ methods }) => methods.length === 1);
     const pairOf = ({ methods: [a = '', b = ''] }: Group): [string, string] => [a, b];
+    const unplanned = flowPairs.filter(
+      (pair) => !pairs.some(({ methods }) => isDeepStrictEqual(pair, methods)),
+    );
     const untried = pairs.filter(({ runs }) => runs === 0).length;
     const { rounds, isCutShort } = this.#learner;
     const unchecked = [
@@ -104,12 +113,13 @@ export class DirectedSearch {
       !rounds.isEmpty && 'unlearned-setups',
       isCutShort && 'unplanned-paths',
       groups.some((group) => group.isCutShort) && 'unplanned-orders',
+      this.#planner.hasQueuedCalls && this.#context.runner.services !== null && 'shared-connection',
     ] as const;
     return {
-      isFinished: rounds.isEmpty && !isCutShort && groups.every(isFinished),
+      isFinished: !this.hasWork && !isCutShort && groups.every(isFinished),
       hasWork: this.hasWork,
       finishedPairs: pairs.filter(isFinished).map(pairOf),
-      unfinishedPairs: pairs.filter((group) => !isFinished(group)).map(pairOf),
+      unfinishedPairs: [...pairs.filter((group) => !isFinished(group)).map(pairOf), ...unplanned],
       untriedPairs: untried,
       unchecked: unchecked.filter((code) => code !== false),
     };
@@ -117,18 +127,18 @@ export class DirectedSearch {
 
   /** Makes a run of the activity that is furthest behind its share, or of the `requested` one. */
   async step(requested?: 'blind'): Promise<void> {
-    const { rounds, paths } = this.#learner;
+    const { rounds, isStale } = this.#learner;
     const { hasWork, hasUntried } = this.#planner;
     const shares: Record<Activity, number> = {
       learn: rounds.isEmpty
         ? 0
         : rounds.rank < 0
           ? SHORTENING_SHARE
-          : rounds.rank < 1 || !hasWork
+          : !isStale || !hasWork
             ? SHARES.learn
             : LATE_LEARNING_SHARE,
       plan: hasWork ? SHARES.plan * (hasUntried ? 2 : 1) : 0,
-      related: paths.some(({ writes }) => writes.length > 0) ? SHARES.related : 0,
+      flows: this.#flowShare,
       blind: SHARES.blind * (hasWork ? 1 : 2),
     };
     const activity =
@@ -139,9 +149,18 @@ export class DirectedSearch {
     this.#stepCost = 1;
     if (activity === 'learn') await this.#learner.step((calls) => this.#runSequence(calls));
     else if (activity === 'plan') await this.#planner.step();
-    else if (activity === 'related') await this.#runRelated();
+    else if (activity === 'flows') await this.#flows?.step(!hasWork);
     else this.#charge(await this.#context.runBlind(), true);
     this.#spent[activity] += this.#stepCost / shares[activity];
+  }
+
+  get #flowShare(): number {
+    const flows = this.#flows;
+    if (flows === undefined) return 0;
+    if (!this.#planner.hasWork && flows.unfinishedPairs.length > 0) return SHARES.flows;
+    const hasJobs = this.#learner.paths.some(({ requests }) => requests.some(({ isJob }) => isJob));
+    const share = this.#hasFaults || hasJobs ? REDUCED_FLOW_SHARE : SHARES.flows;
+    return Math.max(FLOW_SHARE_MIN, share / 2 ** flows.staleness);
   }
 
   /**
@@ -189,6 +208,7 @@ export class DirectedSearch {
     this.#charge(run.plan, false);
     this.#context.onLearningRun();
     this.#hasFaults ||= run.faults.size > 0;
+    this.#flows?.observe(run);
     if (await runner.acceptSequence(run)) return run;
     const last = this.#finalCalls(calls);
     const attempt = await this.#context.run(this.#plan({ clients: [calls], last }));
@@ -210,7 +230,7 @@ export class DirectedSearch {
       this.#plans.get(each) ??
       this.#plan({
         setup: each.setup,
-        clients: [[...own, ...this.#readersOf(calls)], ...others],
+        clients: [[...own, ...this.#readersOf(calls, each.readers)], ...others],
         last: this.#finalCalls(calls),
       });
     this.#charge(plan, !this.#plans.has(each));
@@ -226,10 +246,11 @@ export class DirectedSearch {
   }
 
   /** Returns calls whose results depend on what `calls` write, because a lost update shows only later. */
-  #readersOf(calls: readonly Call[]): Call[] {
+  #readersOf(calls: readonly Call[], known?: readonly Call[]): Call[] {
     const { args, finalArgs } = this.#context;
     const methods = calls.map(([method]) => method);
     if (!this.#context.needsReaders(methods)) return [];
+    if (known !== undefined) return known.slice(0, READERS_MAX);
     const { paths } = this.#learner;
     const writers = paths.filter(({ method }) => methods.includes(method));
     const affected = args.methods.filter((method) =>
@@ -267,75 +288,5 @@ export class DirectedSearch {
           .flatMap((method) => args.forKeysOf(method, calls))
           .find((call) => call.length === 2 && canSee(call));
     return (lookup ? [lookup, ...chosen] : chosen).slice(0, READERS_MAX);
-  }
-
-  /** Runs random calls that conflict with one path, with a few random preemptions and at most one fault. */
-  async #runRelated(): Promise<void> {
-    if (this.#related === null || this.#related.runs >= SCHEDULES_PER_CASE)
-      this.#related = this.#drawRelated();
-    const { each, chosen } = this.#related;
-    this.#related.runs++;
-    await this.#runCase(each, (late) => this.#randomPreemptions(late, chosen));
-  }
-
-  #drawRelated(): RelatedCase {
-    const { args } = this.#context;
-    const count = Math.min(this.#context.clients, RELATED_CLIENTS_MAX);
-    const { paths } = this.#learner;
-    const random = this.#random;
-    const preferSuccess = (list: readonly Path[]): Path => {
-      const path = pick(random, list);
-      return this.#learner.isRejection(path) ? pick(random, list) : path;
-    };
-    const chosen = [preferSuccess(paths.filter(({ writes }) => writes.length > 0))];
-    const [variety, length] = [pick(random, [0, 0.3, 0.6]), count + pick(random, [0, 0, 1, 2])];
-    while (chosen.length < length) {
-      const anchor = pick(random, chosen);
-      const related = paths.filter((path) => mayAffect(path, anchor) || mayAffect(anchor, path));
-      chosen.push(preferSuccess([anchor, ...related]));
-    }
-    const calls = chosen.map(({ call }) =>
-      args.shift(call, () => (random() < variety ? pick(random, [1, 1, 2]) : 0)),
-    );
-    // Several calls during one preemption can restore the value that the first call has read.
-    const clients =
-      count > 1 && random() < 0.3
-        ? [calls.slice(0, 1), calls.slice(1)]
-        : Array.from({ length: count }, (_, client) =>
-            calls.filter((__, at) => at % count === client),
-          );
-    const each: Case = { setup: pick(random, chosen).setup, clients };
-    return { each, chosen, runs: 0 };
-  }
-
-  #randomPreemptions(late: ReadonlySet<string>, paths: readonly Path[]): Schedule {
-    const random = this.#random;
-    const probability = pick(random, [0.15, 0.3, 0.5]);
-    const steady = pick(random, ['B', '']);
-    const contended = new Set<string>();
-    // The steady client makes all its calls during one pause.
-    let isPaused = false;
-    let faultIn =
-      random() < 0.5 ? Math.floor(random() * paths.flatMap(({ writes }) => writes).length) : -1;
-    return createPreemptingSchedule(
-      late,
-      ({ kind, owner, of, access = UNKNOWN_ACCESS, mishaps }, rivals) => {
-        isPaused ||= owner[0] === steady;
-        const next = rivals.find((id) => id[0] === steady);
-        if (isPaused && owner[0] !== steady && next !== undefined) return { to: next };
-        const qualified = { store: of, ...access };
-        const isHot =
-          kind === 'question' &&
-          (access.ends === true || paths.some((path) => conflictsWith(qualified, path)));
-        const isHotResponse = contended.delete(owner) && kind === 'answer';
-        if (isHot) contended.add(owner);
-        if (isHot && mishaps.length > 0 && faultIn-- === 0) return { fault: pick(random, mishaps) };
-        const chance =
-          kind === 'call' ? 0.5 : isHot ? probability : isHotResponse ? probability / 3 : 0;
-        return owner[0] !== steady && rivals.length > 0 && random() < chance
-          ? { to: pick(random, rivals) }
-          : undefined;
-      },
-    );
   }
 }

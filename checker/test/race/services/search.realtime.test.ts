@@ -1,0 +1,115 @@
+/** Tests which states and orders the search with services reaches. */
+
+import * as fc from 'fast-check';
+import { Redis } from 'ioredis';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { missing } from '../../../../test/setup/prerequisites.ts';
+import { race } from '../../../src/race/index.ts';
+import { Flows } from '../../../src/race/search/flows/flows.ts';
+import { SEARCH } from './search.ts';
+import type { TestServer } from './servers.ts';
+import { startRedis } from './servers.ts';
+
+describe.skipIf(missing('redis'))('the search with services', () => {
+  let server: TestServer;
+  let redis: Redis;
+  let second: Redis;
+  const options = () => ({
+    ...SEARCH,
+    clients: 2,
+    services: [server.url],
+    reset: () => redis.flushdb(),
+    compareData: false,
+    invariant: () => true,
+  });
+
+  beforeAll(async () => {
+    server = await startRedis();
+    [redis, second] = [new Redis(server.url), new Redis(server.url)];
+    await Promise.all([redis.ping(), second.ping()]);
+  });
+  afterEach(() => void vi.restoreAllMocks());
+  afterAll(() => {
+    for (const client of [redis, second]) client.disconnect();
+    return server.stop();
+  });
+
+  it('races two calls from a state that four other calls have built', async () => {
+    let isReached = false;
+    const advance = (from: string | null, to: string) => async (id: string) => {
+      if ((await redis.get(`order:${id}`)) !== from) return false;
+      const replaced = await redis.getset(`order:${id}`, to);
+      isReached ||= [replaced, to].sort().join() === 'kept,returned';
+      return true;
+    };
+    const id = [fc.constantFrom('a', 'b')] as const;
+    await race({
+      ...options(),
+      runs: 30,
+      object: () => ({
+        keep: advance('shipped', 'kept'),
+        pay: advance('open', 'paid'),
+        ship: advance('packed', 'shipped'),
+        sendBack: advance('shipped', 'returned'),
+        open: advance(null, 'open'),
+        pack: advance('paid', 'packed'),
+      }),
+      calls: { keep: id, pay: id, ship: id, sendBack: id, open: id, pack: id },
+    });
+    expect(isReached).toBe(true);
+  });
+
+  it('stops walking when no new path appears, and has no remark on single requests', async () => {
+    const step = vi.spyOn(Flows.prototype, 'step');
+    const object = () => ({ add: () => redis.incr('n') });
+    const { coverage, unchecked } = await race({
+      ...options(),
+      runs: 20,
+      object,
+      calls: { add: [] },
+    });
+    expect(step.mock.calls.length).toBeLessThan(12);
+    expect(coverage?.isFinished).toBe(true);
+    expect(unchecked?.map(({ code }) => code)).not.toContain('shared-connection');
+  });
+
+  it('starts a call at each request of another call on the same connection', async () => {
+    const starts = new Set<number>();
+    let position = 0;
+    await race({
+      ...options(),
+      thorough: true,
+      object: () => ({
+        async write() {
+          for (position = 1; position < 8; position++) await redis.get(`setting:${position}`);
+          await redis.set('n', 1);
+        },
+        async read() {
+          starts.add(position);
+          await redis.get('session');
+          return redis.get('n');
+        },
+      }),
+      calls: { write: [], read: [] },
+    });
+    expect([...starts]).toEqual(expect.arrayContaining([1, 2, 3, 4, 5, 6, 7, 8]));
+  });
+
+  it.each([
+    ['names `instances` if the calls share a connection', true],
+    ['does not name `instances` if each has its own connection', false],
+  ])('%s', async (_, isShared) => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const { unchecked = [] } = await race({
+      ...options(),
+      instances: 2,
+      object({ instance }) {
+        const client = isShared || instance === 0 ? redis : second;
+        return { vote: () => client.get('votes').then(() => client.incr('votes')) };
+      },
+      calls: { vote: [] },
+    });
+    expect(unchecked.some(({ code }) => code === 'shared-connection')).toBe(isShared);
+    expect(String(write.mock.lastCall?.[0]).includes('`instances`')).toBe(isShared);
+  });
+});
