@@ -5,6 +5,7 @@ import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
+import { Planner } from '../../../src/race/search/directed/planner.ts';
 import { Flows } from '../../../src/race/search/flows/flows.ts';
 import { SEARCH } from './search.ts';
 import type { TestServer } from './servers.ts';
@@ -34,7 +35,8 @@ describe.skipIf(missing('redis'))('the search with services', () => {
     return server.stop();
   });
 
-  it('races two calls from a state that four other calls have built', async () => {
+  it('races two calls from a state that four other calls have built, without the plan', async () => {
+    vi.spyOn(Planner.prototype, 'addPath').mockReturnValue();
     let isReached = false;
     const advance = (from: string | null, to: string) => async (id: string) => {
       if ((await redis.get(`order:${id}`)) !== from) return false;
@@ -43,9 +45,10 @@ describe.skipIf(missing('redis'))('the search with services', () => {
       return true;
     };
     const id = [fc.constantFrom('a', 'b')] as const;
-    await race({
+    const result = race({
       ...options(),
-      runs: 30,
+      runs: 150,
+      reset: () => (isReached ? Promise.reject(new Error('reached')) : redis.flushdb()),
       object: () => ({
         keep: advance('shipped', 'kept'),
         pay: advance('open', 'paid'),
@@ -56,7 +59,7 @@ describe.skipIf(missing('redis'))('the search with services', () => {
       }),
       calls: { keep: id, pay: id, ship: id, sendBack: id, open: id, pack: id },
     });
-    expect(isReached).toBe(true);
+    await expect(result).rejects.toThrow('reached');
   });
 
   it('stops walking when no new path appears, and has no remark on single requests', async () => {

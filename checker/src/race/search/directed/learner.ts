@@ -333,16 +333,6 @@ export class Learner {
     this.#add(
       RANKS.variety,
       setup,
-      vary((at) => Number(at === 0)),
-    );
-    this.#add(
-      RANKS.variety,
-      setup,
-      vary((at) => 2 * Number(at > 0)),
-    );
-    this.#add(
-      RANKS.variety,
-      setup,
       vary(() => Math.floor(this.#random() * 3)),
     );
     // A rejection can look like a success, so each call also gets to be the first.

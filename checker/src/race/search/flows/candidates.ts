@@ -21,11 +21,21 @@ const COSTS = {
   reversed: 0.3,
   /** The setup lacks a call whose changes the paused call saw. */
   inexact: 0.4,
+  /** A method that can write has never done so after such a setup, so its call will probably be rejected. */
+  rejected: 0.8,
   secondRival: 0.6,
   setupCall: 0.04,
   /** It applies for each doubling of the runs in each class of the candidate. */
   runs: 0.3,
 } as const;
+
+interface Method {
+  /** The requests after which it has used more data or committed. */
+  readonly innerRequests: Set<string>;
+  /** For each situation in which it was called, whether it has ever changed data there. */
+  readonly effects: Map<string, boolean>;
+  isWriter: boolean;
+}
 
 /** After `setup`, the response to `request` of `paused` waits while the `rivals` run. */
 export interface Candidate {
@@ -41,8 +51,17 @@ export interface Candidate {
     keys: string,
     state: string,
   ];
+  /** The situations of the paused call and of the first rival. */
+  readonly situations: readonly (readonly [method: string, situation: string])[];
   readonly cost: number;
 }
+
+/** Describes the data that a call finds after `setup` by the paths that have written it. */
+const situationOf = ({ causes }: Trace, setup: readonly Trace[]): string =>
+  causes
+    .filter((each) => setup.includes(each))
+    .map(({ path }) => path)
+    .join();
 
 /** Predicts what happens to the requests in `others` while `paused` waits after `use`. */
 function predict(paused: Trace, use: Use, others: readonly Use[]): 'open' | 'guarded' | 'deadlock' {
@@ -57,8 +76,7 @@ function predict(paused: Trace, use: Use, others: readonly Use[]): 'open' | 'gua
 export class Candidates {
   readonly #waiting = new Map<string, Candidate>();
   readonly #runs = new Map<string, number>();
-  /** For each method, the requests after which it has used more data or committed. */
-  readonly #innerRequests = new Map<string, Set<string>>();
+  readonly #methods = new Map<string, Method>();
 
   /** The candidates with two calls whose methods have never raced at that pause. */
   get untried(): Candidate[] {
@@ -83,23 +101,41 @@ export class Candidates {
   }
 
   #isInner({ paused, request }: Candidate): boolean {
-    return this.#innerRequests.get(paused.call[0])?.has(request) === true;
+    return this.#methods.get(paused.call[0])?.innerRequests.has(request) === true;
   }
 
   #rankOf(candidate: Candidate): number {
     let rank = candidate.cost + (this.#isInner(candidate) ? 0 : COSTS.lastRequest);
     for (const key of candidate.classes)
       rank += COSTS.runs * Math.log2(1 + (this.#runs.get(key) ?? 0));
+    for (const [name, situation] of candidate.situations) {
+      const method = this.#methods.get(name);
+      if (method?.isWriter === true && method.effects.get(situation) === false)
+        rank += COSTS.rejected;
+    }
     return rank;
+  }
+
+  #learn(trace: Trace): void {
+    const { call, uses, changes, causes } = trace;
+    const method: Method = this.#methods.get(call[0]) ?? {
+      innerRequests: new Set(),
+      effects: new Map(),
+      isWriter: false,
+    };
+    this.#methods.set(call[0], method);
+    const [situation, hasEffect] = [situationOf(trace, causes), changes.length > 0];
+    method.isWriter ||= hasEffect;
+    if (method.effects.get(situation) !== true) method.effects.set(situation, hasEffect);
+    for (const use of uses)
+      if (use !== uses.at(-1) || (hasEffect && use.held.length > 0))
+        method.innerRequests.add(use.name);
   }
 
   /** Adds the races of `trace` with itself and with the calls in `earlier`. */
   add(trace: Trace, earlier: readonly Trace[]): void {
-    const { call, uses, changes, causes } = trace;
-    const inner = this.#innerRequests.get(call[0]) ?? new Set();
-    for (const use of uses)
-      if (use !== uses.at(-1) || (changes.length > 0 && use.held.length > 0)) inner.add(use.name);
-    this.#innerRequests.set(call[0], inner);
+    const { uses, causes } = trace;
+    this.#learn(trace);
     if (readsFrom(uses, trace)) this.#addPauses(causesOf([trace], earlier), trace, [trace], 0);
     const deadlocking = earlier.filter((other) =>
       uses.some((use) => predict(trace, use, other.uses) === 'deadlock'),
@@ -133,6 +169,9 @@ export class Candidates {
     const repeats = [paused, ...rivals].map(({ call }) =>
       setup.some((each) => isDeepStrictEqual(each.call, call)),
     );
+    const situations = [paused, first(rivals)].map(
+      (each) => [each.call[0], situationOf(each, setup)] as const,
+    );
     const sizes = [...paused.uses, ...others].map(({ size }) => size).join();
     const contended = paused.uses.filter((use) =>
       others.some((other) => feeds(other, use) || (use.held.length === 0 && feeds(use, other))),
@@ -154,7 +193,15 @@ export class Candidates {
         (outcome === 'guarded' ? COSTS.guarded : 0);
       if (this.#runs.has(state) || (this.#waiting.get(state)?.cost ?? Infinity) <= cost) continue;
       const classes = [methods, pause, paths, keys, state] as const;
-      this.#waiting.set(state, { setup, paused, rivals, request: use.name, classes, cost });
+      this.#waiting.set(state, {
+        setup,
+        paused,
+        rivals,
+        request: use.name,
+        classes,
+        situations,
+        cost,
+      });
     }
   }
 }
