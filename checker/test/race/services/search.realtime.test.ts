@@ -41,7 +41,7 @@ describe.skipIf(missing('redis'))('the search with services', () => {
     const advance = (from: string | null, to: string) => async (id: string) => {
       if ((await redis.get(`order:${id}`)) !== from) return false;
       const replaced = await redis.getset(`order:${id}`, to);
-      isReached ||= [replaced, to].sort().join() === 'kept,returned';
+      isReached ||= [String(replaced), to].sort().join() === 'kept,returned';
       return true;
     };
     const id = [fc.constantFrom('a', 'b')] as const;
