@@ -13,6 +13,9 @@ const IDS_MAX = 200;
 
 const ID_GAP = '7';
 
+/** The responses to these Redis commands count the affected keys or members, so they contain no ID. */
+const COUNT_RESPONSE = /^(hset|h?setnx|h?del|unlink|sadd|[slz]rem|p?expire)=$/;
+
 interface Counter {
   readonly name: string;
   readonly advance: () => Promise<unknown>;
@@ -88,6 +91,7 @@ export class RowIds {
     for (const generated of message.generatedIds ?? [])
       ids.add(generated.id, { ...this.#originOf(generated, request, server), owner });
     if (request?.isWrite !== true || message.generatedIds !== undefined) return;
+    if (COUNT_RESPONSE.test(message.label)) return;
     const issued = this.#issued.get(owner) ?? new Map<string, readonly Counter[]>();
     const counters = countersIn(this.#contents.get(owner), server);
     for (const id of integersIn(message.describe()[0] ?? ''))
