@@ -150,7 +150,10 @@ describe.skipIf(missing('redis'))('race with services', () => {
   });
 
   it('is inconclusive if a failure does not recur', async () => {
-    const op = (id: string) => redis.setnx(`once:${id}`, 1);
+    let active = 0;
+    // Only the first call that overlaps another returns 1.
+    const op = () =>
+      (++active > 1 ? redis.setnx('once', 1) : redis.del('absent')).finally(() => active--);
     expect(await search(op, { reset() {} })).toMatch(
       /^race: inconclusive: a failure did not recur[^]*`reset` restores/,
     );

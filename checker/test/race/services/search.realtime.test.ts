@@ -113,6 +113,6 @@ describe.skipIf(missing('redis'))('the search with services', () => {
       calls: { vote: [] },
     });
     expect(unchecked.some(({ code }) => code === 'shared-connection')).toBe(isShared);
-    expect(String(write.mock.lastCall?.[0]).includes('`instances`')).toBe(isShared);
+    expect(String(write.mock.lastCall?.[0]).includes('need `instances`')).toBe(isShared);
   });
 });

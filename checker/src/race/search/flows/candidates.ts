@@ -15,7 +15,7 @@ const COSTS = {
   guarded: 2,
   /** No call has used more data after this request. */
   lastRequest: 2,
-  /** The rivals change only what a later request uses. The pause still fixes a snapshot or a place in a queue. */
+  /** The rivals change only the rows of a later request. The pause still fixes a snapshot or a place in a queue. */
   early: 1.5,
   /** The paused call is the one that ran first. */
   reversed: 0.3,
@@ -63,7 +63,7 @@ const situationOf = ({ causes }: Trace, setup: readonly Trace[]): string =>
     .map(({ path }) => path)
     .join();
 
-/** Predicts what happens to the requests in `others` while `paused` waits after `use`. */
+/** Predicts whether the requests in `others` can run while `paused` waits after `use`. */
 function predict(paused: Trace, use: Use, others: readonly Use[]): 'open' | 'guarded' | 'deadlock' {
   if (paused.isSnapshot) return 'guarded';
   const blocked = others.find((other) => use.held.some((held) => excludes(held, other)));
@@ -142,7 +142,7 @@ export class Candidates {
     );
     for (const rival of new Set([...causes.slice(-WRITERS_PER_CALL), ...deadlocking]))
       this.#addRivals(trace, [rival], earlier);
-    // Two calls in one pause can restore what the paused call has checked.
+    // Two calls in one pause can restore a value that the paused call has checked.
     if (causes.length > 1) this.#addRivals(trace, causes.slice(-2), earlier);
   }
 

@@ -62,7 +62,7 @@ export class Flows {
       const earlier = traces.slice(0, index);
       this.#walks.add(trace, earlier);
       this.#candidates.add(trace, earlier);
-      // A lone update, such as an increment, tends to return what it found.
+      // A lone update, such as an increment, tends to return the stored value.
       const showsData = ({ kind }: Use): boolean =>
         kind === 'update' ? trace.uses.length === 1 : kind !== 'insert';
       for (const { tables } of trace.uses.filter(showsData))
