@@ -73,6 +73,16 @@ describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', (
     },
   );
 
+  it('because snapshots show two changes whose CRCs cancel', async () => {
+    await pool.query(
+      'create or replace table big (id int primary key, n int) as select seq id, 1 n from seq_1_to_600',
+    );
+    const monitor = await openMonitor(mysqlProtocol, url);
+    await expectExactSnapshots(new MysqlTable('shop', 'big', (sql) => monitor.read([sql])), [
+      () => pool.query('update big set n = 2 where id in (46, 208)'),
+    ]);
+  });
+
   it('because checksums cover the tables that a statement can reach', async () => {
     for (const sql of [
       'create table a (k int primary key)',

@@ -22,8 +22,12 @@ function encodeColumn([name, type]: Cells[number]): string {
   return `ifnull(crc32(${column}), -1)`;
 }
 
+/**
+ * A CRC is linear, so equal changes to two rows can cancel in a sum. A second CRC, of the decimal digits
+ * of the first, removes that relation.
+ */
 const hashOf = (columns: Cells): string =>
-  `crc32(concat_ws(',', ${columns.map(encodeColumn).join()}))`;
+  `crc32(crc32(concat_ws(',', ${columns.map(encodeColumn).join()})))`;
 
 export const quoteText = (text: string): string =>
   `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`;
