@@ -43,7 +43,7 @@ const REPEATED_WAIT_MS = 3_000;
 
 /**
  * A result that depends on chance may be equal in two executions. Before a difference is reported,
- * the sequential calls are sampled up to this many times. A time limit would cause false alarms.
+ * the sequential calls are sampled this many more times. A time limit would cause false alarms.
  */
 export const SAMPLES = 30;
 

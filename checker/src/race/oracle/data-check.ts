@@ -39,7 +39,7 @@ interface Written {
 /** `renewed` data got only new timestamps, and `varying` data differs even without concurrency. */
 export type Comparability = 'compared' | 'renewed' | 'varying' | 'ignored';
 
-export const dataOf = ({ changes, provenance }: Run): Outcome => ({
+const dataOf = ({ changes, provenance }: Run): Outcome => ({
   method: DATA_METHOD,
   output: changes,
   provenance,

@@ -3,7 +3,7 @@
  * accepted damage in one of them leaves all the others in force.
  */
 
-import { operationsOf, pairEvents } from '../../index.ts';
+import { pairEvents } from '../../index.ts';
 import type { Call, Plan } from '../engine/plan.ts';
 import type { Invocation, ObjectFactory, Run } from '../engine/run.ts';
 import { textOfError } from '../engine/thrown.ts';
@@ -11,14 +11,13 @@ import type { AnyRaceOptions } from '../options.ts';
 import type { Services } from '../services/services.ts';
 import type { FailedRun, Failure, Oracle } from './check-run.ts';
 import { checkCalls, methodAt } from './check-run.ts';
-import type { Outcome } from './comparer.ts';
 import { Comparer } from './comparer.ts';
 import type { Acceptance, Damage, Harm } from './damage.ts';
 import { nameAssertion, nameData, nameError } from './damage.ts';
 import type { Difference, Mismatch } from './difference.ts';
 import { toDifference } from './difference.ts';
 import type { DataScope } from './data-check.ts';
-import { DataCheck, dataOf, excusing } from './data-check.ts';
+import { DataCheck, excusing } from './data-check.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { diagnose } from './diagnosis.ts';
 import type { Exemption } from './exemptions.ts';
@@ -173,23 +172,6 @@ export class Judge {
     } finally {
       for (const model of this.models) model.repetition = null;
     }
-  }
-
-  /** Returns whether two runs of one plan have the same results, or the same data, apart from generated values. */
-  async isSameFailure(first: FailedRun, second: FailedRun): Promise<boolean> {
-    const { kind } = first.fault;
-    const comparer = (kind === 'data' && this.dataCheck?.comparer) || this.#comparer;
-    const outcomesOf = ({ run }: FailedRun): Outcome[] =>
-      kind === 'data'
-        ? [dataOf(run)]
-        : operationsOf(run.history).map((operation) => ({
-            method: operation.input.plannedCall.call[0],
-            output: operation.return === null ? undefined : operation.output,
-            provenance: run.provenance,
-          }));
-    const compare = async (): Promise<boolean> =>
-      comparer.isAlike(outcomesOf(first), outcomesOf(second));
-    return second.fault.kind === kind && orIfUndecided(compare(), false);
   }
 
   diagnose(run: Run, withExpected = true): Promise<Diagnosis> {

@@ -33,7 +33,6 @@ import { isCausedByOtherWriter } from './other-writers.ts';
 import type { ShrinkContext } from './shrink.ts';
 import { shrink } from './shrink.ts';
 import { RANKS, callsOf, isSymptom, newDamage } from './signature.ts';
-import { STEADY_SAMPLES, isSteady } from './steady.ts';
 import type { Unchecked } from './unchecked.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
@@ -337,8 +336,6 @@ export class Examiner {
     const hasWaitedLong = this.#runner.watchWaiting();
     for (let round = 1; round <= (this.#hasFailed ? LATER_SAMPLES : SAMPLES); round++) {
       if ((await this.#runner.recheck(run, round)) === null) return false;
-      const mayEnd = round === STEADY_SAMPLES && !hasWaitedLong();
-      if (mayEnd && (await isSteady(this.#runner, { run, fault }, this.#occurrences))) break;
       if (!hasWaitedLong()) continue;
       this.#caveats.add('samples');
       break;

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { race } from '../../../src/race/index.ts';
-import { SAMPLES } from '../../../src/race/runner.ts';
 import { deepOnly, runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, sleep } from './search.ts';
@@ -42,9 +41,9 @@ const token = (execution: number, call: number) =>
 
 describe('the confirmation of a failure', () => {
   /** Replays two overlapping calls. `op` receives the number of the execution. */
-  async function confirm(op: (execution: number) => unknown) {
+  function confirm(op: (execution: number) => unknown) {
     let executions = 0;
-    const message = await messageOf(
+    return messageOf(
       race({
         services: [directory],
         reset: () => (executions++, writeFileSync(file, '0')),
@@ -53,7 +52,6 @@ describe('the confirmation of a failure', () => {
         replay: '[["op"]] [["op"]] @ A1 B1',
       }),
     );
-    return { message, executions };
   }
 
   let active = 0;
@@ -63,17 +61,15 @@ describe('the confirmation of a failure', () => {
     return active-- > 1;
   }
 
-  it('takes few samples if the failure is the same in every attempt', async () => {
-    const { message, executions } = await confirm(isOverlapped);
-    expect(message).toMatch(/^not linearizable/);
-    expect(executions).toBeLessThan(SAMPLES);
+  it('reports a value that no sequential execution has', async () => {
+    expect(await confirm(isOverlapped)).toMatch(/^not linearizable/);
   });
 
   it.each<[string, (execution: number) => number]>([
     ['differs between attempts', (execution) => execution],
-    ['comes from `Math.random`', () => Math.ceil(Math.random())],
+    ['is the same in every attempt', () => 1],
   ])('finds a rare variation if the wrong value %s', async (_, valueOf) => {
-    const { message } = await confirm(async (execution) => ({
+    const message = await confirm(async (execution) => ({
       ms: (await isOverlapped()) || execution === 25 ? valueOf(execution) : 0,
     }));
     expect(message).not.toMatch(/^not linearizable/);
