@@ -61,6 +61,10 @@ export const findingSchema = z.strictObject({
       zeromq: z.boolean().nullable(),
       live: z.boolean().nullable().optional(),
       liveError: z.string().optional(),
+      liveSkipped: z
+        .enum(['too-slow', 'no-settle-time', 'outside-server'])
+        .optional()
+        .describe('Present if linlab chose not to start real processes.'),
     })
     .describe(
       'Whether the shrunk scenario gave the same result over real sockets (`zeromq`) or on real processes (`live`), or null if that host failed. `liveError` gives the reason.',

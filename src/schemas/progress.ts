@@ -44,6 +44,7 @@ const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
         code: z.string(),
         message: z.string(),
         detail: z.unknown(),
+        isOutside: z.exactOptional(z.literal(true)),
         scenario: scenarioSchema,
       }),
     ),

@@ -39,6 +39,7 @@ const failureSchema = z.discriminatedUnion('kind', [
     kind: z.literal('crash'),
     ...locationFields,
     isRestarted: z.exactOptional(z.literal(true)).describe('The server was restarted.'),
+    isEndless: z.exactOptional(z.literal(true)).describe('The server was in an endless loop.'),
   }),
   z.strictObject({
     kind: z.literal('liveness'),

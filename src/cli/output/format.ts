@@ -1,7 +1,6 @@
 // Formats scenarios, findings and campaign statistics for command output.
 
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
-import { OUTSIDE_WARNING } from '../../lab/run/system.ts';
 import type { Coverage } from '../../lab/campaign/coverage.ts';
 import { newCoverageByStrategy } from '../../lab/campaign/coverage-attribution.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
@@ -110,13 +109,13 @@ type Confirmation = Pick<Finding, 'confirmed' | 'rate'> & {
 };
 
 export function describeConfirmed(finding: Confirmation): string {
-  const { live, liveError } = finding.confirmed;
+  const { live, liveError, liveSkipped } = finding.confirmed;
   if (live === undefined) return describeReplay(finding);
   if (isTooSlowToConfirm(finding))
     return `${describeReplay(finding)}; not tried with --host live, where ${String(liveError)}`;
   const note =
     live === null ? 'could not be tried on' : live ? 'confirmed on' : 'not reproduced on';
-  const advice = liveError?.endsWith(OUTSIDE_WARNING) ? '' : '; try --host live';
+  const advice = liveSkipped === 'outside-server' ? '' : '; try --host live';
   return `${describeReplay(finding)}; ${note} real processes${liveError === undefined ? '' : ` (${liveError.split('\n')[0] ?? ''}${advice})`}`;
 }
 

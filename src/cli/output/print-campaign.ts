@@ -77,7 +77,7 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
   if (isTooSlowToConfirm(finding))
     print(
       io,
-      `     to confirm it${finding.confirmed.liveError?.includes('settleMs') ? ', set `settleMs` and run' : ''}: ${formatReplayCommand(io, path, { system, host }, folder.systemGiven)} --host live --exact`,
+      `     to confirm it${finding.confirmed.liveSkipped === 'no-settle-time' ? ', set `settleMs` and run' : ''}: ${formatReplayCommand(io, path, { system, host }, folder.systemGiven)} --host live --exact`,
     );
   if (!isUnshrunk) return;
   const flags =

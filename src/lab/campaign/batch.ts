@@ -8,7 +8,7 @@ import type { RunCheckResult, Verdict } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import { checkRun } from '../run/check-run.ts';
 import type { RunningSystem } from '../run/system.ts';
-import { HostError } from '../run/system.ts';
+import { HostError, reachesOutside } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { ALL_GUARANTEES } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -48,6 +48,8 @@ export interface BrokenCase {
    * Otherwise null.
    */
   readonly detail: unknown;
+  /** Present if a simulated program contacted a server outside its cluster. */
+  readonly isOutside?: true;
   readonly scenario: Scenario;
 }
 
@@ -275,11 +277,12 @@ function recordCase(
 function sumOfBrokenCase(scenario: Scenario, index: number, error: HostError): CaseStatistics {
   const { code, message } = error;
   const detail = 'divergence' in error ? error.divergence : null;
+  const isOutside = reachesOutside(error);
   return {
     ...EMPTY_SUM,
     cases: 1,
     verdicts: { ...EMPTY_SUM.verdicts, unknown: 1 },
-    broken: [{ case: index, code, message, detail, scenario }],
+    broken: [{ case: index, code, message, detail, scenario, ...(isOutside && { isOutside }) }],
   };
 }
 

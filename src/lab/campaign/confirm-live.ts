@@ -3,7 +3,7 @@
 import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
-import { HostError } from '../run/system.ts';
+import { HostError, reachesOutside } from '../run/system.ts';
 import { withRecordedOrder } from '../shrink/order.ts';
 import type { TargetFailure } from '../shrink/state.ts';
 import type { Finding } from './finding-types.ts';
@@ -33,11 +33,20 @@ function withLongerOutages(scenario: Scenario, periods: readonly FaultPeriod[]):
   return faults.some(isOutage) ? { ...scenario, faults } : null;
 }
 
-const TOO_SLOW = 'a run takes';
-
 /** Returns whether only the duration kept a finding from being tried on real processes. */
 export const isTooSlowToConfirm = ({ confirmed }: Pick<Finding, 'confirmed'>): boolean =>
-  confirmed.liveError?.startsWith(TOO_SLOW) === true;
+  confirmed.liveSkipped === 'too-slow' || confirmed.liveSkipped === 'no-settle-time';
+
+/** Adds `liveSkipped` to a stored confirmation of 0.5.0, which has only that release's sentences. */
+export function withSkipReason(confirmed: Finding['confirmed']): Finding['confirmed'] {
+  const { liveError: message = '' } = confirmed;
+  if (reachesOutside({ message })) return { liveSkipped: 'outside-server', ...confirmed };
+  if (!message.startsWith('a run takes')) return confirmed;
+  return {
+    liveSkipped: message.includes('settleMs') ? 'no-settle-time' : 'too-slow',
+    ...confirmed,
+  };
+}
 
 /** Finds out whether a run on the `live` host fails in the same way. */
 export async function confirmLive(
@@ -50,7 +59,8 @@ export async function confirmLive(
   if (settleMs === undefined && waitedMs > SETTLE_MS.live)
     return {
       live: null,
-      liveError: `${TOO_SLOW} as long as \`settleMs\`, which is not set`,
+      liveError: 'a run takes as long as `settleMs`, which is not set',
+      liveSkipped: 'no-settle-time',
     };
   // Only an irreversible failure ends the wait early. Anything else must outlast the whole wait again.
   const options = waitedMs < (settleMs ?? Infinity) ? { waitMsMax: waitedMs + WAIT_MARGIN_MS } : {};
@@ -65,7 +75,8 @@ export async function confirmLive(
     (variant) => variant !== null,
   );
   const runs = Math.min(LIVE_RUNS, Math.floor(LIVE_MS_MAX / liveMs));
-  if (runs === 0) return { live: null, liveError: `${TOO_SLOW} ${formatTime(liveMs)}` };
+  if (runs === 0)
+    return { live: null, liveError: `a run takes ${formatTime(liveMs)}`, liveSkipped: 'too-slow' };
   let running: RunningSystem | null = null;
   try {
     for (let nth = 0; nth < runs; nth++) {
@@ -78,7 +89,7 @@ export async function confirmLive(
       if (mayBeSameFailure(judgement.signature, signature)) return { live: true };
       if (signature === 'liveness' && outcome.mayBeDamaged) return { live: true };
       // Real processes that exit have no verdict, because linlab cannot tell why they did.
-      if (signature === 'crash' && /\bexited\b/.test(outcome.undecided ?? ''))
+      if (signature === 'crash' && outcome.undecided !== undefined && outcome.hasExited)
         return { live: true };
     }
     return { live: false };

@@ -62,7 +62,10 @@ async function withConfirmation(examination: Examination, finding: Finding): Pro
       ? await findOutsideServer(examination.sim, finding, examination.hostErrors)
       : undefined;
     if (liveError !== undefined)
-      return { ...finding, confirmed: { zeromq: null, live: null, liveError } };
+      return {
+        ...finding,
+        confirmed: { zeromq: null, live: null, liveError, liveSkipped: 'outside-server' },
+      };
     onPhase('repeating');
     return {
       ...finding,

@@ -1,7 +1,7 @@
 // Keeps an automatic confirmation from running a program that contacts a server outside its cluster.
 
 import type { RunningSystem } from '../run/system.ts';
-import { HostError, OUTSIDE_WARNING } from '../run/system.ts';
+import { HostError, reachesOutside } from '../run/system.ts';
 import type { Finding } from './finding-types.ts';
 
 /** Real processes live longer than simulated ones, because they take time to start and stop. */
@@ -24,5 +24,5 @@ export async function findOutsideServer(
     if (!(error instanceof HostError)) throw error;
     errors.push(error);
   }
-  return errors.find(({ message }) => message.endsWith(OUTSIDE_WARNING))?.message;
+  return errors.find(reachesOutside)?.message;
 }

@@ -98,9 +98,7 @@ type Sides<T> = Readonly<Record<'failing' | 'passing', readonly T[]>>;
 
 /** If the other run lost a reply, only the steps after that reply are of interest. */
 function differenceOf(rows: readonly Row[], others: readonly Row[]): Row[] {
-  const unanswered = others.filter(({ step }) =>
-    /^(?:reply lost|no reply)/.test(step.problem ?? ''),
-  );
+  const unanswered = others.filter((row) => row.isUnanswered);
   return subtract(rows, others).filter(
     ({ step }) =>
       !unanswered.some(({ step: lost }) => lost.atMs === step.atMs && lost.node === step.node),

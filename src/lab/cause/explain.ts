@@ -159,12 +159,12 @@ const timingOf = ({ history }: Pick<RunRecord, 'history'>): string =>
 /** Returns whether `withCause` can add anything to a record. A run that does not end is too slow to repeat. */
 export const canExplain = (
   system: SystemUnderTest,
-  { host, judgement, scenario, steps }: RunRecord,
+  { host, judgement, failures, scenario, steps }: RunRecord,
 ): boolean =>
   capabilitiesOf(system, host).recordsSteps === true &&
   judgement.verdict === 'violation' &&
   judgement.anomaly !== 'message-storm' &&
-  !judgement.explanation.includes('loops forever') &&
+  !failures.some((failure) => failure.kind === 'crash' && failure.isEndless) &&
   steps < BUDGET.steps &&
   isSmall(scenario);
 

@@ -20,6 +20,8 @@ export interface Row {
   /** It is the same for steps that did the same with the followed values, in any run. */
   readonly key: string;
   readonly carries: boolean;
+  /** Whether a request was delivered, but no reply arrived. */
+  readonly isUnanswered: boolean;
   /** The whole text of the step and of its reply. */
   readonly content: string;
 }
@@ -51,12 +53,15 @@ function excerptOf(trail: Trail, transfer: Transfer, previous?: Transfer): strin
   return end < line.length ? `${kept}…` : kept;
 }
 
-function problemOf({ kind, peer, isRefused, atMs, arrivedMs, reply }: RecordedStep): string | null {
+const isUnanswered = ({ kind, arrivedMs, reply }: RecordedStep): boolean =>
+  kind === 'request' && (reply ? reply.arrivedMs === undefined : arrivedMs !== undefined);
+
+function problemOf(step: RecordedStep): string | null {
+  const { kind, peer, isRefused, atMs, arrivedMs, reply } = step;
   if (peer === undefined) return null;
   if (kind === 'connect') return isRefused ? 'refused' : 'never connected';
   if (arrivedMs === undefined && reply === undefined) return 'not delivered';
-  if (kind === 'request' && reply?.arrivedMs === undefined)
-    return reply ? 'reply lost' : 'no reply';
+  if (isUnanswered(step)) return reply ? 'reply lost' : 'no reply';
   const delayMs = (arrivedMs ?? atMs) - atMs;
   const replyMs = (reply?.arrivedMs ?? 0) - (reply?.atMs ?? 0);
   if (delayMs >= LATE_MS) return `${formatTime(delayMs)} late`;
@@ -91,6 +96,7 @@ export function toRow(trail: Trail, recorded: RecordedStep, previous?: RecordedS
     step,
     key,
     carries: values.flat().length > 0,
+    isUnanswered: isUnanswered(recorded),
     content: `${label} ${text} ${reply?.text ?? ''}`,
   };
 }

@@ -41,6 +41,8 @@ export type RunFailure =
       readonly detail: string;
       /** Present if the server was restarted, so that the rest of the run still counts. */
       readonly isRestarted?: true;
+      /** Present if linlab stopped the server in an endless loop. */
+      readonly isEndless?: true;
     }
   /** The system made no progress after the faults had healed. */
   | { readonly kind: 'liveness'; readonly atMs: number; readonly detail: string };
@@ -180,6 +182,8 @@ export interface RunOutcome extends RunLog, Observations {
   readonly undecided?: string;
   /** Present if the run is undecided because a server failed its final read after a crash. */
   readonly mayBeDamaged?: true;
+  /** Present if a server had exited by itself and was still down at the end of the run. */
+  readonly hasExited?: true;
   /** The virtual time of the last response to a client, in milliseconds. */
   readonly virtualMs: number;
   /** The number of times each coverage point was reached. */

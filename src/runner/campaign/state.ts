@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { CampaignRequest, CampaignState } from '../../lab/campaign/campaign.ts';
 import type { Finding } from '../../lab/campaign/finding.ts';
+import { withSkipReason } from '../../lab/campaign/confirm-live.ts';
 import { parseScenario, parseProgress, parseRun } from '../../builtin/formats.ts';
 import type { FindingOutput } from '../../schemas/output.ts';
 import type { ProgressFile } from '../../schemas/progress.ts';
@@ -127,7 +128,8 @@ export async function loadFinding(
   const scenario = parseScenario(await readText(io, path), path);
   const runPath = runPathOf(folder, output.scenario);
   const record = parseRun(await readText(io, runPath), runPath);
-  const { signature, anomaly, firstCase, shrinkRuns, shrinkMs, confirmed } = output;
+  const { signature, anomaly, firstCase, shrinkRuns, shrinkMs } = output;
+  const confirmed = withSkipReason(output.confirmed);
   const { rate = null, parting = null } = output;
   const details = { rate, parting, signature, anomaly, firstCase, shrinkRuns, shrinkMs, confirmed };
   const shrunkToTheEnd = output.shrunkToTheEnd ?? true;

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findClosestName } from 'linlab/porcupine/text';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
-import { HostError, withStart } from '../../lab/run/system.ts';
+import { HostError, reachesOutside, withStart } from '../../lab/run/system.ts';
 import { isMaelstromCommand, maelstromSystem } from '../../systems/maelstrom/load.ts';
 import { CliError } from '../errors.ts';
 import type { Workspace } from '../workspace.ts';
@@ -53,7 +53,9 @@ function normalizeHostError(error: unknown): unknown {
   if (error instanceof HostError || !(error instanceof Error)) return error;
   const code: unknown = 'code' in error ? error.code : null;
   if (error.name !== 'HostError' || typeof code !== 'string') return error;
-  return new HostError(code, error.message, error);
+  return Object.assign(new HostError(code, error.message, error), {
+    isOutside: reachesOutside(error),
+  });
 }
 
 function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {

@@ -39,6 +39,7 @@ const STALL_MS_MAX = 30_000;
 const GIVEN_UP: CallOutcome = {
   type: 'fail',
   note: 'not sent, because the server kept failing without a fault',
+  isSkipped: true,
 };
 
 /**

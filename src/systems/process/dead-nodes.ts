@@ -35,9 +35,17 @@ export function crashFailure(
   atMs: number,
 ): Extract<RunFailure, { kind: 'crash' }> {
   const [cause = ''] = stack.split('\n');
-  const verb = cause === ENDLESS_LOOP ? 'loops forever' : `threw ${cause}`;
-  const detail = `${name} ${verb}${describeCallers(stack)}${cause === ENDLESS_LOOP ? BUSY_LIMIT_NOTE : ''}`;
-  return { kind: 'crash', replica: NO_REPLICA, atMs: Math.round(atMs), step: 0, detail };
+  const isEndless = cause === ENDLESS_LOOP;
+  const verb = isEndless ? 'loops forever' : `threw ${cause}`;
+  const detail = `${name} ${verb}${describeCallers(stack)}${isEndless ? BUSY_LIMIT_NOTE : ''}`;
+  return {
+    kind: 'crash',
+    replica: NO_REPLICA,
+    atMs: Math.round(atMs),
+    step: 0,
+    detail,
+    ...(isEndless && { isEndless }),
+  };
 }
 
 /** `names` and `supervisors` are in the order of the scenario. */

@@ -61,7 +61,11 @@ export class FirstStart {
   async record(run: Promise<RunOutcome>): Promise<RunOutcome> {
     const outcome = await run.catch((error: unknown): RunOutcome => {
       if (this.#crashes.length === 0 || !(error instanceof HostError)) throw error;
-      return { ...EMPTY_OUTCOME, undecided: `after a crash in the first start: ${error.message}` };
+      return {
+        ...EMPTY_OUTCOME,
+        undecided: `after a crash in the first start: ${error.message}`,
+        ...(error.code === 'process-died' && { hasExited: true }),
+      };
     });
     const faultPeriods = [
       ...this.#crashes.map(({ name, period }) => ({

@@ -209,12 +209,12 @@ class RunningProcesses implements RunningSystem {
   #checkKindsSucceeded({ history }: RunOutcome): string | null {
     const kinds = new Map<number, string>();
     const notes = new Map<string, string>();
-    for (const { process, type, input, note = '' } of history) {
+    for (const event of history) {
+      const { process, type, input, note = '' } = event;
       if (input !== undefined) kinds.set(process, input.kind);
       const kind = kinds.get(process) ?? '';
       if (type === 'ok') this.#succeededKinds.add(kind);
-      else if (type !== 'invoke' && !notes.has(kind) && !wasSkipped({ type, note }))
-        notes.set(kind, note);
+      else if (type !== 'invoke' && !notes.has(kind) && !wasSkipped(event)) notes.set(kind, note);
     }
     const failingKind = [...notes].find(([kind]) => !this.#succeededKinds.has(kind));
     return failingKind === undefined

@@ -16,7 +16,13 @@ export type CallOutcome =
       readonly note?: string;
       readonly node?: number;
     }
-  | { readonly type: 'fail' | 'info'; readonly note: string; readonly node?: number };
+  | {
+      readonly type: 'fail' | 'info';
+      readonly note: string;
+      readonly node?: number;
+      /** Present if the operation was never sent. */
+      readonly isSkipped?: true;
+    };
 
 /** A sequence of operations that run one at a time, as one process in the history. */
 export interface Lane {
@@ -131,7 +137,10 @@ export class ClientDriver {
           outcome.type === 'info' && host.isReadOnly?.(input) === true ? 'fail' : outcome.type;
         const result = outcome.type === 'ok' && { output: outcome.output };
         const note = outcome.note !== undefined && { note: outcome.note };
-        this.history.push({ process, type, time, ...result, ...note });
+        const event = { process, type, time, ...result, ...note };
+        // The field is not enumerable, because saved trace hashes cover the history's JSON.
+        if ('isSkipped' in outcome) Object.defineProperty(event, 'isSkipped', { value: true });
+        this.history.push(event);
         this.responders[position] = outcome.node ?? null;
         this.#next(lane, type === 'info' ? process + lane.stride : process, outcome, done);
       });

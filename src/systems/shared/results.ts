@@ -7,12 +7,10 @@ import { formatReference, mapReferences, referencesIn } from '../../lab/run/refe
 import type { CallOutcome } from './clients.ts';
 import { toJsonValue } from './clients.ts';
 
-const SKIPPED = 'not sent, because ';
 const RESULT_TEXT_MAX = 120;
 
-/** Recognizes the outcome of an operation that lacked a result. */
-export const wasSkipped = ({ type, note }: { type: string; note?: string }): boolean =>
-  type === 'fail' && note?.startsWith(SKIPPED) === true;
+/** Recognizes the outcome or the completion event of an operation that was never sent. */
+export const wasSkipped = (completion: object = {}): boolean => 'isSkipped' in completion;
 
 function fieldOf(result: unknown, { path }: Reference): unknown {
   const keys = path === '' ? [] : path.split('.');
@@ -43,8 +41,11 @@ export class Results {
   resolve(planned: Operation): { operation: Operation; skip?: CallOutcome } {
     const [missing] = this.#missingIn(planned);
     if (missing !== undefined) {
-      const note = SKIPPED + this.#explain(missing);
-      return { operation: mapReferences(planned, formatReference), skip: { type: 'fail', note } };
+      const note = `not sent, because ${this.#explain(missing)}`;
+      return {
+        operation: mapReferences(planned, formatReference),
+        skip: { type: 'fail', note, isSkipped: true },
+      };
     }
     const operation = mapReferences(planned, (reference) => {
       const [results, { nth = -1 }] = [this.#candidates(planned, reference), reference];

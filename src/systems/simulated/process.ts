@@ -293,8 +293,12 @@ export function refuse(what: string, caller = currentProcess()): never {
   return refuseWith(`${nameOf(caller)} uses ${what}, which linlab cannot simulate`, caller);
 }
 
-export function refuseWith(text: string, caller: SimulatedProcess | null): never {
-  const error = Object.assign(new Error(text), { code: 'ERR_NOT_SIMULATED' });
+export function refuseWith(
+  text: string,
+  caller: SimulatedProcess | null,
+  isOutside = false,
+): never {
+  const error = Object.assign(new Error(text), { code: 'ERR_NOT_SIMULATED', isOutside });
   // The rest of a callback that passed a crash point would never have run.
   if (caller !== null && currentProcess()?.isDead !== true) caller.world.refusal ??= error;
   throw error;

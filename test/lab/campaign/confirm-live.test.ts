@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { confirmLive } from '../../../src/lab/campaign/confirm-live.ts';
+import { confirmLive, withSkipReason } from '../../../src/lab/campaign/confirm-live.ts';
 import type { Finding } from '../../../src/lab/campaign/finding-types.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
@@ -14,14 +14,14 @@ it.each([
     70_000,
     70_001,
     [],
-    { live: null, liveError: 'a run takes 70.1 s' },
+    { live: null, liveError: 'a run takes 70.1 s', liveSkipped: 'too-slow' },
   ],
   [
     'nothing that needs settleMs',
     undefined,
     1_200_000,
     [],
-    { live: null, liveError: expect.stringContaining('settleMs') },
+    { live: null, liveError: expect.stringContaining('settleMs'), liveSkipped: 'no-settle-time' },
   ],
 ])('a confirmation tries %s', async (_, settleMs, waitedMs, expectedRuns, expected) => {
   const runs: RunOptions[] = [];
@@ -45,4 +45,31 @@ it.each([
     new AbortController().signal,
   );
   expect([runs, result]).toEqual([expectedRuns, expected]);
+});
+
+it.each([
+  [{ undecided: 'n0 is gone', hasExited: true }, true],
+  [{ undecided: 'the read failed: the user has exited the room' }, false],
+])('the real outcome %j confirms a crash: %s', async (outcome, live) => {
+  const running = { execute: async () => ({ ...EMPTY_OUTCOME, ...outcome }), stop: async () => {} };
+  const record = { history: [], virtualMs: 100 };
+  const result = await confirmLive(
+    { start: async () => running } as unknown as SystemUnderTest,
+    { signature: 'crash', scenario: scenarioWith([]), record } as unknown as Finding,
+    { guarantees: ['linearizable'] },
+    new AbortController().signal,
+  );
+  expect(result).toEqual({ live });
+});
+
+it.each([
+  ['a run takes 130 s', 'too-slow'],
+  ['a run takes as long as `settleMs`, which is not set', 'no-settle-time'],
+  [
+    'n0 uses db. Real processes would reach that server, and could change its data',
+    'outside-server',
+  ],
+  ['the campaign was interrupted', undefined],
+])('a finding of 0.5.0 with the error "%s" gets the reason %s', (liveError, reason) => {
+  expect(withSkipReason({ zeromq: null, live: null, liveError }).liveSkipped).toBe(reason);
 });

@@ -27,6 +27,7 @@ describe('a failing node', () => {
   ])('is a finding with its stack after the action "%s"', async (action, detail) => {
     const { failures } = await runAction(action);
     expect(failures).toMatchObject([{ kind: 'crash', detail: expect.stringMatching(detail) }]);
+    expect(failures.some((failure) => 'isEndless' in failure)).toBe(/loop/i.test(action));
   });
 
   it.each(['slowBurst', 'slowCallbacks'])(

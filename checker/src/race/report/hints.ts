@@ -28,7 +28,7 @@ const RESET_HINT =
   'This failure needs no concurrency. Check that `reset` restores all state, including caches in memory. If it does, the bug is sequential.';
 
 export function hintsFor(
-  { run, caveats, trigger }: Finding,
+  { run, fault, caveats, trigger }: Finding,
   headline: string,
   test: AnyRaceOptions,
 ): string[] {
@@ -52,14 +52,14 @@ export function hintsFor(
     run.isReal || test.reset !== undefined || (test.reference ?? test.model) === undefined;
   return [
     ...(trigger === 'sequence' && !hasBackground && mayKeepState ? [RESET_HINT] : []),
-    ...(test.services === undefined ? [] : serviceHints(headline, run)),
+    ...(test.services === undefined ? [] : serviceHints(headline, run, fault)),
     ...caveats.map((caveat) => hints[caveat]),
     ...(limits.length > 0 ? [`Limits reached: ${limits.join('; ')}.`] : []),
   ];
 }
 
 /** Returns advice for the failures that are typical of services. */
-function serviceHints(headline: string, run: Run): string[] {
+function serviceHints(headline: string, run: Run, failure: Finding['fault']): string[] {
   const hints: string[] = [];
   const fault = run.trace.find(({ mishap }) => mishap !== null && mishap !== CRASH)?.turn.kind;
   const crash = run.trace.findIndex(({ mishap }) => mishap === CRASH);
@@ -88,13 +88,14 @@ function serviceHints(headline: string, run: Run): string[] {
     hints.push(
       'The database aborted a transaction. Retry it, or take locks in a fixed order. If callers handle this error, accept it with `mayRefuse`.',
     );
-  if (headline.startsWith('uncaught') && fault === 'question')
+  if (failure.kind === 'uncaught' && fault === 'question')
     hints.push(
       "A lost connection would end the process. With pg, add an 'error' listener to the pool and to each of its clients.",
     );
-  if (headline.includes('but never does') && fault === 'answer')
+  const hangs = failure.kind === 'stuck' || failure.kind === 'endless';
+  if (hangs && run.history[failure.eventIndex ?? -1] !== undefined && fault === 'answer')
     hints.push('The request has no timeout in this process.');
-  if (headline.includes('writes this data'))
+  if (failure.kind === 'data')
     hints.push('If this difference is harmless, list the table, key or field in `ignore`.');
   hints.push(...replayHints(run));
   return hints;

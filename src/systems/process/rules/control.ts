@@ -37,7 +37,7 @@ export function stepsOf(scenario: Scenario, history: readonly ClientEvent[]): St
     const queue = unsent[Number(clientOf(history[invokeIndex]?.process ?? 0))] ?? [];
     const index = queue.findIndex(({ kind }) => kind === input.kind);
     const [planned = input] = index < 0 ? [] : queue.splice(index, 1);
-    if (wasSkipped(history[completeIndex ?? -1] ?? { type: 'open' })) return [];
+    if (wasSkipped(history[completeIndex ?? -1])) return [];
     return { planned, original: originals.next().value as CompletedOperation };
   });
 }

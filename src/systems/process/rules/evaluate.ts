@@ -47,7 +47,7 @@ export function completedOperations(history: readonly ClientEvent[]): CompletedO
   return pairEvents(history).flatMap(({ input, outcome, invokeIndex, completeIndex }) => {
     const [{ kind, ...args }, status] = [input, STATUSES[outcome]];
     const { output: result, note: error = '', time = 0 } = history[completeIndex ?? -1] ?? {};
-    if (wasSkipped({ type: outcome, note: error })) return [];
+    if (wasSkipped(history[completeIndex ?? -1])) return [];
     const details = outcome === 'ok' ? { result } : { error };
     const startMs = history[invokeIndex]?.time ?? 0;
     return [

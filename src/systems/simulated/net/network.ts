@@ -281,7 +281,11 @@ export class SimulatedNetwork implements Network {
     const id = machines.findIndex(({ name, id: own }) => host === name || host === addressOf(own));
     if (id >= 0 || host === addressOf(CLIENT_MACHINE)) return addressOf(id);
     const server = `the ${isIP(host) === 0 ? 'host' : 'address'} ${host} outside the cluster`;
-    return refuseWith(describeOutsideServer(currentProcess(), server, host), currentProcess());
+    return refuseWith(
+      describeOutsideServer(currentProcess(), server, host),
+      currentProcess(),
+      true,
+    );
   }
 
   /** Whether a machine can bind a socket to the host. */

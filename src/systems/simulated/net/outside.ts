@@ -1,7 +1,6 @@
 // Explains a connection to a server outside the cluster. Real processes would reach that server, so
 // unlike other refusals, this one must never lead to a run on them.
 
-import { OUTSIDE_WARNING } from '../../../lab/run/system.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { nameOf } from '../process.ts';
 import { findVariable } from '../runtime/environment-variables.ts';
@@ -24,7 +23,7 @@ export function describeOutsideServer(
     `${nameOf(caller)} uses ${server}`,
     `The address probably comes from ${describeCause(caller, part)}`,
     'Add a role with `database`, or with a stand-in for the service, and pass its address in `env`',
-    OUTSIDE_WARNING,
+    'Real processes would reach that server, and could change its data',
   ].join('. ');
 }
 
