@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { inspect } from 'node:util';
-import { pluralize } from './base/numbers.ts';
+import { formatDuration, pluralize } from './base/numbers.ts';
 import { formatScenario } from './builtin/formats.ts';
 import { narrateRun } from './builtin/reports.ts';
 import { withDefaultWorkload, KNOWN_FAULTS } from './builtin/systems.ts';
@@ -184,7 +184,7 @@ function progressPrinter({ name }: SystemUnderTest, isSlow: boolean): (progress:
     if (seconds < dueSeconds && phase !== 'shrinking') return;
     dueSeconds = seconds + PROGRESS_SECONDS;
     process.stderr.write(
-      `testSystem: ${name}: ${phase}, ${pluralize(cases, 'case')} in ${seconds.toFixed(0)} s\n`,
+      `testSystem: ${name}: ${phase}, ${pluralize(cases, 'case')} in ${formatDuration(1000 * Math.round(seconds))}\n`,
     );
   };
 }

@@ -1,7 +1,7 @@
 // Renders the body of a campaign report: the overall result, each finding with its run, and
 // statistics.
 
-import { formatDecimal } from '../base/numbers.ts';
+import { formatDecimal, formatDuration, formatShare, pluralize } from '../base/numbers.ts';
 import { describeExits, describeUncovered } from '../lab/campaign/reach.ts';
 import {
   corpusResultsWith,
@@ -35,7 +35,7 @@ import {
   extractRuleDescription,
   systemTitle,
 } from './verdict.ts';
-import { count, escapeInvisible } from './view/format.ts';
+import { escapeInvisible } from './view/format.ts';
 import { describeGaps } from '../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../lab/campaign/evidence.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
@@ -47,7 +47,7 @@ export function describeCorpusResults(campaign: CampaignSummary): string {
   const { corpus = [] } = campaign;
   if (corpus.length === 0) return '';
   const failing = corpusResultsWith('violation', campaign).length;
-  const scenarios = count(corpus.length, 'corpus scenario');
+  const scenarios = pluralize(corpus.length, 'corpus scenario');
   const unknownCount = corpusResultsWith('unknown', campaign).length;
   const unknown = unknownCount === 0 ? '' : `, ${String(unknownCount)} unknown`;
   const failureSummary =
@@ -75,14 +75,14 @@ function renderHeadline(
   const { system, cases, findings, verdicts, vacuous = [] } = campaign;
   const kind = campaignVerdict(campaign);
   const sign = { violation: '✗', unknown: '?', linearizable: '✓' }[kind];
-  const findingCount = count(findings.length, 'finding');
+  const findingCount = pluralize(findings.length, 'finding');
   const partial = describePartialPass(campaign);
   const badge =
     kind === 'violation'
       ? findings.length > 0
         ? findingCount
         : verdicts.violation > 0
-          ? count(verdicts.violation, 'violation')
+          ? pluralize(verdicts.violation, 'violation')
           : describeCorpusResults(campaign)
       : kind === 'linearizable'
         ? `no findings${partial === null ? '' : ', but partial'}`
@@ -96,8 +96,8 @@ function renderHeadline(
   const causePrefix = findings.length > 1 ? 'Cause of all findings: ' : 'Cause: ';
   const sentence =
     verdicts.violation > 0
-      ? `${systemTitle(system)} failed in ${formatDecimal(verdicts.violation)} of ${count(cases, 'case')}${distinctSuffix}.`
-      : `${systemTitle(system)} passed ${formatDecimal(countPassedCases(campaign))} of ${count(cases, 'case')}.`;
+      ? `${systemTitle(system)} failed in ${formatDecimal(verdicts.violation)} of ${pluralize(cases, 'case')}${distinctSuffix}.`
+      : `${systemTitle(system)} passed ${formatDecimal(countPassedCases(campaign))} of ${pluralize(cases, 'case')}.`;
   return html`<header class="verdict ${kind}">
     <p class="badge ${kind}"><span aria-hidden="true">${sign}</span> ${badge}</p>
     <h1>${sentence}</h1>
@@ -142,9 +142,6 @@ function verdictBar({ verdicts, cases, guarantees, property }: CampaignSummary):
       ${names}
     </ul>`;
 }
-
-const formatPercent = (part: number, whole: number): string =>
-  `${formatDecimal(Math.floor((100 * part) / Math.max(1, whole)))} %`;
 
 function renderEvidence(campaign: CampaignSummary): Markup {
   const { evidence, verdicts } = campaign;
@@ -201,12 +198,12 @@ function coverageSection(campaign: CampaignSummary): Markup {
   const { ok, fail, info, faultyWrites, leaderChanges } = coverage;
   const all = ok + fail + info;
   const facts = factList([
-    ['Operations that succeeded', `${formatDecimal(ok)} (${formatPercent(ok, all)})`],
-    ['Failed without effect', `${formatDecimal(fail)} (${formatPercent(fail, all)})`],
-    ['Indeterminate', `${formatDecimal(info)} (${formatPercent(info, all)})`],
+    ['Operations that succeeded', `${formatDecimal(ok)} (${formatShare(ok, all)})`],
+    ['Failed without effect', `${formatDecimal(fail)} (${formatShare(fail, all)})`],
+    ['Indeterminate', `${formatDecimal(info)} (${formatShare(info, all)})`],
     [
       'Cases with a fault during a write',
-      `${formatDecimal(faultyWrites)} (${formatPercent(faultyWrites, cases)})`,
+      `${formatDecimal(faultyWrites)} (${formatShare(faultyWrites, cases)})`,
     ],
     // `leaderChanges` is null if the system has no leader or the leader cannot be observed.
     ...(leaderChanges === null
@@ -214,7 +211,7 @@ function coverageSection(campaign: CampaignSummary): Markup {
       : [
           [
             'Cases in which the leader changed',
-            `${formatDecimal(leaderChanges)} (${formatPercent(leaderChanges, cases)})`,
+            `${formatDecimal(leaderChanges)} (${formatShare(leaderChanges, cases)})`,
           ] as const,
         ]),
   ]);
@@ -224,7 +221,7 @@ function coverageSection(campaign: CampaignSummary): Markup {
 
 function describeShrunkSize({ shrunk }: CampaignFinding, report: ReportedFinding | null): string {
   if (report !== null && isStandalone(report.record.scenario))
-    return scenarioCounts(report.record.scenario, count).join(', ');
+    return scenarioCounts(report.record.scenario).join(', ');
   const nodeNoun = withNodeNames(report?.record ?? {}, 'replica');
   const { operations, faults, overrides, replicas, clients } = shrunk;
   const parts = [
@@ -235,7 +232,7 @@ function describeShrunkSize({ shrunk }: CampaignFinding, report: ReportedFinding
     [clients, 'client'],
   ] as const;
   const nonZero = parts.filter(([amount]) => amount > 0);
-  return nonZero.map(([amount, noun]) => count(amount, noun)).join(', ');
+  return nonZero.map(([amount, noun]) => pluralize(amount, noun)).join(', ');
 }
 
 function findingFacts(finding: CampaignFinding, report: ReportedFinding | null): Markup {
@@ -251,7 +248,7 @@ function findingFacts(finding: CampaignFinding, report: ReportedFinding | null):
     [
       'Shrinking',
       isShrunk
-        ? `${formatDecimal(finding.shrinkRuns)} runs in ${formatDecimal(finding.shrinkMs)} ms`
+        ? `${formatDecimal(finding.shrinkRuns)} runs in ${formatDuration(finding.shrinkMs)}`
         : 'not shrunk; run linlab shrink on the scenario',
     ],
     ...(finding.rate !== undefined
@@ -361,14 +358,14 @@ export function campaignSection(
     ...describeMeasurements(campaign.measurements),
     [
       campaign.host === 'live' ? 'Time in cases' : 'Simulated time',
-      `${formatDecimal(campaign.virtualSeconds)} s`,
+      formatDuration(1000 * campaign.virtualSeconds),
     ],
     ...(campaign.realSeconds === undefined
       ? []
       : [
           [
             'Real time',
-            `${formatDecimal(campaign.realSeconds)} s, including startup and shrinking`,
+            `${formatDuration(1000 * campaign.realSeconds)}, including startup and shrinking`,
           ] as const,
         ]),
     ['linlab', extra.version],

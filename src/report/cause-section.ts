@@ -1,7 +1,7 @@
 // Renders the evidence for the cause of a failure: a sequence diagram of the steps that handled its
 // values, beside their source code. The diagram is a table, so that all of it is text.
 
-import { formatTime } from '../base/numbers.ts';
+import { formatTime, pluralize } from '../base/numbers.ts';
 import { joinWithAnd } from '../lab/faults/describe.ts';
 import { describeRepeats, evidenceOf, shortPlace } from '../lab/narrative/cause.ts';
 import { showText } from '../lab/narrative/descriptions.ts';
@@ -13,7 +13,7 @@ import { placesAround, placesOf, splitPlace } from '../lab/run/cause.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING, withCode } from './markup.ts';
 import type { ReportedRun } from './plugin.ts';
-import { count, escapeInvisible } from './view/format.ts';
+import { escapeInvisible } from './view/format.ts';
 
 /** The excerpts of further places are collapsed. */
 const OPEN_PLACES = 6;
@@ -160,8 +160,9 @@ export function renderCauseSection(record: ReportedRun, run: number): Markup {
       <h2>What happens${subject}</h2>
       ${renderSequence(record, cause, run)}
       <p class="note">
-        ${cause.omitted === 0 ? '' : `${count(cause.omitted, 'more step')} did not fit.`} Polling,
-        handshakes and repeated final reads are left out. The timeline below has all messages.
+        ${cause.omitted === 0 ? '' : `${pluralize(cause.omitted, 'more step')} did not fit.`}
+        Polling, handshakes and repeated final reads are left out. The timeline below has all
+        messages.
       </p>
     </div>
     <div>

@@ -1,5 +1,6 @@
 // Renders the body of the page that compares two campaigns.
 
+import { pluralize } from '../base/numbers.ts';
 import { commitFacts } from './campaign-section.ts';
 import type { CampaignSummary } from './campaign-summary.ts';
 import type { Comparison } from './comparison.ts';
@@ -9,7 +10,7 @@ import { displayLabel } from './display-labels.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
 import { factList } from './run-section.ts';
-import { count, escapeInvisible } from './view/format.ts';
+import { escapeInvisible } from './view/format.ts';
 
 export interface ComparedCampaign {
   /** The campaign's directory, as given on the command line. */
@@ -55,7 +56,7 @@ export function formatComparisonTitle({
   return `${escapeInvisible(system)}${names.map(escapeInvisible).join(' and ')} compared`;
 }
 
-const formatFindings = (total: number): string => count(total, 'finding');
+const formatFindings = (total: number): string => pluralize(total, 'finding');
 
 /** Returns a sentence that states which campaign failed and how many findings are new. */
 function headlineOf({ first, second, comparison }: ComparePage): string {
@@ -89,7 +90,7 @@ function changedMarkup(table: DataTable): Markup {
   if (rows.length === 0) return NOTHING;
   return html`<h2>${displayLabel(table.title)}</h2>
     ${tableMarkup({ ...table, rows })}
-    ${identicalCount === 0 ? NOTHING : html`<p class="note">${count(identicalCount, 'identical row')} not shown.</p>`}`;
+    ${identicalCount === 0 ? NOTHING : html`<p class="note">${pluralize(identicalCount, 'identical row')} not shown.</p>`}`;
 }
 
 /** Returns a warning if the campaigns used different settings, and an empty string otherwise. */
@@ -106,12 +107,12 @@ export function describeCampaignDifferences({ findings, marks, states }: Compari
   const formatList = (prefix: string, names: readonly string[], noun: string): string[] =>
     names.length === 0
       ? []
-      : [`${prefix} ${count(names.length, noun)}: ${names.map(escapeInvisible).join(', ')}`];
+      : [`${prefix} ${pluralize(names.length, noun)}: ${names.map(escapeInvisible).join(', ')}`];
   const stateLines =
     states === null
       ? []
       : [
-          `${count(states.both, 'state')} seen by both, ${states.onlyFirst.toLocaleString('en')} by the first only, ${states.onlySecond.toLocaleString('en')} by the second only`,
+          `${pluralize(states.both, 'state')} seen by both, ${states.onlyFirst.toLocaleString('en')} by the first only, ${states.onlySecond.toLocaleString('en')} by the second only`,
         ];
   return [
     ...formatList('only the second has', findings.onlySecond, 'finding'),
@@ -129,7 +130,7 @@ export function compareSection(page: ComparePage): Markup {
   const sign = onlySecond.length > 0 ? '✗' : '✓';
   const badge =
     onlySecond.length > 0
-      ? `${count(onlySecond.length, 'new finding')}`
+      ? `${pluralize(onlySecond.length, 'new finding')}`
       : onlyFirst.length + both.length > 0
         ? 'no new findings'
         : 'no findings in either';

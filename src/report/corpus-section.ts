@@ -1,11 +1,12 @@
 // Formats the results of corpus scenarios across commits, as text for the terminal and as a table
 // for the report.
 
+import { pluralize } from '../base/numbers.ts';
 import { overallResult } from '../lab/campaign/verdict.ts';
 import type { Verdict } from '../lab/run/check-run.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
-import { count, escapeInvisible } from './view/format.ts';
+import { escapeInvisible } from './view/format.ts';
 
 interface Revision {
   /** The commit hash, or null outside a git repository. */
@@ -55,10 +56,10 @@ function describeRevision({ commit, changed, at }: Revision): string {
 /** Describes when a scenario first and last failed, and how many times it has passed since. */
 export function describeStatus({ firstSeen, lastReproduced, passesSince }: StatusSummary): string {
   if (firstSeen === null || lastReproduced === null) {
-    return `never reproduced, ${count(passesSince, 'pass', 'passes')}`;
+    return `never reproduced, ${pluralize(passesSince, 'pass', 'passes')}`;
   }
   const last = `last reproduced at ${describeRevision(lastReproduced)}`;
-  const passes = count(passesSince, 'pass', 'passes');
+  const passes = pluralize(passesSince, 'pass', 'passes');
   return `first seen at ${describeRevision(firstSeen)}, ${last}, ${passes} since`;
 }
 

@@ -1,5 +1,6 @@
 // Renders a data table as HTML. `linlab tables` exports the same tables as CSV or JSON.
 
+import { formatDecimal } from '../base/numbers.ts';
 import { withDisplayLabels } from './display-labels.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
@@ -8,28 +9,13 @@ import { escapeInvisible } from './view/format.ts';
 
 export type { Cell, DataTable };
 
-/**
- * Formatters are cached because `toLocaleString` with options creates a new formatter on every
- * call.
- */
-const formatters: Intl.NumberFormat[] = [];
-
-/**
- * Formats a number with thousands separators. Magnitudes below 100 keep up to one decimal place.
- */
-export function formatTableNumber(value: number): string {
-  const digits = Math.abs(value) < 100 ? 1 : 0;
-  formatters[digits] ??= new Intl.NumberFormat('en', { maximumFractionDigits: digits });
-  return formatters[digits].format(value);
-}
-
 function cellMarkup(cell: Cell, index: number): Markup {
   if (index === 0) {
-    const text = typeof cell === 'number' ? formatTableNumber(cell) : escapeInvisible(cell ?? '');
+    const text = typeof cell === 'number' ? formatDecimal(cell) : escapeInvisible(cell ?? '');
     return html`<th scope="row">${text}</th>`;
   }
   if (typeof cell === 'string') return html`<td>${escapeInvisible(cell)}</td>`;
-  return html`<td class="count">${cell === null ? '–' : formatTableNumber(cell)}</td>`;
+  return html`<td class="count">${cell === null ? '–' : formatDecimal(cell)}</td>`;
 }
 
 /** An extra column that shows a small chart in each row. */

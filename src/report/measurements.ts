@@ -1,5 +1,7 @@
 // Describes the measurements of a Maelstrom node's full test, for the terminal and the report.
 
+import { formatDuration } from '../base/numbers.ts';
+
 /** Returns a label and a text for each group of measurements. */
 export function describeMeasurements(
   measurements: Readonly<Record<string, number>> | undefined,
@@ -12,7 +14,7 @@ export function describeMeasurements(
     .map((name) => `${name} ${figure(`stableLatencyMs.${name}`)} ms`);
   const cap =
     'cappedAtMs' in measurements
-      ? `; limited to ${figure('cappedAtMs', 0.001)} s, which is less than --time-limit`
+      ? `; limited to ${formatDuration(measurements['cappedAtMs'] ?? 0)}, which is less than --time-limit`
       : '';
   return [
     [

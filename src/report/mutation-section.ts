@@ -1,6 +1,7 @@
 // Renders the results of the mutation benchmark (`linlab mutants`): how quickly each mutant was
 // detected and how far its scenario shrank, optionally compared with a baseline.
 
+import { pluralize } from '../base/numbers.ts';
 import type { Grade, Spread } from '../lab/benchmark/mutation-benchmark.ts';
 import type { MutantBar } from './charts/mutation-chart.ts';
 import { mutationChart } from './charts/mutation-chart.ts';
@@ -9,7 +10,7 @@ import { tableMarkup } from './data-table.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
 import { commandBox, factList } from './run-section.ts';
-import { count, escapeInvisible } from './view/format.ts';
+import { escapeInvisible } from './view/format.ts';
 
 interface MutantResult {
   readonly system: string;
@@ -129,9 +130,10 @@ function legend({ before }: MutationPage): Markup {
 
 /** Returns the badge text. Regressions and false positives take priority over missed mutants. */
 function describeResult(regressions: number, falsePositives: number, missed: number): string {
-  if (regressions > 0) return `${count(regressions, 'mutant')} harder to find than in the baseline`;
-  if (falsePositives > 0) return count(falsePositives, 'false positive');
-  if (missed > 0) return `${count(missed, 'mutant')} missed in at least half of the trials`;
+  if (regressions > 0)
+    return `${pluralize(regressions, 'mutant')} harder to find than in the baseline`;
+  if (falsePositives > 0) return pluralize(falsePositives, 'false positive');
+  if (missed > 0) return `${pluralize(missed, 'mutant')} missed in at least half of the trials`;
   return 'all found';
 }
 
@@ -150,7 +152,7 @@ export function mutationSection(page: MutationPage): Markup {
   const regressions = zoo.regressions.map((text) => html`<li>${escapeInvisible(text)}</li>`);
   return html`<header class="verdict ${kind}">
       <p class="badge ${kind}"><span aria-hidden="true">${sign}</span> ${badge}</p>
-      <h1>${count(zoo.rows.length, 'mutant')}: ${grades.join(', ')}</h1>
+      <h1>${pluralize(zoo.rows.length, 'mutant')}: ${grades.join(', ')}</h1>
     </header>
     ${
       regressions.length === 0
@@ -168,7 +170,7 @@ export function mutationSection(page: MutationPage): Markup {
       <div class="known">
         <h2>Details</h2>
         ${factList([
-          ['Limit per trial', count(zoo.casesMax, 'case')],
+          ['Limit per trial', pluralize(zoo.casesMax, 'case')],
           ['Seed', String(zoo.seed)],
           ['Replicas', String(zoo.replicas)],
           ['False positives', String(falsePositives)],

@@ -1,6 +1,7 @@
 // Renders the verdict, timeline, narrative, tables and metadata of one run. Run reports and
 // campaign reports both use this section.
 
+import { pluralize } from '../base/numbers.ts';
 import type { BrokenRule } from './view/broken-rule.ts';
 import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts';
 import { splitExplanation } from '../lab/narrative/transactions.ts';
@@ -20,7 +21,7 @@ import { asSentence, formatSummarySentence, verdictSentence, VERDICT_SYMBOLS } f
 import type { ReplicaStateSource } from './run-views.ts';
 import { buildRunViews } from './run-views.ts';
 import type { RunView } from './view/run-view.ts';
-import { count, escapeInvisible } from './view/format.ts';
+import { escapeInvisible } from './view/format.ts';
 import { renderStaticTimeline } from './static-timeline.ts';
 import type { ReportedRun } from './plugin.ts';
 import type { RunRecord } from '../lab/run/record.ts';
@@ -126,7 +127,7 @@ function runFacts(
   return [
     ['System', escapeInvisible(record.system)],
     ['Host', record.host],
-    ['Scenario', withNodeNames(record, scenarioCounts(scenario, count).join(', '))],
+    ['Scenario', withNodeNames(record, scenarioCounts(scenario).join(', '))],
     ...(clusterSettings === '' ? [] : [['Cluster', clusterSettings] as const]),
     ...origin,
     [
@@ -280,7 +281,7 @@ function renderLongestPrefix({ stuck, operations }: RunView): Markup {
   return html`<div class="beginning">
     <p>
       The longest linearizable prefix${qualifier} contains ${prefix.length} of
-      ${count(total, 'operation')} on
+      ${pluralize(total, 'operation')} on
       <code>${key}</code>${truncationNote}.
     </p>
     ${prefixItems.length === 0 ? NOTHING : list} ${blocked.length === 0 ? NOTHING : blockedList}
@@ -295,7 +296,7 @@ function renderStepper({ travel }: RunView): Markup {
   }
   const { count: steps } = travel.travel;
   return html`<details class="travel">
-    <summary>Step by step <span class="count">${count(steps, 'step')}</span></summary>
+    <summary>Step by step <span class="count">${pluralize(steps, 'step')}</span></summary>
     <h2 class="unseen">Steps of the run</h2>
     <div class="stepper">
       <p class="note">Enable JavaScript to step through the run.</p>

@@ -1,11 +1,7 @@
 // Describes why a campaign stopped, for both the report and the terminal.
 
 import type { StopReason } from '../lab/campaign/campaign.ts';
-import { count } from './view/format.ts';
-
-/** Formats a probability as a percentage with two significant digits. */
-const formatProbability = (probability: number): string =>
-  `${String(Number((probability * 100).toPrecision(2)))} %`;
+import { formatProbability, pluralize } from '../base/numbers.ts';
 
 /** Describes why a campaign stopped after `cases` cases, as a clause without final punctuation. */
 export function describeStopReason(ended: StopReason, cases: number): string {
@@ -22,7 +18,7 @@ export function describeStopReason(ended: StopReason, cases: number): string {
       const { lastNews, chance } = ended;
       if (chance !== undefined)
         return `the probability of new coverage in the next case fell to ${formatProbability(chance)}`;
-      const plateauLength = count(cases - 1 - (lastNews ?? -1), 'case');
+      const plateauLength = pluralize(cases - 1 - (lastNews ?? -1), 'case');
       const since = lastNews === null ? '' : ` after case ${lastNews.toLocaleString('en')}`;
       return `the last ${plateauLength}${since} found no new coverage`;
     }

@@ -1,6 +1,7 @@
 // Renders the data of a timeline as HTML tables, which also work in screen readers and in print.
 // Rows link to their items in the diagram.
 
+import { formatMs, formatMsCell } from '../base/numbers.ts';
 import { displayLabel } from './display-labels.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING } from './markup.ts';
@@ -62,9 +63,6 @@ interface Row {
 
 type LinkTo = (item: string) => string;
 
-const formatMs = (value: number | null): string =>
-  value === null ? '' : String(Math.round(value * 100) / 100);
-
 /**
  * Returns a row for each operation in the longest linearizable prefix, then a row for each
  * operation that cannot extend the prefix.
@@ -109,10 +107,10 @@ function operationRows(view: RunView, link: LinkTo): Markup[] {
       <td><code>${text}</code></td>
       <td>${outcome}</td>
       <td>${result}</td>
-      <td class="number">${formatMs(callMs)}</td>
-      <td class="number">${formatMs(returnMs)}</td>
+      <td class="number">${formatMsCell(callMs)}</td>
+      <td class="number">${formatMsCell(returnMs)}</td>
       <td>${role}</td>
-      <td class="number">${formatMs(operationLatencyMs(operation))}</td>
+      <td class="number">${formatMsCell(operationLatencyMs(operation))}</td>
     </tr>`;
   });
 }
@@ -120,10 +118,10 @@ function operationRows(view: RunView, link: LinkTo): Markup[] {
 function faultRows(view: RunView, link: LinkTo): Markup[] {
   return view.faults.map(({ id, kind, sentence, fromMs, toMs, begun }) => {
     const name = begun ? html`<a href="${link(`fault=${String(id)}`)}">${id}</a>` : html`${id}`;
-    const times = html`<td class="number">${formatMs(fromMs)}</td>
-      <td class="number">${formatMs(toMs)}</td>`;
+    const times = html`<td class="number">${formatMsCell(fromMs)}</td>
+      <td class="number">${formatMsCell(toMs)}</td>`;
     const notStartedCell = html`<td colspan="2">
-      planned at ${formatMs(fromMs)}, after the end of the run
+      planned at ${formatMsCell(fromMs)}, after the end of the run
     </td>`;
     return html`<tr>
       <td class="number">${name}</td>
@@ -138,7 +136,7 @@ function messageRow(message: MessageView, link: LinkTo): Markup {
   const { id, from, to, kind, about, content, sentMs } = message;
   return html`<tr>
     <td class="number"><a href="${link(`msg=${String(id)}`)}">${id}</a></td>
-    <td class="number">${formatMs(sentMs)}</td>
+    <td class="number">${formatMsCell(sentMs)}</td>
     <td>${from} → ${to}</td>
     <td>${kind} ${about}</td>
     <td>${describeDelivery(message)}</td>
@@ -163,7 +161,7 @@ function eventRows(view: RunView, link: LinkTo): Markup[] {
   const periods = view.periods.map(({ id, lane, label, fromMs, toMs }) => ({
     item: `period=${String(id)}`,
     atMs: fromMs,
-    what: `${lane} ${label}, until ${formatMs(toMs)} ms`,
+    what: `${lane} ${label}, until ${formatMs(toMs)}`,
     lane,
   }));
   const events = view.events.map(({ id, lane, atMs, sentence }) => ({
@@ -176,7 +174,7 @@ function eventRows(view: RunView, link: LinkTo): Markup[] {
   return all.slice(0, ROWS_MAX).map(
     ({ item, atMs, what: description, lane }) =>
       html`<tr>
-        <td class="number"><a href="${link(item)}">${formatMs(atMs)}</a></td>
+        <td class="number"><a href="${link(item)}">${formatMsCell(atMs)}</a></td>
         <td>${lane}</td>
         <td>${description}</td>
       </tr>`,
@@ -192,7 +190,7 @@ function configurationRows(view: RunView): Markup[] {
       html`<tr>
         <td class="number">${number}</td>
         <td>${sentence}</td>
-        <td class="number">${formatMs(atMs)}</td>
+        <td class="number">${formatMsCell(atMs)}</td>
         <td>${lane}</td>
       </tr>`,
   );

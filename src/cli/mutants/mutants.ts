@@ -2,7 +2,7 @@
 // it measures how many cases it takes to find the bug and how far the failure shrinks. With
 // `--correct-variants`, it counts false alarms on modified but correct systems instead.
 
-import { pluralize, formatDecimal } from '../../base/numbers.ts';
+import { formatDecimal, formatEstimate, pluralize } from '../../base/numbers.ts';
 import { resolveOptions } from '../../lab/campaign/options.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
@@ -169,8 +169,7 @@ function printProgress(
   total: number,
   remainingMs: number,
 ): void {
-  const estimate =
-    position === total ? '' : `; about ${pluralize(Math.ceil(remainingMs / 1000), 'second')} left`;
+  const estimate = position === total ? '' : `; about ${formatEstimate(remainingMs / 1000)} left`;
   const [name, grade, found, cases] = formatCells(row, casesMax);
   printStderr(
     io,

@@ -15,7 +15,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { summarizeOverrides } from '../../lab/narrative/scenario-size.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { Colors } from '../io/io.ts';
-import { pluralize, formatDecimal, formatPercent } from '../../base/numbers.ts';
+import { formatDecimal, formatPercent, formatShare, pluralize } from '../../base/numbers.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
 
 export function describeSize(scenario: Scenario): string {
@@ -145,13 +145,11 @@ export function coverageLine(
   hasFaults: boolean,
 ): string {
   const { ok, fail, info, faultyWrites, leaderChanges } = coverage;
-  const share = (part: number, whole: number): string =>
-    `${String(Math.floor((100 * part) / Math.max(1, whole)))} %`;
-  const parts = [`${share(ok, ok + fail + info)} of operations ok`];
+  const parts = [`${formatShare(ok, ok + fail + info)} of operations ok`];
   if (hasFaults || faultyWrites > 0)
-    parts.push(`writes overlapped faults in ${share(faultyWrites, cases)} of cases`);
+    parts.push(`writes overlapped faults in ${formatShare(faultyWrites, cases)} of cases`);
   if (leaderChanges !== null)
-    parts.push(`leaders changed in ${share(leaderChanges, cases)} of cases`);
+    parts.push(`leaders changed in ${formatShare(leaderChanges, cases)} of cases`);
   if (marks.length > 0) {
     const reached = marks.filter((mark) => coverage.marks[mark] !== undefined).length;
     parts.push(`${String(reached)} of ${String(marks.length)} coverage points`);

@@ -1,6 +1,6 @@
 // Prints a campaign's result as text.
 
-import { pluralize, formatDecimal } from '../../base/numbers.ts';
+import { formatDecimal, formatDuration, pluralize } from '../../base/numbers.ts';
 import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
 import {
   corpusResultsWith,
@@ -189,7 +189,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const verdict = campaignVerdict(finished.output);
   const colors = colorsFor(io, io.stdout);
   const rate = `${formatDecimal(casesPerSecond)} cases/s`;
-  const totals = `${pluralize(operations, 'operation')}, ${formatDecimal(virtualMs / 1000)} s ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
+  const totals = `${pluralize(operations, 'operation')}, ${formatDuration(virtualMs)} ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
   const counts = `${system} on ${host}: ${verdictCounts(result)}; ${pluralize(findingCount, 'finding')}`;
   const headline = findingCount === 0 ? counts : failureLine(finished);
   const partial = describePartialPass(finished.output);

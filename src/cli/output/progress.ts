@@ -1,7 +1,13 @@
 // Shows campaign progress on stderr. On a terminal, a single line updates in place. Otherwise, a
 // new line is printed every few seconds.
 
-import { pluralize, formatDecimal, formatPercent } from '../../base/numbers.ts';
+import {
+  formatDecimal,
+  formatDuration,
+  formatEstimate,
+  formatPercent,
+  pluralize,
+} from '../../base/numbers.ts';
 import type { Progress } from '../../lab/campaign/campaign.ts';
 import { secondsLeft } from '../../lab/campaign/progress.ts';
 import type { ProgressView } from '../../runner/campaign/campaign.ts';
@@ -36,14 +42,6 @@ function strategyParts({ strategies }: Progress): string[] {
     : [shown.map(([name, { share }]) => `${formatPercent(share)} ${name}`).join(', ')];
 }
 
-/** A remaining time above this many seconds is shown in minutes. */
-const SHOW_MINUTES_ABOVE_SECONDS = 90;
-
-const timeLeft = (seconds: number): string =>
-  seconds > SHOW_MINUTES_ABOVE_SECONDS
-    ? `${String(Math.round(seconds / 60))} min left`
-    : `${String(Math.ceil(seconds))} s left`;
-
 /** Formats the default progress line: cases completed, bugs found and time remaining. */
 export function shortProgressLine(progress: Progress): string {
   const { phase, cases, casesMax, seconds, secondsMax, verdicts, findings } = progress;
@@ -61,7 +59,7 @@ export function shortProgressLine(progress: Progress): string {
     `${cases.toLocaleString('en')}${limitText} ${casesMax === null && cases === 1 ? 'case' : 'cases'}`,
     findings === 0 ? unexamined : `${pluralize(findings, 'bug')} found`,
     ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
-    ...(left === null || phase === 'stopping' ? [] : [timeLeft(left)]),
+    ...(left === null || phase === 'stopping' ? [] : [`${formatEstimate(left)} left`]),
     ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
   ];
   return `${hasLimit ? `${String(Math.floor(fractionDone * 100))} %  ` : ''}${parts.join(' · ')}`;
@@ -76,14 +74,14 @@ export function progressLine(progress: Progress): string {
   const parts = [
     `${cases.toLocaleString('en')}${limitText} ${casesMax === null && cases === 1 ? 'case' : 'cases'}`,
     `${formatDecimal(casesPerSecond)}/s`,
-    `${formatDecimal(virtualSeconds)} s virtual`,
+    `${formatDuration(1000 * virtualSeconds)} virtual`,
     pluralize(findings, 'finding'),
     ...(marks > 0 ? [pluralize(marks, 'coverage point')] : []),
     ...(states > 0 ? [pluralize(states, 'state')] : []),
     ...(chanceOfNew === null ? [] : [`${formatPercent(chanceOfNew)} new`]),
     ...strategyParts(progress),
     ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
-    ...(left === null || phase === 'stopping' ? [] : [`${String(Math.ceil(left))} s left`]),
+    ...(left === null || phase === 'stopping' ? [] : [`${formatEstimate(left)} left`]),
     ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
   ];
   return parts.join(' · ');

@@ -5,6 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { formatDuration } from '../../base/numbers.ts';
 import type { ReplayOutput } from '../../schemas/output.ts';
 import { parseErrorOutput, parseReplay } from '../../schemas/output.ts';
 import type { Io } from '../io/io.ts';
@@ -132,8 +133,10 @@ export class Replays {
       const result = await runProgram(program, AbortSignal.any([cancelled, timeout]));
       if (cancelled.aborted) return { kind: 'cancelled' };
       if (timeout.aborted) {
-        const seconds = String(this.#limits.msMax / 1000);
-        return { kind: 'failed', why: `The replay timed out after ${seconds} seconds` };
+        return {
+          kind: 'failed',
+          why: `The replay timed out after ${formatDuration(this.#limits.msMax)}`,
+        };
       }
       if (result.code === null || result.code > 2)
         return { kind: 'failed', why: describeReplayFailure(result) };

@@ -8,7 +8,7 @@ import { withRecordedOrder } from '../shrink/order.ts';
 import type { TargetFailure } from '../shrink/state.ts';
 import type { Finding } from './finding-types.ts';
 import { SETTLE_MS } from '../scenario/guarantee.ts';
-import { formatTime } from '../../base/numbers.ts';
+import { formatDuration } from '../../base/numbers.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { FaultPeriod } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -76,7 +76,11 @@ export async function confirmLive(
   );
   const runs = Math.min(LIVE_RUNS, Math.floor(LIVE_MS_MAX / liveMs));
   if (runs === 0)
-    return { live: null, liveError: `a run takes ${formatTime(liveMs)}`, liveSkipped: 'too-slow' };
+    return {
+      live: null,
+      liveError: `a run takes ${formatDuration(liveMs)}`,
+      liveSkipped: 'too-slow',
+    };
   let running: RunningSystem | null = null;
   try {
     for (let nth = 0; nth < runs; nth++) {

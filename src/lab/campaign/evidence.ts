@@ -1,6 +1,7 @@
 // Counts the evidence behind a campaign's verdict: completed operations, overlaps and applied faults.
 
 import { kvModel } from 'linlab/porcupine';
+import { pluralize } from '../../base/numbers.ts';
 import { listedKindOf } from '../faults/fault.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { SystemUnderTest } from '../run/system.ts';
@@ -199,12 +200,10 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
 
 /** Formats the evidence on one line: `812 operations completed, 240 overlaps, 31 faults applied`. */
 export function describeEvidence({ completed, overlaps, faults, reach, plan }: Evidence): string {
-  const plural = (count: number, noun: string): string =>
-    `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
   return [
-    `${plural(totalOf(completed), 'operation')} completed`,
-    plural(overlaps, 'overlap'),
-    `${plural(totalOf(faults), 'fault')} applied`,
+    `${pluralize(totalOf(completed), 'operation')} completed`,
+    pluralize(overlaps, 'overlap'),
+    `${pluralize(totalOf(faults), 'fault')} applied`,
     ...(reach === undefined ? [] : describeReach(reach, plan)),
   ].join(', ');
 }

@@ -1,5 +1,6 @@
 // Tracks the crash points and timers that a campaign on servers has seen, and which of them it covered.
 
+import { formatDuration } from '../../base/numbers.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
 import type { Activity } from '../run/activity.ts';
 import type { RunOutcome } from '../run/outcome.ts';
@@ -88,7 +89,7 @@ export function describeReach(
   return [
     ...(plan ? [describePlanShare(plan)] : share(crashPoints, 'crash points tried')),
     ...share(timers, 'timers fired'),
-    ...(idleMs === 0 ? [] : [`idle for up to ${Math.round(idleMs / 1000).toLocaleString('en')} s`]),
+    ...(idleMs === 0 ? [] : [`idle for up to ${formatDuration(idleMs)}`]),
   ];
 }
 

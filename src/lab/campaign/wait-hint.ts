@@ -1,6 +1,6 @@
 // Notices a run that spends most of its work in the default final wait, and suggests a shorter one.
 
-import { formatTime } from '../../base/numbers.ts';
+import { formatDuration } from '../../base/numbers.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { SystemUnderTest } from '../run/system.ts';
 import { waitsToSettle } from '../run/system.ts';
@@ -27,9 +27,9 @@ export function waitHintFor(outcome: RunOutcome): string | undefined {
   const suggestionMs = Math.max(SUGGESTION_MS_MIN, 2 * (timer?.ms ?? 0));
   const cost = isCutShort
     ? 'a case reached its step limit before the final wait had ended'
-    : `the final wait took ${formatTime(waitedMs)} of a case whose operations took ${formatTime(Math.ceil(virtualMs))}`;
+    : `the final wait took ${formatDuration(waitedMs)} of a case whose operations took ${formatDuration(Math.ceil(virtualMs))}`;
   const evidence = timer
-    ? ` The longest timer of up to a minute is ${formatTime(timer.ms)}, at ${timer.place}.`
+    ? ` The longest timer of up to a minute is ${formatDuration(timer.ms)}, at ${timer.place}.`
     : '';
   return `${cost}. To speed up the campaign, set \`settleMs\` above the system's longest retry delay or timeout. Try \`settleMs: ${String(suggestionMs)}\`.${evidence}`;
 }

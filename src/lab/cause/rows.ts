@@ -1,6 +1,6 @@
 // Condenses recorded steps to the rows of a report.
 
-import { formatTime } from '../../base/numbers.ts';
+import { formatDuration } from '../../base/numbers.ts';
 import type { CauseStep } from '../run/cause.ts';
 import type { RecordedStep, Transfer } from '../run/recording.ts';
 import { CLIENTS } from '../run/recording.ts';
@@ -64,8 +64,8 @@ function problemOf(step: RecordedStep): string | null {
   if (isUnanswered(step)) return reply ? 'reply lost' : 'no reply';
   const delayMs = (arrivedMs ?? atMs) - atMs;
   const replyMs = (reply?.arrivedMs ?? 0) - (reply?.atMs ?? 0);
-  if (delayMs >= LATE_MS) return `${formatTime(delayMs)} late`;
-  return replyMs >= LATE_MS ? `reply ${formatTime(replyMs)} late` : null;
+  if (delayMs >= LATE_MS) return `${formatDuration(delayMs)} late`;
+  return replyMs >= LATE_MS ? `reply ${formatDuration(replyMs)} late` : null;
 }
 
 /** `previous` is the node's last file call of the same kind. */

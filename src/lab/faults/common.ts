@@ -1,6 +1,7 @@
 // Descriptors for the fault kinds that are not specific to one system under test.
 
 import * as z from 'zod';
+import { formatDuration } from '../../base/numbers.ts';
 import { ms, boundedInt } from '../scenario/schema-parts.ts';
 import type { FaultDescriptor, FaultDescriptors } from './descriptor.ts';
 import { defineLinkFault } from './link-faults.ts';
@@ -55,11 +56,6 @@ const drifts = z
     'Drift gradually instead of jumping. The offset reaches `byMs` at the end of the fault.',
   );
 
-function formatOffset(ms: number): string {
-  const seconds = Math.abs(ms) / 1000;
-  return seconds >= 3600 ? `${String(seconds / 3600)} h` : `${String(seconds)} s`;
-}
-
 const clockSkew: FaultDescriptor<'clock'> = {
   ...defineReplicaFault(
     'clock',
@@ -70,7 +66,7 @@ const clockSkew: FaultDescriptor<'clock'> = {
     {
       fields: { byMs, drifts },
       tell(fault, targetName) {
-        const [isAhead, span] = [fault.byMs >= 0, formatOffset(fault.byMs)];
+        const [isAhead, span] = [fault.byMs >= 0, formatDuration(Math.abs(fault.byMs))];
         if (fault.drifts !== true)
           return `the clock of ${targetName} jumps ${span} ${isAhead ? 'ahead' : 'back'}`;
         return `the clock of ${targetName} runs too ${isAhead ? 'fast' : 'slowly'}, until it is ${span} ${isAhead ? 'ahead' : 'behind'}`;
@@ -85,7 +81,7 @@ const clockSkew: FaultDescriptor<'clock'> = {
     return draft.moment % 3 === 0 ? { ...fault, drifts: true } : fault;
   },
   label: (fault, targetName) =>
-    `clock of ${targetName} ${fault.byMs < 0 ? '−' : '+'}${formatOffset(fault.byMs)}`,
+    `clock of ${targetName} ${fault.byMs < 0 ? '−' : '+'}${formatDuration(Math.abs(fault.byMs))}`,
 };
 
 const maxMs = ms('Maximum delay in milliseconds.');

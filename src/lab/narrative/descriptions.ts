@@ -12,7 +12,7 @@ import { SERVER_FAULTS } from '../faults/server-faults.ts';
 import type { KvFormatter } from './key-value.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
 import type { Wording } from './narrator.ts';
-import { formatTime } from '../../base/numbers.ts';
+import { formatDuration } from '../../base/numbers.ts';
 
 /** Strings with more characters than this are truncated. */
 const TEXT_LENGTH_MAX = 40;
@@ -110,7 +110,7 @@ export function describeFaultInFull(wording: Wording, fault: Fault, targetName: 
 
 /** Returns a sentence suffix that states how long a fault lasts or an operator keeps retrying. */
 export function describeFaultDuration(wording: Wording, fault: Fault): string {
-  const time = formatTime(fault.forMs);
+  const time = formatDuration(fault.forMs);
   if ('most' in fault) return ` (if sent within ${time})`;
   return faultDescriptorOf(wording, fault).isAsked === true
     ? ` (tries for ${time})`

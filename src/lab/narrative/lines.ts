@@ -4,12 +4,12 @@
 import type { NarratedRun } from './narrator.ts';
 import { processStride, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { RunEvent, RunOperation } from './events.ts';
-import { clientName, nodeName, formatCount } from './names.ts';
+import { clientName, nodeName } from './names.ts';
 import { describeOperationResult, describeOperation } from './descriptions.ts';
 import type { KvOutput } from 'linlab/porcupine';
 import { findRepeats } from './repeats.ts';
 import { findStall } from './stall.ts';
-import { formatTime } from '../../base/numbers.ts';
+import { formatTime, pluralize } from '../../base/numbers.ts';
 import type { CauseStep } from '../run/cause.ts';
 
 export interface Line {
@@ -128,7 +128,7 @@ function formatRetries(
   const text = `${clientName(record, operation.process)} retries at ${nodeName(record, to)}`;
   const last = attempts.at(-1);
   if (attempts.length < 2 || last === undefined) return text;
-  return `${text} (${formatCount(attempts.length, 'attempt')} until ${formatTime(last.atMs)})`;
+  return `${text} (${pluralize(attempts.length, 'attempt')} until ${formatTime(last.atMs)})`;
 }
 
 function describeRepeats(

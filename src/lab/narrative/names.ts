@@ -50,11 +50,6 @@ export function withNodeNames(record: Pick<RunRecord, 'nodeNames'>, text: string
   });
 }
 
-/** Formats a count with a singular or plural noun: `1 fault`, `2 faults`. */
-export function formatCount(count: number, noun: string): string {
-  return `${String(count)} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 /** Names the node of a cluster that responded to the invocation at a history index, if it is known. */
 export function responderOf(record: RunRecord, invokeIndex: number): string | null {
   if (record.responders === undefined) return null;

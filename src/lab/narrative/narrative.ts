@@ -14,11 +14,11 @@ import { pairedOperationsOf } from './events.ts';
 import { scenarioCounts } from './scenario-size.ts';
 import { shortenNarrative } from './shorten.ts';
 import { eventsFromHistory } from './untraced.ts';
-import { clientName, formatCount, responderOf, startsWithName, withNodeNames } from './names.ts';
+import { clientName, responderOf, startsWithName, withNodeNames } from './names.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import { describeNoise, describeOperation } from './descriptions.ts';
 import { verdictLabel } from '../run/check-run.ts';
-import { formatTime } from '../../base/numbers.ts';
+import { formatTime, pluralize } from '../../base/numbers.ts';
 import { causeLines, stepEvents } from './cause.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
 
@@ -37,7 +37,7 @@ function describeSettings({ scenario, plugin }: NarratedRun): string[] {
   const parts = plugin.describeSettings?.(scenario) ?? [];
   const pipelineDepth = Math.max(1, ...scenario.clients.map(({ pipeline }) => pipeline ?? 1));
   if (pipelineDepth > 1)
-    parts.push(`clients have up to ${formatCount(pipelineDepth, 'operation')} in flight at once`);
+    parts.push(`clients have up to ${pluralize(pipelineDepth, 'operation')} in flight at once`);
   return parts.length === 0 ? [] : [toSentence(parts.join('; '))];
 }
 

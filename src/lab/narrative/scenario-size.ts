@@ -4,7 +4,7 @@ import { printable } from 'linlab/porcupine';
 import type { Override, Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
-import { formatCount } from './names.ts';
+import { pluralize } from '../../base/numbers.ts';
 
 const OVERRIDE_LABELS: Readonly<Record<string, string>> = {
   drop: 'lost',
@@ -33,18 +33,18 @@ export const isStandalone = ({ format, replicas }: Scenario): boolean =>
   (format as string) === SYSTEM_SCENARIO_FORMAT && replicas === 1;
 
 /** Lists the counts that apply to a scenario, such as `2 clients` and `1 fault`. */
-export function scenarioCounts(scenario: Scenario, format = formatCount): string[] {
+export function scenarioCounts(scenario: Scenario): string[] {
   const { replicas, cluster, clients, faults, overrides } = scenario;
   const unlessZero = (count: number, noun: string): string[] =>
-    count > 0 ? [format(count, noun)] : [];
+    count > 0 ? [pluralize(count, noun)] : [];
   const workload = [
-    format(clients.length, 'client'),
-    format(countPlannedOperations(scenario), 'operation'),
+    pluralize(clients.length, 'client'),
+    pluralize(countPlannedOperations(scenario), 'operation'),
     ...unlessZero(faults.length, 'fault'),
   ];
   if (isStandalone(scenario)) return [...workload, ...summarizeOverrides(overrides)];
   return [
-    format(replicas, 'replica'),
+    pluralize(replicas, 'replica'),
     ...unlessZero(cluster?.spares ?? 0, 'spare'),
     ...workload,
     ...unlessZero(overrides.length, 'override'),

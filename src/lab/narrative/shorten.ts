@@ -1,7 +1,7 @@
 // Shortens a long narrative, replacing the omitted lines with a count.
 
 import type { Line } from './lines.ts';
-import { formatCount } from './names.ts';
+import { pluralize } from '../../base/numbers.ts';
 
 function collapseGap(lines: readonly Line[]): Line[] {
   const [only] = lines;
@@ -56,6 +56,6 @@ export function shortenNarrative(lines: readonly Line[], max: number): Line[] {
   const kept = new Set(ranked.slice(0, max).map(({ index }) => index));
   const result = keepLines(candidates, (_, index) => kept.has(index));
   if (!isTruncated) return result;
-  const text = `… ${formatCount(lines.length - candidates.length, 'more line')} after that`;
+  const text = `… ${pluralize(lines.length - candidates.length, 'more line')} after that`;
   return [...result, { when: '', text, isImportant: false, isFailure: false }];
 }

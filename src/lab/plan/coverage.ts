@@ -1,6 +1,6 @@
 // Counts how much of its plan a campaign has run.
 
-import { formatDuration } from './entry.ts';
+import { formatEstimate } from '../../base/numbers.ts';
 
 /** The cases for one fault at one place. */
 export interface PlanRow {
@@ -73,5 +73,5 @@ export function describeTimeLeft(plan: PlanCoverage, seconds: number): string | 
   const left = sumOf(plan, ({ planned, run, cost }) => Math.max(0, planned - run) * cost);
   const secondsLeft = Math.ceil((seconds * left) / sumOf(plan, ({ run, cost }) => run * cost));
   if (!Number.isFinite(secondsLeft)) return null;
-  return `about ${formatDuration(1000 * Math.max(1, secondsLeft))}${plan.isGrowing ? ' or more' : ''} to finish`;
+  return `about ${formatEstimate(secondsLeft)}${plan.isGrowing ? ' or more' : ''} to finish`;
 }

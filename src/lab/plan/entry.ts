@@ -50,10 +50,3 @@ export interface PlanSettings {
   readonly nameOf: (node: number) => string;
   readonly scenarioOf: (clients: readonly ClientPlan[], faults: readonly Fault[]) => Scenario;
 }
-
-/** Returns a rounded duration such as `2.5 s` or `11 min`. */
-export function formatDuration(ms: number): string {
-  const [unitMs, unit] =
-    ms < 120_000 ? [1000, 's'] : ms < 7_200_000 ? [60_000, 'min'] : [3_600_000, 'h'];
-  return `${String(Number((ms / unitMs).toPrecision(2)))} ${unit}`;
-}

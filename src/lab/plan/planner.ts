@@ -2,6 +2,7 @@
 // random case. The order depends only on the seed and on the observations of earlier cases, so every
 // shard and every resumed campaign finds the same order.
 
+import { formatDuration } from '../../base/numbers.ts';
 import type { Fault } from '../faults/fault.ts';
 import { cutsPower, stopPointOf, withStopPoint } from '../faults/fault.ts';
 import type { Dice } from '../generate/dice.ts';
@@ -12,7 +13,7 @@ import type { PlanCoverage, PlanRow } from './coverage.ts';
 import { mergeRows } from './coverage.ts';
 import { SHORT_MS } from './durations.ts';
 import type { CaseSettings, Entry, PlanSettings } from './entry.ts';
-import { formatDuration, LOAD_COST } from './entry.ts';
+import { LOAD_COST } from './entry.ts';
 import { guessedPoints } from './guessed-points.ts';
 import type { Observation, Step } from './observation.ts';
 import { openingTable } from './opening.ts';

@@ -7,7 +7,7 @@ import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import type { Durations } from './durations.ts';
 import { SHORT_MS } from './durations.ts';
 import type { Entry, PlanSettings } from './entry.ts';
-import { formatDuration } from './entry.ts';
+import { formatDuration } from '../../base/numbers.ts';
 import type { Observation, Step } from './observation.ts';
 import type { Outage, Treatment } from './step-faults.ts';
 import {

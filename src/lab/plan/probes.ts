@@ -6,7 +6,7 @@ import { MANY_WRITES } from '../generate/steady-load.ts';
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { Durations, MINUTE_MS, SHORT_MS } from './durations.ts';
 import type { Entry, PlanSettings } from './entry.ts';
-import { formatDuration } from './entry.ts';
+import { formatDuration } from '../../base/numbers.ts';
 import type { Observation } from './observation.ts';
 import { Points } from './points.ts';
 import { restartOf } from './step-faults.ts';

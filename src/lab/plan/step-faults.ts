@@ -9,7 +9,7 @@ import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
 import { isStatementSite } from '../run/activity.ts';
 import type { Durations } from './durations.ts';
 import { SHORT_MS } from './durations.ts';
-import { formatDuration } from './entry.ts';
+import { formatDuration } from '../../base/numbers.ts';
 import type { Step } from './observation.ts';
 
 /** The faults of one case, and the operations that follow its step. */

@@ -2,6 +2,7 @@
 // failure is a violation regardless of the history. Otherwise the consistency checker decides.
 
 import type { CheckResult, KvInput, KvOutput, Operation, Undecided } from 'linlab/porcupine';
+import { formatDecimal } from '../../base/numbers.ts';
 import { assert } from '../../base/assert.ts';
 import {
   checkOperations,
@@ -133,8 +134,6 @@ function violation(anomaly: string, explanation: string, core: readonly number[]
   };
 }
 
-const formatCount = (count: number): string => count.toLocaleString('en');
-
 const STOP_REASONS: Readonly<Record<Undecided['cause'], string>> = {
   states: 'at its state limit',
   time: 'at its time limit',
@@ -153,14 +152,14 @@ function unknownResult(
 ): RunCheckResult {
   const all = new Set(operations.map(({ input }) => input.key)).size;
   const rest = open === 1 ? `is undecided: ${JSON.stringify(partition)}` : 'are undecided';
-  const keys = all === 1 ? '' : `; ${formatCount(open)} of ${formatCount(all)} keys ${rest}`;
+  const keys = all === 1 ? '' : `; ${formatDecimal(open)} of ${formatDecimal(all)} keys ${rest}`;
   return {
     verdict: 'unknown',
     anomaly: null,
     signature: null,
     core: [],
     witness: null,
-    explanation: `the checker stopped after ${formatCount(states)} states, ${STOP_REASONS[cause]}${keys}`,
+    explanation: `the checker stopped after ${formatDecimal(states)} states, ${STOP_REASONS[cause]}${keys}`,
     gaveUp: { statesMax, keys: { all, open } },
   };
 }
@@ -336,7 +335,7 @@ export type CheckableOutcome = Pick<
  */
 function undecidedReason({ isCutShort, undecided, steps = 0 }: CheckableOutcome): string | null {
   if (isCutShort !== true) return undecided ?? null;
-  return `the run reached its limit of ${formatCount(steps)} steps; no violation was found up to that point`;
+  return `the run reached its limit of ${formatDecimal(steps)} steps; no violation was found up to that point`;
 }
 
 /** Downgrades a pass to `unknown`. An incomplete run can prove a violation, but not correctness. */

@@ -1,5 +1,6 @@
 // Measures the failure rate of a nondeterministic scenario, with a confidence interval.
 
+import { formatPercent } from '../../base/numbers.ts';
 import type { RunCheckResult } from './check-run.ts';
 
 /** A measured failure rate with its 95% confidence interval. */
@@ -36,8 +37,6 @@ export function failureRate(reproduced: number, runs: number): Rate {
     high: reproduced === runs ? 1 : middle + halfWidth,
   };
 }
-
-const formatPercent = (share: number): string => `${String(Math.round(share * 100))} %`;
 
 /** Formats a failure rate, such as `5 of 10 runs (95 % interval: 24 % to 76 %)`. */
 export function describeRate({ runs, reproduced, low, high }: Rate): string {

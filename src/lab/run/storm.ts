@@ -2,6 +2,7 @@
 // polling, retransmissions and bulk transfers can all be heavy. A storm feeds itself, so its traffic
 // grows exponentially, and the clients' operations do not account for the growth.
 
+import { formatDecimal } from '../../base/numbers.ts';
 import type { CustomViolation } from './custom-violation.ts';
 
 /** The anomaly and the signature of a storm. */
@@ -44,9 +45,6 @@ interface Totals {
   messages: number;
   readonly operations: number;
 }
-
-const formatNumber = (value: number): string =>
-  value.toLocaleString('en', { maximumFractionDigits: 1 });
 
 function isExponential(counts: readonly number[]): boolean {
   if (counts.includes(0)) return false;
@@ -113,7 +111,7 @@ export class StormDetector {
 
   #explain(counts: readonly number[], periodMs: number): CustomViolation {
     const [commonest] = [...this.#recent].reduce((most, next) => (next[1] > most[1] ? next : most));
-    const sentence = `Messages multiplied until linlab stopped the run: consecutive periods of ${formatNumber(periodMs)} ms had ${counts.map(formatNumber).join(' → ')} messages. The most frequent at the end was ${commonest}. Look for code that reacts to one message or timeout by retrying or forwarding several messages.`;
+    const sentence = `Messages multiplied until linlab stopped the run: consecutive periods of ${formatDecimal(periodMs)} ms had ${counts.map(formatDecimal).join(' → ')} messages. The most frequent at the end was ${commonest}. Look for code that reacts to one message or timeout by retrying or forwarding several messages.`;
     return { anomaly: MESSAGE_STORM, sentence, core: [] };
   }
 }

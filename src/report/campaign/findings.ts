@@ -2,7 +2,7 @@
 // accounts for.
 
 import type { CampaignFinding } from '../campaign-summary.ts';
-import { count } from '../view/format.ts';
+import { pluralize } from '../../base/numbers.ts';
 
 type SortableFinding = Pick<CampaignFinding, 'anomaly' | 'cases' | 'shrunk'>;
 
@@ -51,6 +51,6 @@ export function describeFailingCases(
   if (cases === undefined) return '';
   if (cases === 0) return 'found while shrinking another failure';
   return cases === failing && failing > 1
-    ? `all ${count(failing, 'failing case')}`
-    : `${cases.toLocaleString('en')} of ${count(failing, 'failing case')}`;
+    ? `all ${pluralize(failing, 'failing case')}`
+    : `${cases.toLocaleString('en')} of ${pluralize(failing, 'failing case')}`;
 }

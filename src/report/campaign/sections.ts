@@ -7,10 +7,10 @@ import type { CampaignSummary } from '../campaign-summary.ts';
 import { lengthBar, quantileBand, rangeBar, shareBar } from '../charts/bars.ts';
 import { curveChart } from '../charts/curve.ts';
 import type { Cell, DataTable, ChartColumn } from '../data-table.ts';
-import { formatTableNumber, tableMarkup } from '../data-table.ts';
+import { tableMarkup } from '../data-table.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
-import { count } from '../view/format.ts';
+import { formatDecimal, formatProbability, pluralize } from '../../base/numbers.ts';
 import { renderTimeCharts } from './over-time.ts';
 import { campaignTables } from './tables.ts';
 
@@ -78,7 +78,7 @@ function renderServiceTable(table: DataTable, min: number, max: number): Markup 
       ]),
   };
   const latency: ChartColumn = {
-    heading: `${formatTableNumber(min)} to ${formatTableNumber(max)} ms`,
+    heading: `${formatDecimal(min)} to ${formatDecimal(max)} ms`,
     after: 9,
     render: (row) => {
       const quantiles = row.slice(5, 9).map((cell) => (typeof cell === 'number' ? cell : null));
@@ -104,7 +104,7 @@ function throughputMarkup(table: DataTable | null): Markup {
       Successful operations per second: the overall mean, followed by the 10th, 50th and 90th
       percentiles across the cases that spent at least half a second in that condition.
     </p>
-    ${tableMarkup(table, [{ heading: `0 to ${formatTableNumber(max)} per second`, after: 5, render }])}`;
+    ${tableMarkup(table, [{ heading: `0 to ${formatDecimal(max)} per second`, after: 5, render }])}`;
 }
 
 function timeDetails(all: readonly DataTable[], min: number, max: number): Markup {
@@ -132,11 +132,6 @@ export function serviceSection(campaign: CampaignSummary): Markup {
     ${explanation}${tables.map((table) => renderServiceTable(table, min, max))}${throughputMarkup(findTable(all, 'throughput'))}${renderTimeCharts(campaign)}${timeDetails(all, min, max)}`;
 }
 
-const formatPercent = (share: number): string => {
-  const value = share * 100;
-  return `${value.toFixed(value > 0 && value < 1 ? 2 : value < 10 ? 1 : 0)} %`;
-};
-
 function describeDiscovery(
   noun: string,
   { seen, once, lastNew, chance, likely }: Discovery,
@@ -150,9 +145,9 @@ function describeDiscovery(
   const next =
     chance === null
       ? ''
-      : ` The probability that the next case reaches a new ${noun} is ${formatPercent(chance)}.`;
+      : ` The probability that the next case reaches a new ${noun} is ${formatProbability(chance)}.`;
   const rare = once === 0 ? '' : `, ${once.toLocaleString('en')} in one case only`;
-  return `${count(seen, noun)} seen${rare}${estimate}.${last}${next}`;
+  return `${pluralize(seen, noun)} seen${rare}${estimate}.${last}${next}`;
 }
 
 /**
@@ -206,7 +201,7 @@ export function coveragePointsSection(campaign: CampaignSummary): Markup {
         </p>`;
   return html`${rareNote}
     <details class="table marks">
-      <summary>${count(table.rows.length, 'coverage point')} reached</summary>
+      <summary>${pluralize(table.rows.length, 'coverage point')} reached</summary>
       ${renderCountTable(table)}
     </details>`;
 }

@@ -6,7 +6,7 @@ import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
 import { commandBox, nodeFileLinks } from '../run-section.ts';
 import { asSentence } from '../verdict.ts';
-import { count } from '../view/format.ts';
+import { pluralize } from '../../base/numbers.ts';
 
 /**
  * States how many cases the checker could not decide and how many of them were saved. Host failures
@@ -18,7 +18,7 @@ function describeUnknownCases({ verdicts, unknowns = [], broken = [] }: Campaign
   const savedCount = unknowns.length;
   const savedNote =
     undecidedCount > savedCount ? ` The first ${String(savedCount)} were saved.` : '';
-  return `There is no verdict for ${count(undecidedCount, 'case')}.${savedNote}`;
+  return `There is no verdict for ${pluralize(undecidedCount, 'case')}.${savedNote}`;
 }
 
 export function unknownsSection(campaign: CampaignSummary): Markup {

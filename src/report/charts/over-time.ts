@@ -5,7 +5,7 @@ import type { Quantiles } from '../../lab/campaign/histogram.ts';
 import { TIME_BUCKET_MS } from '../../lab/campaign/service-stats.ts';
 import type { Markup } from '../markup.ts';
 import { html } from '../markup.ts';
-import { formatTableNumber } from '../data-table.ts';
+import { formatDecimal } from '../../base/numbers.ts';
 import { escapeInvisible } from '../view/format.ts';
 import { tickInterval } from './curve.ts';
 import { wideChart } from './wide.ts';
@@ -75,7 +75,7 @@ function grid(values: readonly number[], y: YScale): Markup[] {
           y1="${y(value)}"
           y2="${y(value)}"
         />
-        <text class="right" x="${LEFT - 6}" y="${y(value) + 4}">${formatTableNumber(value)}</text>`,
+        <text class="right" x="${LEFT - 6}" y="${y(value) + 4}">${formatDecimal(value)}</text>`,
   );
 }
 
@@ -144,10 +144,10 @@ function captionOf(buckets: readonly TimeBucket[]): string {
   const slowest = [...buckets].sort((a, b) => (b.latency.p99 ?? 0) - (a.latency.p99 ?? 0))[0];
   const worst = [...buckets].sort((a, b) => a.quiet - b.quiet)[0];
   const formatStart = (bucket: TimeBucket | undefined): string =>
-    `${formatTableNumber(bucket?.fromMs ?? 0)} ms`;
-  const peaks = `Throughput peaks at ${formatStart(busiest)} (${formatTableNumber(busiest?.okPerSecond ?? 0)} successful operations per second). The p99 latency peaks for operations invoked at ${formatStart(slowest)} (${formatTableNumber(slowest?.latency.p99 ?? 0)} ms).`;
+    `${formatDecimal(bucket?.fromMs ?? 0)} ms`;
+  const peaks = `Throughput peaks at ${formatStart(busiest)} (${formatDecimal(busiest?.okPerSecond ?? 0)} successful operations per second). The p99 latency peaks for operations invoked at ${formatStart(slowest)} (${formatDecimal(slowest?.latency.p99 ?? 0)} ms).`;
   if (worst === undefined || worst.quiet >= 1) return peaks;
-  return `${peaks} Faults are most often active at ${formatStart(worst)} (${formatTableNumber((1 - worst.quiet) * 100)} % of the time). A darker band means that the fault was active for more of the time.`;
+  return `${peaks} Faults are most often active at ${formatStart(worst)} (${formatDecimal((1 - worst.quiet) * 100)} % of the time). A darker band means that the fault was active for more of the time.`;
 }
 
 export function overTimeChart(buckets: readonly TimeBucket[]): Markup {
@@ -191,9 +191,7 @@ export function overTimeChart(buckets: readonly TimeBucket[]): Markup {
     ${latencyLabels(buckets, x, latencyY)} ${faultBands(buckets, x, bandsTop)}
     ${times.map(
       (ms) =>
-        html`<text class="middle" x="${x(ms)}" y="${height - 8}"
-          >${formatTableNumber(ms)} ms</text
-        >`,
+        html`<text class="middle" x="${x(ms)}" y="${height - 8}">${formatDecimal(ms)} ms</text>`,
     )}
   </svg>`;
   return html`<figure class="chart over-time" id="service-over-time">

@@ -1,11 +1,12 @@
 // Text that the Markdown, JUnit and GitHub annotation outputs of a campaign share.
 
+import { pluralize } from '../../base/numbers.ts';
 import { summarizeVerdict } from '../../lab/narrative/summary.ts';
 import type { CampaignFinding, CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { sortFindings } from '../campaign/findings.ts';
 import { describeCorpusResults } from '../campaign-section.ts';
 import { formatSummarySentence } from '../verdict.ts';
-import { count, escapeInvisible } from '../view/format.ts';
+import { escapeInvisible } from '../view/format.ts';
 import { describePartialPass } from '../../lab/campaign/verdict.ts';
 
 /** A finding paired with its saved run. */
@@ -21,21 +22,21 @@ export function formatCampaignHeadline(campaign: CampaignSummary): string {
   const { system, host, seed, cases, verdicts, findings } = campaign;
   const findingCount =
     findings.length > 0
-      ? count(findings.length, 'finding')
+      ? pluralize(findings.length, 'finding')
       : verdicts.violation > 0
-        ? count(verdicts.violation, 'violation')
+        ? pluralize(verdicts.violation, 'violation')
         : 'no findings';
   const unknown =
     verdicts.unknown === 0 ? '' : `, ${verdicts.unknown.toLocaleString('en')} unknown`;
   const corpus = campaign.corpus === undefined ? '' : `; ${describeCorpusResults(campaign)}`;
   const subject = `${escapeInvisible(system)} over ${host}, seed ${String(seed)}`;
   const partial = describePartialPass(campaign);
-  return `${subject}: ${findingCount} in ${count(cases, 'case')}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
+  return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
 }
 
 export function formatFindingSize({ shrunk }: CampaignFinding): string {
   const { operations, faults, overrides } = shrunk;
-  return `${count(operations, 'operation')}, ${count(faults, 'fault')}, ${count(overrides, 'override')}`;
+  return `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(overrides, 'override')}`;
 }
 
 export function explainFinding({ finding, report }: FindingWithReport): string {

@@ -1,6 +1,7 @@
 // Keeps the operation and message tables in sync with the search, filter and sort order. Counts
 // update immediately, but rows are rendered only when a table is open or printed.
 
+import { formatDecimal, formatMsCell } from '../../base/numbers.ts';
 import { msAtPx } from '../draw/layout.ts';
 import type { Cell } from '../view/rows.ts';
 import { messageCells, operationCells } from '../view/rows.ts';
@@ -27,9 +28,6 @@ interface TableSource<T> {
   readonly element: (row: T) => HTMLTableRowElement;
 }
 
-const formatCount = (value: number): string => value.toLocaleString('en');
-const formatMs = (ms: number): string => String(Math.round(ms * 100) / 100);
-
 /** Returns the time range that the tables are limited to, or null if they cover the whole run. */
 function tableTimeRange({ tablesFollow, layout, window }: Timeline): TimeRange | null {
   if (!tablesFollow) return null;
@@ -53,8 +51,7 @@ function renderRow(
   const link = element('a', '', String(id));
   link.href = `#${run === 0 ? '' : `run=${String(run)}&`}${item}=${String(id)}`;
   const cellElements = others.map((cell, index) => {
-    if (typeof cell !== 'string')
-      return element('td', 'number', cell === null ? '' : formatMs(cell));
+    if (typeof cell !== 'string') return element('td', 'number', formatMsCell(cell));
     return element('td', '', index + 1 === codeColumn ? element('code', '', cell) : cell);
   });
   return element('tr', '', element('td', 'number', link), ...cellElements);
@@ -122,10 +119,10 @@ function updateRowCount(
   { shown, all }: ReturnType<TableSource<unknown>['count']>,
 ): void {
   const count = table.querySelector('summary .count');
-  const prefix = shown === all ? '' : `${formatCount(shown)} of `;
-  if (count !== null) count.textContent = `${prefix}${formatCount(all)}`;
+  const prefix = shown === all ? '' : `${formatDecimal(shown)} of `;
+  if (count !== null) count.textContent = `${prefix}${formatDecimal(all)}`;
   const note = table.querySelector('.note') ?? element('p', 'note');
-  const countText = `${formatCount(ROWS_MAX)} of ${formatCount(shown)}`;
+  const countText = `${formatDecimal(ROWS_MAX)} of ${formatDecimal(shown)}`;
   note.textContent = `Showing the first ${countText} rows.`;
   if (shown <= ROWS_MAX) note.remove();
   else table.querySelector('summary')?.after(note);

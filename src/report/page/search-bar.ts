@@ -1,6 +1,7 @@
 // The toolbar that searches operations by text, key, client, kind and outcome. Operations that do
 // not match are dimmed in the diagram and omitted from the table.
 
+import { formatDecimal } from '../../base/numbers.ts';
 import type { Search } from '../view/search.ts';
 import { OPERATION_PROPERTY_BY_FIELD, isSearching, NO_SEARCH } from '../view/search.ts';
 import { button, element, selectOption } from './elements.ts';
@@ -49,12 +50,10 @@ function createSearchInput(): HTMLInputElement {
   return input;
 }
 
-const formatCount = (count: number): string => count.toLocaleString('en');
-
 function formatMatchCount({ matches, view }: Timeline): string {
   const total = view.operations.length;
-  const prefix = matches === null ? '' : `${formatCount(matches.length)} of `;
-  return `${prefix}${formatCount(total)} ${total === 1 ? 'operation' : 'operations'}`;
+  const prefix = matches === null ? '' : `${formatDecimal(matches.length)} of `;
+  return `${prefix}${formatDecimal(total)} ${total === 1 ? 'operation' : 'operations'}`;
 }
 
 /**

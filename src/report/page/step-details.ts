@@ -1,6 +1,7 @@
 // Describes one step of a run: the event, its effects, any rule that a mutant violated, the
 // corresponding step on unmodified kvpaxos, and the messages in flight.
 
+import { formatMs } from '../../base/numbers.ts';
 import { matchingBaselineStep, messagesInFlight, stepAt } from '../view/step-navigation.ts';
 import type { RunView } from '../view/run-view.ts';
 import type { StepView, StepLog } from '../view/step-log.ts';
@@ -32,9 +33,6 @@ export interface StepContext {
   /** The current step number, starting at 1. */
   readonly number: number;
 }
-
-export const formatStepTime = (value: number): string =>
-  `${String(Math.round(value * 100) / 100)} ms`;
 
 function effectList(effects: readonly string[], reason: string): HTMLElement {
   if (effects.length === 0) return element('p', 'none', `This step has no effect.${reason}`);
@@ -111,7 +109,7 @@ function describeDivergence(
     return `This is the first step that differs from the run on ${reference.name}.`;
   const referenceStep = matchingBaselineStep(stepLog, reference.travel, number);
   const step = stepAt(reference.travel, referenceStep);
-  return `At this point, ${reference.name} is at step ${String(referenceStep)} (${formatStepTime(step?.atMs ?? 0)}).`;
+  return `At this point, ${reference.name} is at step ${String(referenceStep)} (${formatMs(step?.atMs ?? 0)}).`;
 }
 
 function renderInFlight(context: StepContext): HTMLElement {
@@ -121,7 +119,7 @@ function renderInFlight(context: StepContext): HTMLElement {
     const { id, kind, about, from, to } = message;
     const anchor = element('a', '', `${kind} ${about}`);
     anchor.href = `${link}msg=${String(id)}`;
-    return element('li', '', anchor, ` ${from} → ${to}, due at ${formatStepTime(dueMs)}`);
+    return element('li', '', anchor, ` ${from} → ${to}, due at ${formatMs(dueMs)}`);
   });
   const omittedCount = all.length - items.length;
   if (omittedCount > 0) items.push(element('li', '', `and ${String(omittedCount)} more`));

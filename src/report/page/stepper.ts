@@ -1,6 +1,7 @@
 // The stepper, which moves through a run one step at a time and shows each step with the state of
 // every replica. A mutant's run is compared with the run on unmodified kvpaxos.
 
+import { formatMs } from '../../base/numbers.ts';
 import {
   matchingBaselineStep,
   clampStep,
@@ -19,7 +20,7 @@ import type { ViewSettings } from './deep-links.ts';
 import type { Player } from './player.ts';
 import { createPlayer } from './player.ts';
 import type { StepContext } from './step-details.ts';
-import { formatStepTime, renderStepDetails } from './step-details.ts';
+import { renderStepDetails } from './step-details.ts';
 
 export interface Stepper extends StepContext {
   readonly root: HTMLElement;
@@ -66,7 +67,7 @@ export function drawStep(stepper: Stepper): void {
   } = stepper;
   const snapshot = snapshotAt(stepLog, number);
   scrubber.value = String(number);
-  const atMs = formatStepTime(snapshot.step?.atMs ?? 0);
+  const atMs = formatMs(snapshot.step?.atMs ?? 0);
   scrubber.setAttribute('aria-valuetext', `step ${String(number)}, ${atMs}`);
   counter.value = `Step ${String(number)} of ${String(stepLog.count)} · ${atMs}`;
   const showComparison =

@@ -17,11 +17,6 @@ import type { Wording } from '../../lab/narrative/narrator.ts';
 
 export { escapeInvisible };
 
-/** Formats a count with its noun, such as `1 fault` or `3,000 faults`. */
-export function count(number: number, noun: string, plural = `${noun}s`): string {
-  return `${number.toLocaleString('en')} ${number === 1 ? noun : plural}`;
-}
-
 /** The maximum number of characters of a value in a short label and in a full description. */
 export const LABEL_TEXT_MAX = 18;
 export const FULL_TEXT_MAX = 400;

@@ -1,6 +1,7 @@
 // Gives each selectable timeline item a name, such as `op=3`, `msg=17`, `fault=0`, `period=2` or
 // `event=5`. Links, keyboard navigation and the details panel identify items by these names.
 
+import { formatMs } from '../../base/numbers.ts';
 import { formatSlotRanges } from './slots-text.ts';
 import type {
   EventView,
@@ -94,8 +95,6 @@ interface Details {
   /** Multi-line text shown below the rows, or null. */
   readonly body: string | null;
 }
-
-const formatMs = (value: number): string => `${String(Math.round(value * 100) / 100)} ms`;
 
 const formatInterval = (fromMs: number, toMs: number): string =>
   `${formatMs(fromMs)} – ${formatMs(toMs)} (${formatMs(toMs - fromMs)})`;

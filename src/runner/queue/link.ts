@@ -2,6 +2,7 @@
 
 import type * as bullmq from 'bullmq';
 import type * as ioredis from 'ioredis';
+import { formatDuration } from '../../base/numbers.ts';
 import { CliError } from '../errors.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { RedisAddress } from './address.ts';
@@ -81,19 +82,19 @@ function monitorConnection(
   log: (text: string) => void,
 ): { failureController: AbortController; retryAfterMs: () => number | null } {
   const failureController = new AbortController();
-  const seconds = String(Math.round(retryTimeoutMs / 1000));
+  const limit = formatDuration(retryTimeoutMs);
   let lostAt: number | null = null;
   client.on('close', () => {
     if (lostAt !== null) return;
     lostAt = performance.now();
-    log(`lost the connection to ${redactedUrl}; retrying for up to ${seconds} s`);
+    log(`lost the connection to ${redactedUrl}; retrying for up to ${limit}`);
   });
   client.on('ready', () => {
     if (lostAt !== null) log(`reconnected to ${redactedUrl}`);
     lostAt = null;
   });
   client.on('end', () => {
-    const text = `lost the connection to ${redactedUrl} and could not reconnect within ${seconds} s`;
+    const text = `lost the connection to ${redactedUrl} and could not reconnect within ${limit}`;
     failureController.abort(new CliError('backend', text, '--backend', EXIT.internal));
   });
   const retryAfterMs = (): number | null => {

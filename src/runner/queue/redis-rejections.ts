@@ -2,6 +2,7 @@
 // memory, read-only, the wrong cluster node, or unable to persist. Commands fail immediately in
 // these states, so callers must wait before retrying.
 
+import { formatDuration } from '../../base/numbers.ts';
 import { CliError } from '../errors.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { RedisAddress } from './address.ts';
@@ -59,18 +60,18 @@ export function newRejectionTracker(
 ): (error: unknown) => boolean {
   let firstRejectedAt = -Infinity;
   let lastRejectedAt = -Infinity;
-  const seconds = String(Math.round(address.retryTimeoutMs / 1000));
+  const limit = formatDuration(address.retryTimeoutMs);
   return (error) => {
     const reason = describeRedisRejection(error);
     if (reason === null) return false;
     const now = performance.now();
     if (now - lastRejectedAt > OUTAGE_RESET_MS) {
       firstRejectedAt = now;
-      log(`${redisRejectionError(address, reason).message}; retrying for up to ${seconds} s`);
+      log(`${redisRejectionError(address, reason).message}; retrying for up to ${limit}`);
     }
     lastRejectedAt = now;
     if (now - firstRejectedAt >= address.retryTimeoutMs)
-      onTimeout(redisRejectionError(address, reason, ` for ${seconds} s`));
+      onTimeout(redisRejectionError(address, reason, ` for ${limit}`));
     return true;
   };
 }

@@ -1,6 +1,7 @@
 // Decides how long a run waits for the system to settle, and whether a problem that outlasts the wait
 // is a violation.
 
+import { formatDuration } from '../../base/numbers.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { SETTLE_MS } from '../../lab/scenario/guarantee.ts';
 import type { ClientDriver } from '../shared/clients.ts';
@@ -47,11 +48,6 @@ export interface SettlingHost {
   /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
   readonly findObstacle: () => string | null;
 }
-
-const formatDuration = (ms: number): string =>
-  ms >= 120_000
-    ? `${String(Math.floor(ms / 60_000))} minutes`
-    : `${String(Math.floor(ms / 100) / 10)} s`;
 
 export const describeQuiet = (ms: number, state = 'nothing changed'): string =>
   `After all faults had ended, ${state} for ${formatDuration(ms)}`;

@@ -1,7 +1,7 @@
 // Decides when a program that has exited starts again, as systemd or Kubernetes would, and when it
 // counts as dead.
 
-import { formatTime } from '../../base/numbers.ts';
+import { formatDuration } from '../../base/numbers.ts';
 import type { RunningNode } from './platform.ts';
 
 const FIRST_DELAY_MS = 200;
@@ -110,7 +110,7 @@ export class Supervisor {
     const hasVerdict = isCrash && isInStart;
     const isLoop = length >= LOOP_EXITS && (hasVerdict || exit.atMs - firstMs >= limitMs);
     if (isImpatient ? length < 2 : !isLoop) return true;
-    const span = formatTime(Math.round(exit.atMs - firstMs));
+    const span = formatDuration(Math.round(exit.atMs - firstMs));
     const reason = `it exited ${String(length)} times in ${span} while no fault was active, last ${exit.reason}`;
     this.death = { ...exit, reason };
     return false;
@@ -118,7 +118,7 @@ export class Supervisor {
 
   /** Records that a start has neither exited nor become ready within `waitedMs`. */
   giveUpOnStart(waitedMs: number): void {
-    const reason = `it was not ready after ${formatTime(waitedMs)}, although no fault was active`;
+    const reason = `it was not ready after ${formatDuration(waitedMs)}, although no fault was active`;
     const error = quoteError(this.#program.output);
     this.death = { atMs: this.#settings.nowMs(), reason, error, stack: null };
   }

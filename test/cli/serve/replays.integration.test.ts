@@ -116,7 +116,7 @@ describe('replays in linlab serve', () => {
     const id = replays.start(replayRequest())?.id ?? '';
     await until(() => replays.get(id)?.endedAt !== null);
     expect(replays.get(id)?.state).toMatchObject({ kind: 'failed' });
-    expect(JSON.stringify(replays.get(id)?.state)).toContain('timed out after 0.001 seconds');
+    expect(JSON.stringify(replays.get(id)?.state)).toContain('timed out after 1 ms');
   });
 
   it('limits concurrent replays and evicts old finished ones', async () => {

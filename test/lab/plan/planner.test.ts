@@ -192,7 +192,7 @@ it('a worker crashes twice at a request, and pauses briefly at its reply', async
   expect(scenarioOf('crash twice')?.faults).toMatchObject(
     [1, 2].map((nth) => ({ kind: 'crash', target: 1, point: { ...point, nth } })),
   );
-  expect(scenarioOf('pause for 0.1 s')?.clients[1]?.operations).toMatchObject([
+  expect(scenarioOf('pause for 100 ms')?.clients[1]?.operations).toMatchObject([
     { afterMs: 91, operation: { kind: 'get' } },
     { afterMs: 0, operation: { kind: 'put' } },
   ]);

@@ -73,7 +73,7 @@ describe('convergence', () => {
       ({ node }) => ['a', 'unknown'].slice(0, node + 1),
       /^diverged.*n1 has item "unknown"/,
     ],
-    ['lacks an item everywhere', () => [], /^lost.*"a".*20 minutes/],
+    ['lacks an item everywhere', () => [], /^lost.*"a".*20 min/],
     ['drops an item soon after agreeing', ({ ms }) => (ms < 3000 ? ['a'] : []), /^lost/],
     ['repeats an item', () => ['a', 'a'], /^duplicated.*"a"/],
     ['keeps a refused write', () => ['a', 'refused'], /^invented-value.*"refused"/],

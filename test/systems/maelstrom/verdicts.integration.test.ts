@@ -111,7 +111,7 @@ it('says when the full test is shorter than --time-limit', async () => {
     'reorders-fields',
     '-w echo --node-count 1 --rate 0.05 --time-limit 700 --cases 1',
   );
-  expect(stdout).toContain('limited to 600 s');
+  expect(stdout).toContain('limited to 10 min');
 });
 
 it('measures the full test on 12 nodes, and writes its history and logs', async () => {

@@ -121,7 +121,7 @@ describe('a rule', () => {
     [
       'has a timestamp in its message',
       ({ ms }) => assert.fail(String(ms)),
-      /^rule:paid.*kept failing for 20 minutes/,
+      /^rule:paid.*kept failing for 20 min/,
     ],
     [
       'alternates between holding and failing',

@@ -314,7 +314,7 @@ describe('the final wait', () => {
   test.each([
     [
       { pollMs: 200, settleMs: undefined, sweepMs: 20_000 },
-      [/final wait took 1200 s.*`settleMs: 40000`/],
+      [/final wait took 20 min.*`settleMs: 40000`/],
     ],
     [{ settleMs: undefined }, []],
     [{ pollMs: 200, settleMs: 1_200_000 }, []],

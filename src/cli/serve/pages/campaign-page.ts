@@ -2,7 +2,7 @@
 // files.
 
 import { basename } from 'node:path';
-import { pluralize, formatDecimal } from '../../../base/numbers.ts';
+import { formatBytes, formatDecimal, formatDuration, pluralize } from '../../../base/numbers.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import { explainAnomaly } from '../../../report/verdict.ts';
@@ -28,7 +28,6 @@ import type { Page } from './layout.ts';
 import {
   buildUrl,
   badge,
-  formatBytes,
   campaignUrl,
   fileUrl,
   form,
@@ -80,7 +79,7 @@ function endedFacts(campaign: CampaignOutput): Fact[] {
     ['Cases', `${cases.toLocaleString('en')}, ${formatDecimal(casesPerSecond)} per second`],
     ...verdictFacts(verdicts),
     ['Operations', operations.toLocaleString('en')],
-    ['Time in cases', `${formatDecimal(campaign.virtualSeconds)} s`],
+    ['Time in cases', formatDuration(1000 * campaign.virtualSeconds)],
     ...(ended === undefined ? [] : [['Ended', describeStopReason(ended, cases)] as const]),
   ];
 }

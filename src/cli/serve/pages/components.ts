@@ -1,5 +1,6 @@
 // Components shared by the server's pages: badges, timestamps, URLs, progress bars and forms.
 
+import { formatEstimate } from '../../../base/numbers.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import type { LiveOutput } from '../../../schemas/live.ts';
@@ -29,12 +30,6 @@ export function renderTime(at: Date): Markup {
   return html`<time datetime="${at.toISOString()}">${day}, ${time}</time>`;
 }
 
-export function formatBytes(bytes: number): string {
-  if (bytes < 1000) return `${String(bytes)} B`;
-  const [size, unit] = bytes < 1e6 ? [bytes / 1000, 'kB'] : [bytes / 1e6, 'MB'];
-  return `${size.toLocaleString('en', { maximumFractionDigits: size < 10 ? 1 : 0 })} ${unit}`;
-}
-
 /**
  * Returns the fraction used of the case limit or the time limit, whichever is greater. Returns null
  * if neither limit is set.
@@ -62,12 +57,7 @@ export function progressBar(live: LiveOutput): Markup {
 export function formatTimeLeft({ secondsLeft, progress }: LiveOutput): string {
   if (progress.phase === 'stopping') return 'stopping';
   if (secondsLeft === null) return progress.phase === 'starting' ? 'starting' : '';
-  const seconds = Math.ceil(secondsLeft);
-  if (seconds < 120) return `${String(seconds)} s left`;
-  const minutes = Math.round(seconds / 60);
-  return minutes < 120
-    ? `${String(minutes)} min left`
-    : `${String(Math.round(minutes / 60))} h left`;
+  return `${formatEstimate(secondsLeft)} left`;
 }
 
 /** Returns the same text as the terminal's verbose progress line. */

@@ -1,6 +1,6 @@
 // Renders a replay's status and report, as well as simple error pages.
 
-import { formatDecimal } from '../../../base/numbers.ts';
+import { formatDuration } from '../../../base/numbers.ts';
 import { overallResult } from '../../../lab/campaign/verdict.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
@@ -77,7 +77,7 @@ export function replayBody(replay: Replay, csrfToken: string): Markup {
           >${form('/replay/cancel', csrfToken, { id }, cancel)}`
       : html`${state.kind === 'done' ? html`<a class="button first" id="alone" href="${report}">Open the full report</a>` : NOTHING}
           ${replayForm(campaign, file, { csrfToken, replayable: true, hasOneHost: request.host === null }, file, 'again')}
-          <span class="note">took ${formatDecimal(seconds)} s</span>`;
+          <span class="note">took ${formatDuration(1000 * seconds)}</span>`;
   const reportFrame =
     state.kind === 'done'
       ? html`<iframe

@@ -6,7 +6,7 @@ import { majority, NEWEST_FORMAT } from '../../protocol/configuration.ts';
 import type { Settings } from '../../protocol/settings.ts';
 import type { ClusterPlan } from '../../../../lab/scenario/scenario.ts';
 import { joinWithAnd, replicaName } from './names.ts';
-import { formatCount } from '../../../../lab/narrative/names.ts';
+import { pluralize } from '../../../../base/numbers.ts';
 
 /**
  * Describes a membership change as a clause that follows "an operator requests", such as
@@ -84,7 +84,7 @@ export function describeDisk(disk: RecoveredDiskSummary): string {
   const lost = records.filter(({ kind }) => kind === 'lost-acceptance').length;
   const damages = [
     ...(lost > 0
-      ? [`the ${lost === 1 ? 'command' : 'commands'} of ${formatCount(lost, 'acceptance')}`]
+      ? [`the ${lost === 1 ? 'command' : 'commands'} of ${pluralize(lost, 'acceptance')}`]
       : []),
     ...(snapshot === null || snapshot.header.slot < compactedTo ? ['its snapshot'] : []),
   ];

@@ -8,7 +8,7 @@ import type { Scenario } from '../../../../lab/scenario/scenario.ts';
 import { clusterSize } from '../../../../lab/scenario/size.ts';
 import { faultDescriptorOf } from '../../testing/fault-descriptors.ts';
 import { joinWithAnd, replicaName } from './names.ts';
-import { formatCount } from '../../../../lab/narrative/names.ts';
+import { pluralize } from '../../../../base/numbers.ts';
 import { describeTriggerTime } from '../../../../lab/narrative/descriptions.ts';
 import { describeFaultEffect, describeFaultDuration } from './descriptions.ts';
 
@@ -102,7 +102,7 @@ function finishMessageCount(narrator: FaultNarrator, index: number, fault: Fault
   const count = isPartition
     ? narrator.partitionLosses - before.partitionLosses
     : narrator.linkFaultHits - before.linkFaultHits;
-  return ` (${formatCount(count, 'message')} ${isPartition ? 'lost' : 'affected'})`;
+  return ` (${pluralize(count, 'message')} ${isPartition ? 'lost' : 'affected'})`;
 }
 
 function describeEnd(narrator: FaultNarrator, index: number, fault: Fault, replica: number | null) {

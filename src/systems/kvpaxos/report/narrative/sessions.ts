@@ -1,6 +1,6 @@
 // Describes the sessions that replicas remove, and the snapshots that they install.
 
-import { formatCount } from '../../../../lab/narrative/names.ts';
+import { pluralize } from '../../../../base/numbers.ts';
 import { replicaName } from './names.ts';
 import type { ReplicaEntry } from './traces.ts';
 
@@ -18,7 +18,7 @@ export function describeSessionRemovals(seen: Set<string>, entry: ReplicaEntry):
     if (effect.kind !== 'apply') continue;
     for (const [removal, verb] of REMOVALS) {
       const count = marks.filter((mark) => mark === removal).length;
-      const text = `${verb} ${formatCount(count, 'session')} at slot ${String(effect.slot)}`;
+      const text = `${verb} ${pluralize(count, 'session')} at slot ${String(effect.slot)}`;
       if (count === 0 || seen.has(text)) continue;
       seen.add(text);
       lines.push(`${replicaName(entry.replica)} ${text}`);
@@ -34,6 +34,6 @@ export function describeSnapshotContents({ effects }: ReplicaEntry): string | nu
   if (chunks === undefined) return null;
   const sessions = chunks.reduce((sum, chunk) => sum + chunk.sessions.length, 0);
   const keys = new Map(chunks.flatMap(({ entries }) => entries)).size;
-  const [keysText, sessionsText] = [formatCount(keys, 'key'), formatCount(sessions, 'session')];
+  const [keysText, sessionsText] = [pluralize(keys, 'key'), pluralize(sessions, 'session')];
   return `${keys === 0 ? 'no keys' : keysText} and ${sessions === 0 ? 'no sessions' : sessionsText}`;
 }

@@ -1,6 +1,7 @@
 // Builds each replica's timeline: the periods in which it was leader, down or paused, and its
 // notable events.
 
+import { pluralize } from '../../../../base/numbers.ts';
 import type { RunFailure, TraceEntry } from '../../../../lab/run/outcome.ts';
 import type { Fault } from '../../../../lab/faults/fault.ts';
 import { formatBallot } from '../../protocol/ballot.ts';
@@ -12,7 +13,7 @@ import type { DiskTracker } from './disk-events.ts';
 import { newDiskTracker, onDiskEffect, onSync } from './disk-events.ts';
 import type { EventKind, EventView, PeriodView } from '../../../../report/view/run-view.ts';
 import { showMessage } from './message-descriptions.ts';
-import { count, escapeInvisible } from '../../../../report/view/format.ts';
+import { escapeInvisible } from '../../../../report/view/format.ts';
 import { showCommand } from './format.ts';
 
 type ReplicaEntry = Extract<TraceEntry, { readonly kind: 'replica' }>;
@@ -94,7 +95,7 @@ function onStart(timeline: Timeline, lane: string, atMs: number, disk: Recovered
   }
   const snapshot =
     disk.snapshot === null ? '' : ` and a snapshot below #${String(disk.snapshot.header.slot)}`;
-  const contents = `${count(disk.records.length, 'record')}${snapshot}`;
+  const contents = `${pluralize(disk.records.length, 'record')}${snapshot}`;
   const sentence = `${lane} restarts ${describeDisk(disk)}; the disk contained ${contents}`;
   addEvent(timeline, lane, 'restart', atMs, 'restart', sentence);
 }

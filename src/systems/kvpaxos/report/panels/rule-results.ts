@@ -1,12 +1,13 @@
 // Formats the results of a mutated rule and the correct rule for side-by-side comparison.
 
+import { pluralize } from '../../../../base/numbers.ts';
 import type { RuleDifference } from '../../testing/observed-run.ts';
 import type { Ballot } from '../../protocol/ballot.ts';
 import { formatBallot } from '../../protocol/ballot.ts';
 import type { Command } from '../../protocol/command.ts';
 import { voterName } from '../narrative/names.ts';
 import type { RuleDifferenceView } from '../../../../report/view/step-log.ts';
-import { count, escapeInvisible } from '../../../../report/view/format.ts';
+import { escapeInvisible } from '../../../../report/view/format.ts';
 import { showCommand } from './format.ts';
 
 const COMMANDS = ['noop', 'register', 'request', 'configure'];
@@ -25,7 +26,7 @@ export function formatRuleResult(result: unknown): string {
   if (typeof result === 'number') return String(Math.round(result * 10) / 10);
   if (typeof result === 'string') return escapeInvisible(result);
   if (Array.isArray(result))
-    return result.length === 0 ? 'nothing' : count(result.length, 'entry', 'entries');
+    return result.length === 0 ? 'nothing' : pluralize(result.length, 'entry', 'entries');
   if (typeof result !== 'object' || result === null) return 'nothing';
   if (isCommand(result)) return showCommand(result);
   if ('client' in result && 'request' in result) {

@@ -1,5 +1,6 @@
 // Formats the state of a client session as table rows, using the same row paths as replica state.
 
+import { formatMs } from '../../../../base/numbers.ts';
 import type { RequestState, ObservedSession, SessionState } from '../../testing/observed-run.ts';
 import { replicaName, requestName } from '../narrative/names.ts';
 import type { Rows } from './state-rows.ts';
@@ -15,8 +16,6 @@ export interface ClientActivity {
   /** The number of clients in the scenario. Any additional clients are liveness probes. */
   readonly clients: number;
 }
-
-const formatMs = (atMs: number): string => `${String(Math.round(atMs * 10) / 10)} ms`;
 
 function describeRequestStatus({ sentTo, waits }: RequestState, attempts: number): string {
   if (sentTo === null) return 'waiting for session registration';

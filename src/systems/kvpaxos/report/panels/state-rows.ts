@@ -3,12 +3,13 @@
 // recovered from disk.
 
 import { isDeepStrictEqual } from 'node:util';
+import { formatMs, pluralize } from '../../../../base/numbers.ts';
 import type { DurableState, ObservedReplica, ReplicaState } from '../../testing/observed-run.ts';
 import { describeConfiguration } from '../narrative/cluster-descriptions.ts';
 import { joinWithAnd, replicaName, voterName } from '../narrative/names.ts';
 import { formatBallot } from '../../protocol/ballot.ts';
 import { describeDiskWrite, showEffect } from './step-descriptions.ts';
-import { count, showKey, showValue } from '../../../../report/view/format.ts';
+import { showKey, showValue } from '../../../../report/view/format.ts';
 import { showCommand, showBareResult } from './format.ts';
 
 /** The displayed value of each row, keyed by its path. */
@@ -21,7 +22,6 @@ const TEXT_MAX = 120;
  */
 const NO_OPERATIONS = new Map<string, never>();
 const formatSlot = (number: number): string => `#${String(number)}`;
-const formatMs = (number: number): string => `${String(Math.round(number * 10) / 10)} ms`;
 const formatVoters = (replicas: readonly number[]): string => joinWithAnd(replicas.map(voterName));
 
 /** Adds a row. `group` must be listed in `GROUPS`, which sets the display order. */
@@ -97,23 +97,27 @@ function addLogRows(addRow: AddRow, state: ReplicaState): void {
   addRow('Log', 'executed below', formatSlot(state.nextToApply));
   if (state.snapshotUnderWay !== null) {
     const { slot: at, sessions, configuration } = state.snapshotUnderWay;
-    const description = `${count(sessions, 'session')}, configuration ${String(configuration)}`;
+    const description = `${pluralize(sessions, 'session')}, configuration ${String(configuration)}`;
     addRow('Log', 'taking snapshot', `below ${formatSlot(at)}, with ${description}`);
   }
   if (state.snapshotArriving !== null) {
     const { slot: at, parts } = state.snapshotArriving;
-    addRow('Log', 'receiving snapshot', `below ${formatSlot(at)}, ${count(parts, 'chunk')} so far`);
+    addRow(
+      'Log',
+      'receiving snapshot',
+      `below ${formatSlot(at)}, ${pluralize(parts, 'chunk')} so far`,
+    );
   }
 }
 
 function addStoreRows(addRow: AddRow, state: ReplicaState): void {
   const { storeSize } = state;
-  addRow('Log', 'store holds', storeSize === 0 ? 'nothing' : count(storeSize, 'key'));
+  addRow('Log', 'store holds', storeSize === 0 ? 'nothing' : pluralize(storeSize, 'key'));
   for (const [key, value] of state.store) {
     addRow('Store', showKey(key, TEXT_MAX), showValue(value, TEXT_MAX));
   }
   const more = storeSize - state.store.length;
-  if (more > 0) addRow('Store', 'more', count(more, 'key'));
+  if (more > 0) addRow('Store', 'more', pluralize(more, 'key'));
   for (const [name, { last, results }] of state.sessions) {
     const cachedResults = results.map(([sequence, result]) => {
       const shown = showBareResult(result, 18);
@@ -128,7 +132,7 @@ function addStoreRows(addRow: AddRow, state: ReplicaState): void {
     );
   }
   const others = state.sessionCount - state.sessions.length;
-  if (others > 0) addRow('Sessions', 'more', count(others, 'session'));
+  if (others > 0) addRow('Sessions', 'more', pluralize(others, 'session'));
 }
 
 /**

@@ -1,5 +1,6 @@
 // Describes a trace step: the input that a replica or client received, and the effects it produced.
 
+import { pluralize } from '../../../../base/numbers.ts';
 import { unreachable } from '../../../../base/assert.ts';
 import type { TraceEntry } from '../../../../lab/run/outcome.ts';
 import type { KvOperation, KvResult } from '../../kv/operation.ts';
@@ -10,12 +11,7 @@ import { formatMessageSubject } from '../../protocol/message-descriptors.ts';
 import { formatBallot } from '../../protocol/ballot.ts';
 import type { Message } from '../../protocol/message.ts';
 import { showMessage } from './message-descriptions.ts';
-import {
-  count,
-  FULL_TEXT_MAX,
-  LABEL_TEXT_MAX,
-  escapeInvisible,
-} from '../../../../report/view/format.ts';
+import { FULL_TEXT_MAX, LABEL_TEXT_MAX, escapeInvisible } from '../../../../report/view/format.ts';
 import { showCommand, showFault, showOperation, showResult } from './format.ts';
 
 type ReplicaEntry = Extract<TraceEntry, { readonly kind: 'replica' }>;
@@ -156,7 +152,7 @@ function describeReplicaStep({ replica, input }: ReplicaEntry): StepDescription 
     case 'timer':
       return { sentence: `the ${input.timer} timer of ${name} fires`, detail: '' };
     case 'durable': {
-      const records = count(input.upTo, 'record');
+      const records = pluralize(input.upTo, 'record');
       return { sentence: `the disk of ${name} has synced ${records} since startup`, detail: '' };
     }
     case 'snapshot-durable':

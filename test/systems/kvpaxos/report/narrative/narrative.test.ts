@@ -145,7 +145,7 @@ describe('narrateRun', () => {
       "kvpaxos:local-reads on sim: 3 replicas, 2 clients, 3 operations and 1 fault; no random network noise.
              24 ms  r0 becomes leader with ballot 1.0
         300–344 ms  c0: put x = "1" → r0 returns: ok
-            400 ms  the leader, r0, is isolated from r1 and r2, for 1500 ms
+            400 ms  the leader, r0, is isolated from r1 and r2, for 1.5 s
             624 ms  r2 becomes leader with ballot 2.2
         630–684 ms  c1: put x = "2" → r2 returns: ok
         694–704 ms  c0: get x → r0 returns: x is "1"
@@ -166,7 +166,7 @@ describe('narrateRun', () => {
       `
       "kvpaxos:local-reads on sim: 3 replicas, 2 clients, 3 operations and 1 fault; no random network noise.
         300–344 ms  c0: put x = "1" → ok
-            400 ms  the leader is isolated from the other replicas, for 1500 ms
+            400 ms  the leader is isolated from the other replicas, for 1.5 s
         630–684 ms  c1: put x = "2" → ok
         694–704 ms  c0: get x → x is "1"
       Verdict: violation (stale-read). c0 wrote x = "1" and got a response at 344 ms. c1 then wrote x = "2" and got a response at 684 ms. c0 then read x and got "1". Expected "2" or a newer value.
@@ -207,7 +207,7 @@ describe('narrateRun', () => {
       `
       "kvpaxos:minority-quorum on sim: 3 replicas, 2 clients, 4 operations and 2 faults; no random network noise.
          24 ms  r0 becomes leader with ballot 1.0
-         90 ms  the leader, r0, is isolated from r1 and r2, for 3000 ms
+         90 ms  the leader, r0, is isolated from r1 and r2, for 3 s
         100 ms  c0 invokes put x = "a" at r0
         107 ms  r0 decides slot 1: a session for c0
         119 ms  r0 decides slot 2: put x = "a" from c0
@@ -232,7 +232,7 @@ describe('narrateRun', () => {
               100 ms  c0 invokes put x = "a" at r0
               110 ms  the third disk sync of r1 takes 50 ms longer
               115 ms  the leader, r0, crashes, for 300 ms
-              120 ms  r1 is paused, for 1100 ms
+              120 ms  r1 is paused, for 1.1 s
               250 ms  c0 retries at r1 (7 attempts until 1002 ms)
               415 ms  r0 restarts from its disk
               589 ms  r0 becomes leader with ballot 2.0
