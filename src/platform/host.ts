@@ -43,3 +43,13 @@ export class BunError extends Error {
 export function assertZeromqWorks(): void {
   if (isBun) throw new BunError('ZeroMQ, which kvpaxos uses,');
 }
+
+export function processExists(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    // EPERM means that the process exists but belongs to another user.
+    return error instanceof Error && 'code' in error && error.code === 'EPERM';
+  }
+}

@@ -5,6 +5,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
+import { processExists } from '../../platform/host.ts';
 import type { Progress } from '../../lab/campaign/campaign.ts';
 import { secondsLeft } from '../../lab/campaign/progress.ts';
 import type { LiveOutput } from '../../schemas/live.ts';
@@ -56,16 +57,6 @@ function processStat(pid: number): { readonly state: string; readonly since: num
     return { state: fields[0] ?? '', since: Number(fields[19]) };
   } catch {
     return null;
-  }
-}
-
-function processExists(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // EPERM means that the process exists but belongs to another user.
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 }
 

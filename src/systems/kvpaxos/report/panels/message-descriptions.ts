@@ -28,7 +28,7 @@ import {
 } from '../../../../report/view/format.ts';
 import { showCommand, showOperation, showBareResult } from './format.ts';
 
-const formatSlot = (number: number): string => `#${String(number)}`;
+export const formatSlot = (number: number): string => `#${String(number)}`;
 const ballotName = (ballot: Ballot): string => `ballot ${formatBallot(ballot)}`;
 
 function formatList(items: readonly string[], emptyText: string): string {

@@ -11,6 +11,7 @@ import { formatBallot } from '../../protocol/ballot.ts';
 import { describeDiskWrite, showEffect } from './step-descriptions.ts';
 import { showKey, showValue } from '../../../../report/view/format.ts';
 import { showCommand, showBareResult } from './format.ts';
+import { formatSlot } from './message-descriptions.ts';
 
 /** The displayed value of each row, keyed by its path. */
 export type Rows = Map<string, string>;
@@ -21,7 +22,6 @@ const TEXT_MAX = 120;
  * need the table, and they never wait for a sync.
  */
 const NO_OPERATIONS = new Map<string, never>();
-const formatSlot = (number: number): string => `#${String(number)}`;
 const formatVoters = (replicas: readonly number[]): string => joinWithAnd(replicas.map(voterName));
 
 /** Adds a row. `group` must be listed in `GROUPS`, which sets the display order. */

@@ -10,7 +10,7 @@ import { joinWithAnd, processName, replicaName, requestName } from '../narrative
 import { formatMessageSubject } from '../../protocol/message-descriptors.ts';
 import { formatBallot } from '../../protocol/ballot.ts';
 import type { Message } from '../../protocol/message.ts';
-import { showMessage } from './message-descriptions.ts';
+import { formatSlot, showMessage } from './message-descriptions.ts';
 import { FULL_TEXT_MAX, LABEL_TEXT_MAX, escapeInvisible } from '../../../../report/view/format.ts';
 import { showCommand, showFault, showOperation, showResult } from './format.ts';
 
@@ -25,7 +25,6 @@ export interface StepDescription {
   readonly detail: string;
 }
 
-const formatSlot = (number: number): string => `#${String(number)}`;
 const messageName = (message: Message): string =>
   `${message.kind} ${formatMessageSubject(message)}`;
 

@@ -9,6 +9,7 @@
 import * as fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import { processExists } from '../../../../platform/host.ts';
 import { CORRECT_DIRECTORY_RULES } from '../../protocol/directory-rules.ts';
 import { FilesError } from './error.ts';
 import { isListening, openHolderSocket, removeSocket } from './holder-socket.ts';
@@ -26,16 +27,6 @@ function readStartTime(pid: number): string {
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
   } catch {
     return '';
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // EPERM means that the process exists but belongs to another user.
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 }
 
@@ -69,7 +60,7 @@ type HolderState = 'dead' | 'alive' | 'elsewhere';
 /** Whether a process with the lock holder's ID and start time exists. */
 function holderProcessExists({ pid, startTime }: Holder): boolean {
   const number = Number(pid);
-  if (!Number.isSafeInteger(number) || number <= 0 || !isAlive(number)) return false;
+  if (!Number.isSafeInteger(number) || number <= 0 || !processExists(number)) return false;
   return startTime === '' || readStartTime(number) === startTime;
 }
 
