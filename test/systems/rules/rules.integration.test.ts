@@ -290,6 +290,8 @@ describe('a workflow step', () => {
       'not sent, because no place operation had succeeded',
       'not sent, because place returned {}, which has no `order.id`',
     ]);
+    // Saved trace hashes cover this JSON.
+    expect(JSON.stringify(history)).not.toContain('isSkipped');
   });
 });
 
