@@ -64,6 +64,7 @@ export function describeRun(
     ...describeNodes(cluster, effects.supervisors),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
     traceHash: null,
+    ...(cluster.nodes.some(({ program }) => program.exitReason !== null) && { hasExited: true }),
     steps: 0,
     virtualMs: driver.history.at(-1)?.time ?? 0,
     faultsBegun: periods.length,

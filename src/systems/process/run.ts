@@ -293,7 +293,5 @@ export async function runScenario(
   const { stall, ...problem } = await judgeRecovery(failed, parts, failedAtMs);
   const outcome = outcomeSoFar();
   const wait = (phases.settling ?? phases.rules) && { waitedMs: Math.round(failedAtMs - healedMs) };
-  const hasExited = cluster.nodes.some(({ program }) => program.exitReason !== null);
-  const failures = [...outcome.failures, ...stall];
-  return { ...outcome, failures, virtualMs, ...wait, ...problem, ...(hasExited && { hasExited }) };
+  return { ...outcome, failures: [...outcome.failures, ...stall], virtualMs, ...wait, ...problem };
 }
