@@ -46,6 +46,12 @@ export const TEMPLATES = {
     description: 'a replicated Node.js server over ZeroMQ, which runs unchanged in the simulator',
     flags: '--findings 1',
   },
+  raft: {
+    file: 'raft.ts',
+    extraFiles: ['raft-server.mjs', 'raft-node.mjs', 'raft-storage.mjs', 'raft-store.mjs'],
+    description: 'a correct Raft key-value store, tested with retries and invariants',
+    flags: '--cases 50',
+  },
   http: {
     file: 'hasty-store.ts',
     extraFiles: ['store-server.mjs'],
