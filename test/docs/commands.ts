@@ -33,6 +33,7 @@ type Group = 'lab' | 'simulator' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
 const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/guides/campaigns.md': ['lab', 'redis'],
   'docs/guides/cluster.md': ['simulator', 'postgres', 'redis', 'faketime'],
+  'docs/guides/consensus.md': ['simulator'],
   'docs/guides/eventual.md': ['simulator'],
   'docs/guides/rules.md': ['simulator'],
   'docs/guides/examples.md#etcd': ['etcd', 'etcd', 'nftables', 'fuse'],
