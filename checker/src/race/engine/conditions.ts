@@ -12,4 +12,6 @@ export interface Conditions {
   readonly tracesSources?: boolean;
   /** Whether the rows of a query without ORDER BY arrive in another order, as they may at any time. */
   readonly rotatesRows?: boolean;
+  /** Whether only the results matter, so that the run takes no snapshots of the data. */
+  readonly skipsSnapshots?: boolean;
 }

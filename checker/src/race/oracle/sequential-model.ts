@@ -320,6 +320,7 @@ export class SequentialModel {
     await this.#comparer.learn(outcomes, () =>
       this.#execute(state, lastCall === READ_DATA ? 0 : pauseMs, {
         delayMs: delaysMs?.pop() ?? 0,
+        skipsSnapshots: lastCall !== READ_DATA,
         // Without services, a sequential call would otherwise take no time.
         clockMode: outcomes[0]?.provenance.ids ? 'normal' : 'running',
       }),

@@ -66,7 +66,7 @@ export class Gate {
     if (this.#isFirstRun) await this.data.loadCatalogs(this.#servers);
     this.#isFirstRun = false;
     await this.rowIds.beginCalls();
-    await this.data.beginCalls();
+    await this.data.beginCalls(this.#conditions.skipsSnapshots);
     this.hasBegunCalls = true;
   }
 

@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
+import { SAMPLES } from '../../../src/race/runner.ts';
 import { runs } from '../../trust/runs.ts';
 import { PASSED, sleep } from './search.ts';
 import { startRedis } from './servers.ts';
@@ -38,6 +39,19 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
       log(n).then(async () => redis.set('user:7', Number(await redis.get('user:7')) + 1));
     expect(await search(op)).toMatch(/`user:7\.value` is \d, expected \d/);
     expect(await search(log, { compareData: true })).toBe(PASSED);
+  });
+
+  it('takes no snapshots for the samples of a wrong result', async () => {
+    const op = async () => (await redis.exists('n')) || redis.set('n', 1);
+    await redis.config('RESETSTAT');
+    expect(await search(op, { replay: `${TWO_CALLS} @ A1 B1 A1:redis.exists=` })).toMatch(
+      /^not linearizable/,
+    );
+    const stats = await redis.info('commandstats');
+    const countOf = (name: string) => Number(new RegExp(`_${name}:calls=(\\d+)`).exec(stats)?.[1]);
+    expect(countOf('flushdb')).toBeGreaterThan(2 * SAMPLES);
+    // Only a snapshot sends GET.
+    expect(countOf('get')).toBeLessThan(SAMPLES);
   });
 
   it('passes a counter of attempts, but not a retry that loses its update', async () => {

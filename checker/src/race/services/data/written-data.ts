@@ -62,6 +62,7 @@ export class WrittenData implements Recording {
   readonly #entries = new Map<string, Entry>();
   #initialRevision = 0;
   #repeats = 0;
+  #skipsSnapshots = false;
 
   constructor(
     directories: readonly DirectorySettings[],
@@ -116,7 +117,9 @@ export class WrittenData implements Recording {
     );
   }
 
-  async beginCalls(): Promise<void> {
+  /** With `skipsSnapshots`, all data counts as empty until the next run. */
+  async beginCalls(skipsSnapshots = false): Promise<void> {
+    this.#skipsSnapshots = skipsSnapshots;
     this.#repeats = this.revision === this.#initialRevision ? 0 : this.#repeats + 1;
     for (const [key, { service, source }] of this.#entries)
       if (source.isTable) this.#entries.set(key, { service, source });
@@ -125,7 +128,7 @@ export class WrittenData implements Recording {
       for (const source of (await store.beginCalls?.()) ?? []) this.#entryOf(service, source);
     this.#initialRevision = this.revision;
     if (!this.isRecording) return;
-    await this.#addWholeServices();
+    if (!skipsSnapshots) await this.#addWholeServices();
     await Promise.all(
       [...this.#entries.values()].map((entry) => (entry.before = this.#read(entry.source, true))),
     );
@@ -251,6 +254,7 @@ export class WrittenData implements Recording {
   }
 
   #read(source: Source, isInitial = false): Promise<Snapshot> {
+    if (this.#skipsSnapshots) return Promise.resolve(EMPTY);
     return this.#attempt(source.name, EMPTY, () => this.#snapshot(source, isInitial));
   }
 
