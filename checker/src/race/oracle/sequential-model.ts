@@ -310,7 +310,14 @@ export class SequentialModel {
   /** Uses up one earlier execution of a sequence. Returns false unless it had the cached results. */
   #takeSample({ outcomes = [], samples }: ModelState): boolean {
     const sample = samples.pop();
-    if (sample && this.#comparer.isAlike(outcomes, sample)) return true;
+    if (sample === undefined) return false;
+    if (this.#comparer.isAlike(outcomes, sample)) return true;
+    // A rare value may not recur. Known variations are left out, because an old counter would seem to fall.
+    const { tolerance } = this.#comparer;
+    const mismatches = this.#comparer
+      .compare(outcomes, sample, 'learn')
+      .mismatches.filter((each) => !tolerance.mayExcuse(each));
+    tolerance.learn({ pairs: mismatches.filter(({ kind }) => kind === 'value'), mismatches });
     samples.length = 0;
     return false;
   }
