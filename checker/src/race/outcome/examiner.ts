@@ -395,6 +395,7 @@ export class Examiner {
         shrinkArguments: (calls, index) => this.#cases.shrinkArguments(calls, index),
         randomSchedule: (seed) => runner.randomSchedule(seed),
         isBrief: this.#hasFailed && isPair(original),
+        reusesRuns: runner.services !== null && !original.run.isConcurrent,
         isSpent: this.#startShrinkBudget(original),
         onLimit: () => this.#caveats.add('shrinking'),
       },

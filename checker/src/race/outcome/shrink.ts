@@ -5,14 +5,21 @@
 
 import { minimize } from '../../index.ts';
 import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
+import { keyOf } from '../oracle/sequential-model.ts';
 import type { Plan, PlannedCall } from '../engine/plan.ts';
-import { FINAL_CLIENT, clientsOf, clientLetter, isSetup } from '../engine/plan.ts';
+import {
+  FINAL_CLIENT,
+  clientsOf,
+  clientLetter,
+  createReplaySchedule,
+  isSetup,
+} from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
-import type { Schedule, Step } from '../engine/pending-event.ts';
+import type { Choice, PendingEvent, Schedule, Step } from '../engine/pending-event.ts';
 import { renameReferences, withoutOrphans } from '../engine/workflow.ts';
 
 export interface ShrinkContext {
-  attempt(plan: Plan, schedule?: Schedule): Promise<CheckedRun>;
+  attempt(plan: Plan, schedule: Schedule): Promise<CheckedRun>;
   /**
    * Yields variants of `calls` in which the call at `index` has simpler arguments, simplest first.
    */
@@ -24,6 +31,8 @@ export interface ShrinkContext {
   randomSchedule(seed: number): Schedule;
   /** Whether to skip the steps that take many runs and rarely improve a planned case. */
   readonly isBrief: boolean;
+  /** Whether an earlier run stands for a candidate with the same calls and the same choices of `next`. */
+  readonly reusesRuns: boolean;
   /** Returns whether the budget for runs with real I/O is spent, after this many scheduling steps. */
   isSpent(steps: number): boolean;
   /** Is called if shrinking stops at a limit. */
@@ -90,9 +99,31 @@ export const turnsOf = ({ order }: Plan): Step[] =>
       ownerOf(step) !== ownerOf(order[index - 1]) || step.mishap !== null || step.lateMs > 0,
   );
 
+interface Decision {
+  readonly ready: readonly PendingEvent[];
+  readonly nowMs: number;
+  readonly choice: Choice;
+}
+
+interface RecordedRun extends CheckedRun {
+  readonly callsKey: string;
+  readonly decisions: readonly Decision[];
+}
+
+/** Returns whether a fresh schedule would make all these decisions too. */
+function wouldRepeat(schedule: Schedule, decisions: readonly Decision[]): boolean {
+  return decisions.every(({ ready, nowMs, choice }) => {
+    const { turn, lateMs = 0, mishap = null } = schedule.next(ready, nowMs);
+    return (
+      turn === choice.turn && lateMs === (choice.lateMs ?? 0) && mishap === (choice.mishap ?? null)
+    );
+  });
+}
+
 class Shrinker {
   best: FailedRun;
   #steps = 0;
+  readonly #recorded: RecordedRun[] = [];
   readonly #context: ShrinkContext;
 
   constructor(context: ShrinkContext, original: FailedRun) {
@@ -154,7 +185,7 @@ class Shrinker {
       const plan = this.#planWithCalls(allCalls.filter((call) => call !== removedCall));
       const count = this.best.run.isReal ? REAL_ALTERNATIVE_SCHEDULES : ALTERNATIVE_SCHEDULES;
       for (let seed = 0; seed < count; seed++) {
-        if (await this.#acceptIfSmaller(plan, this.#context.randomSchedule(seed))) return;
+        if (await this.#acceptIfSmaller(plan, seed)) return;
       }
     }
   }
@@ -272,9 +303,45 @@ class Shrinker {
     return this.#acceptIfSmaller({ ...this.#plan, order }, undefined);
   }
 
-  async #try(plan: Plan, schedule?: Schedule): Promise<CheckedRun> {
-    const attempt = await this.#context.attempt(plan, schedule);
+  #scheduleOf({ order }: Plan, seed?: number): Schedule {
+    return seed === undefined ? createReplaySchedule(order) : this.#context.randomSchedule(seed);
+  }
+
+  /** With a `seed`, a random schedule replaces the order of the plan. */
+  async #try(plan: Plan, seed?: number): Promise<CheckedRun> {
+    // The events of a finished run no longer list the faults from which a random schedule chooses.
+    const drawsFaults = seed !== undefined && this.best.run.faults.size > 0;
+    const attempt =
+      this.#context.reusesRuns && !drawsFaults
+        ? await this.#reuseOrAttempt(plan, seed)
+        : await this.#context.attempt(plan, this.#scheduleOf(plan, seed));
     this.#steps += attempt.run.trace.length;
+    return attempt;
+  }
+
+  /** Many schedules lead to the same run, for example all those of a single call. */
+  async #reuseOrAttempt(plan: Plan, seed?: number): Promise<CheckedRun> {
+    const callsKey = [...plan.calls, ...plan.last].map(({ id, call }) => id + keyOf(call)).join();
+    const known = this.#recorded.find(
+      (each) =>
+        each.callsKey === callsKey && wouldRepeat(this.#scheduleOf(plan, seed), each.decisions),
+    );
+    if (known !== undefined) {
+      // Equal arguments may shrink differently, so the candidate keeps its own calls.
+      const run: Run = { ...known.run, plan: { ...plan, order: known.run.plan.order } };
+      return { run, fault: known.fault };
+    }
+    const schedule = this.#scheduleOf(plan, seed);
+    const decisions: Decision[] = [];
+    const attempt = await this.#context.attempt(plan, {
+      ...schedule,
+      next(ready, nowMs): Choice {
+        const choice = schedule.next(ready, nowMs);
+        decisions.push({ ready, nowMs, choice });
+        return choice;
+      },
+    });
+    this.#recorded.push({ ...attempt, callsKey, decisions });
     return attempt;
   }
 
@@ -282,9 +349,9 @@ class Shrinker {
    * Runs a plan and makes it the new best if it has the same kind of failure and is smaller. With
    * `allowSameSize`, a run of equal size is accepted too.
    */
-  async #acceptIfSmaller(plan: Plan, schedule?: Schedule, allowSameSize = false): Promise<boolean> {
+  async #acceptIfSmaller(plan: Plan, seed?: number, allowSameSize = false): Promise<boolean> {
     if (plan.calls.length === 0 || this.isBudgetExhausted) return false;
-    const { run, fault } = await this.#try(plan, schedule);
+    const { run, fault } = await this.#try(plan, seed);
     if (fault?.kind !== this.best.fault.kind) return false;
     if (run.skippedMs > Math.max(SHORT_SKIP_MS, this.best.run.skippedMs)) return false;
     if (allowSameSize ? sizeOf(run) > this.size : sizeOf(run) >= this.size) return false;
