@@ -45,6 +45,7 @@ export class DiskCalls {
   readonly #countCall: CountCall;
   readonly #namespace = namespaceOf(process.pid);
   readonly #paths = new Map<number, string>();
+  #lastCaller = { pid: 0, isServer: false };
 
   /** `folder` is that of the node's `RealCalls`, and `script` is the path of `call-points.cjs`. */
   constructor(folder: string, script: string) {
@@ -66,14 +67,19 @@ export class DiskCalls {
     return { call, stack: [path ?? '{dir}'] };
   }
 
+  /** linlab and the definition's callbacks use the disk too, but from outside its namespace. */
+  #isServer(pid: number): boolean {
+    if (pid !== this.#lastCaller.pid)
+      this.#lastCaller = { pid, isServer: namespaceOf(pid) === this.#namespace };
+    return this.#lastCaller.isServer;
+  }
+
   /** Call this before sending the response. A stopped caller then runs none of its own code again. */
   observe(request: FuseRequest, response: Buffer): void {
     const site = response.readInt32LE(4) === 0 ? this.#siteOf(request, response) : null;
     if (site === null || !existsSync(join(this.#folder, 'on-disk'))) return;
     try {
-      // linlab and the definition's callbacks use the disk too, but from outside its namespace.
-      if (namespaceOf(request.pid) === this.#namespace)
-        this.#countCall(this.#folder, site, () => stop(request.pid));
+      if (this.#isServer(request.pid)) this.#countCall(this.#folder, site, () => stop(request.pid));
     } catch {
       // The caller is the kernel or has exited, or the fault has been withdrawn.
     }

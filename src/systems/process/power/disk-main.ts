@@ -31,6 +31,8 @@ function mount(path: string): number {
 }
 
 function serve(disk: number, size: number, calls: DiskCalls): void {
+  // Many requests end in an expected error, whose stack would cost more than the request.
+  Error.stackTraceLimit = 0;
   const fileSystem = new MemoryFileSystem(size, createRandom);
   const bytes = Buffer.alloc(REQUEST_BYTES_MAX);
   for (;;) {

@@ -126,8 +126,10 @@ export class MemoryFileSystem {
           ...spare,
         );
       }
-      case OPCODE.release:
       case OPCODE.flush:
+        // The kernel treats this as success, and sends no further flushes.
+        throw new ErrnoError('ENOSYS');
+      case OPCODE.release:
         return EMPTY_BODY;
       case OPCODE.releasedir:
         this.#openDirectories.delete(readUint64(body, 0));

@@ -96,15 +96,16 @@ export function decodeFuseRequest(bytes: Buffer): FuseRequest {
 
 /** Encodes the response to a request. `error` is an errno value, or 0 for success. */
 export function encodeFuseResponse({ unique }: FuseRequest, error: number, body: Buffer): Buffer {
-  const header = Buffer.alloc(RESPONSE_HEADER_BYTES);
-  header.writeUInt32LE(RESPONSE_HEADER_BYTES + body.length, 0);
-  header.writeInt32LE(-error, 4);
-  header.writeBigUInt64LE(unique, 8);
-  return Buffer.concat([header, body]);
+  const response = Buffer.allocUnsafe(RESPONSE_HEADER_BYTES + body.length);
+  response.writeUInt32LE(response.length, 0);
+  response.writeInt32LE(-error, 4);
+  response.writeBigUInt64LE(unique, 8);
+  response.set(body, RESPONSE_HEADER_BYTES);
+  return response;
 }
 
 export function readUint64(bytes: Buffer, offset: number): number {
-  return Number(bytes.readBigUInt64LE(offset));
+  return bytes.readUInt32LE(offset) + bytes.readUInt32LE(offset + 4) * 2 ** 32;
 }
 
 /** Reads the NUL-terminated names that start at `offset`. */
@@ -114,7 +115,7 @@ export function readNames(bytes: Buffer, offset: number): string[] {
 
 /** Packs little-endian unsigned integers: four bytes for a number and eight for a bigint. */
 export function packIntegers(...values: readonly (number | bigint)[]): Buffer {
-  const bytes = Buffer.alloc(values.reduce((sum: number, value) => sum + sizeOf(value), 0));
+  const bytes = Buffer.allocUnsafe(values.reduce((sum: number, value) => sum + sizeOf(value), 0));
   let offset = 0;
   for (const value of values) {
     if (typeof value === 'bigint') bytes.writeBigUInt64LE(value, offset);
