@@ -94,6 +94,10 @@ describe('the package', () => {
     }
   });
 
+  it('has no line of code that Vitest would parse as an inline source map', async () => {
+    await project.run(`grep -rl '^//# sourceMappingURL=data' ${INSTALLED}/dist`, 1);
+  });
+
   it.each(['porcupine-ts', 'bullmq', 'ioredis', 'tsx'])('does not install %s', (name) => {
     expect(existsSync(project.path(`node_modules/${name}`))).toBe(false);
   });

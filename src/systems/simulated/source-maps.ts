@@ -16,8 +16,11 @@ export const recordCompiled = (file: string, map: string | null): void =>
 
 export const isCompiled = (file: string): boolean => sourceMaps.has(file);
 
+/** The line break is separate, because Vitest would take the built line for this file's own map. */
 export const mapComment = (map: string): string =>
-  `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
+  '\n'.concat(
+    `//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`,
+  );
 
 /**
  * Gives a source map to the debugger and the coverage tool, if there are any. Returns the code to run.
