@@ -2,6 +2,7 @@
 
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { joinWithAnd } from '../../lab/faults/describe.ts';
 import { CliError } from '../../runner/errors.ts';
 import type { Template, TemplateName } from '../arguments/templates.ts';
 import { TEMPLATES } from '../arguments/templates.ts';
@@ -67,7 +68,7 @@ function writeTemplate(io: Io, name: TemplateName): void {
   });
   // Published packages do not preserve the executable bit.
   if (name === 'maelstrom') chmodSync(resolve(io.cwd, file), 0o755);
-  print(io, `${files.join(' and ')}: ${description}`);
+  print(io, `${joinWithAnd(files)}: ${description}`);
   const packages = [...new Set(sources.join('\n').match(OTHER_PACKAGE))];
   if (packages.length > 0) print(io, `install first:   npm install ${packages.join(' ')}`);
   print(io, `run the example: ${program} ${subcommand} ./${file} ${flags}`.trimEnd());
