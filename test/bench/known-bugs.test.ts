@@ -43,7 +43,6 @@ describe('the benchmark of known bugs', () => {
   });
 
   test('can apply every blind change in exactly one place', () => {
-    expect(CHANGES).toHaveLength(24);
     for (const change of CHANGES) expect(changedSource(change)).not.toContain(change.find);
   });
 

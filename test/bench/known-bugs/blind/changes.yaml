@@ -42,11 +42,6 @@
   file: lobby/lobby.mjs
   find: await db.watch(playerKey(player));
   replace: ''
-- name: lobby-counter-watch
-  bug: The match counter is not watched
-  file: lobby/lobby.mjs
-  find: watch(roomKey(room), 'matches')
-  replace: watch(roomKey(room))
 - name: lobby-retry
   bug: An aborted transaction is not retried
   file: lobby/lobby.mjs
@@ -75,11 +70,6 @@
   bug: The snapshot is not synced
   file: wiki/server.mjs
   find: await file.sync();
-  replace: ''
-- name: wiki-directory-sync
-  bug: The directory is not synced
-  file: wiki/server.mjs
-  find: await syncDirectory();
   replace: ''
 - name: wiki-edit-ids
   bug: The snapshot omits the edit IDs

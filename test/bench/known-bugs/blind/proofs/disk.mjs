@@ -27,6 +27,7 @@ methods.truncate = async function (length) {
   return truncate.call(this, length);
 };
 methods.appendFile = async function (text) {
-  await appendFile.call(this, CRASH === 'append' ? text.slice(0, 10) : text);
+  // After a power loss, a file can have its new size without its new data.
+  await appendFile.call(this, CRASH === 'append' ? Buffer.alloc(text.length) : text);
   if (CRASH === 'append') process.kill(process.pid, 'SIGKILL');
 };

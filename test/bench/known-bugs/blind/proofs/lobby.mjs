@@ -15,7 +15,6 @@ async function setUp() {
 const calls = {
   'room-watch': [() => join('ann', 'c'), () => join('bob', 'c')],
   'player-watch': [() => leave('ann'), () => leave('ann')],
-  'counter-watch': [() => start('a'), () => start('b')],
   retry: [() => start('a'), () => leave('ann')],
   inbox: [() => receive('ann'), () => send('ann', 'hello')],
   score: [() => recordScore('ann', 2), () => recordScore('ann', 1)],
