@@ -7,6 +7,7 @@
 # symptom   A failure counts as the reported bug only if its message matches this pattern.
 # file      Default: NAME.mjs.
 # unseen    The bug was not used while developing linlab.
+# partial   The fix leaves a real bug, so a failure of the fixed code is no false alarm.
 
 - name: async-lock-57
   bug: A timeout blocks the queue
@@ -284,6 +285,7 @@
   fix: 1.4.2
   kind: store
   symptom: 'lost|stale'
+  partial: true
 
 - name: lowdb-549
   bug: Power loss corrupts the file
@@ -318,6 +320,7 @@
   fix: 3.0.0
   kind: store
   symptom: 'Load Database'
+  partial: true
 
 - name: node-persist-94
   bug: A crash corrupts a file

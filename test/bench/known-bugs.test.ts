@@ -1,10 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { kvModel } from 'linlab/porcupine';
+import { describe, expect, test, vi } from 'vitest';
+import { Refused } from '../../src/systems/process/definition.ts';
 import { CASES, classify, packagesOf, TESTS } from './known-bugs/cases.ts';
-import { changedSource, CHANGES } from './known-bugs/changes.ts';
+import { checkHistory } from './known-bugs/checks.ts';
+import { Client } from './known-bugs/clients.ts';
+import type { Definition, Member } from './known-bugs/deployment.ts';
 import { loop } from './known-bugs/loop.ts';
-import { GENERATED, PAGE, parseResults, renderResults } from './known-bugs/page.ts';
+import { PAGES, renderSummary, withTables } from './known-bugs/page.ts';
+import { merge, readResults, scoreOf } from './known-bugs/results.ts';
+import { changedSource, VARIANTS } from './known-bugs/subjects.ts';
+
+const [found, missed, fails, passes] = [
+  { verdict: 'found' },
+  { verdict: 'missed' },
+  { verdict: 'fails' },
+  { verdict: 'passes' },
+] as const;
+const afterRounds = (count: number) => (): boolean => count-- === 0;
 
 describe('the benchmark of known bugs', () => {
   test.each([
@@ -27,11 +41,40 @@ describe('the benchmark of known bugs', () => {
     expect(packagesOf({ ...bug, fix: 'caller' }, true)).toEqual(packagesOf(bug, false));
   });
 
-  test('has a row for every case on its page, and totals that match the rows', () => {
-    const page = readFileSync(PAGE, 'utf8');
-    const results = parseResults(page);
-    expect([...results.keys()]).toEqual(CASES.map(({ name }) => name));
-    expect(GENERATED.exec(page)?.[0]).toBe(renderResults(results));
+  test('shows the same results in both summaries and in the detail tables', () => {
+    const results = readResults();
+    for (const page of PAGES.map((path) => readFileSync(path, 'utf8'))) {
+      expect(page).toContain(renderSummary(results));
+      expect(page).toBe(withTables(page, results));
+    }
+  });
+
+  test('sums up only the bugs that both tools ran, and counts no partial fix as a false alarm', () => {
+    const summary = renderSummary({
+      'lobby-unchanged': { budget: 5, linlab: passes, loop: fails },
+      'lobby-score': { budget: 5, linlab: missed, loop: found },
+      'lobby-inbox': { budget: 5, linlab: found, loop: { verdict: 'error' } },
+      'wiki-replay': { budget: 5, linlab: found },
+      'lokijs-509': { budget: null, linlab: found, fixed: fails },
+      'nedb-92': { budget: null, linlab: found, fixed: passes },
+    });
+    expect(summary.replaceAll(/ +/g, ' ').split('\n').slice(2)).toEqual([
+      '| Races (10 more not run) | 0 of 1 | 1 of 1 | 0 of 1 / 1 of 1 | Yes |',
+      '| Public crash and network bugs (7 more not run) | 2 of 2 | not run | 0 of 1 / not run | Yes |',
+    ]);
+  });
+
+  test('applies the budget to the first failure, but not to shrinking or to a false alarm', () => {
+    const times = { failureSeconds: 9, seconds: 30 };
+    expect(scoreOf('found', times, 10)).toEqual({ ...found, seconds: 9, shrinkSeconds: 21 });
+    expect(scoreOf('found', times, 8)).toMatchObject(missed);
+    expect(scoreOf('fails', times, 8)).toMatchObject(fails);
+  });
+
+  test('merges the results of a bug only if their budgets are equal', () => {
+    const results = { a: { budget: 5, linlab: found } };
+    expect(merge(results, 'a', { budget: 5, loop: missed })).toHaveProperty('a.linlab');
+    expect(merge(results, 'a', { budget: 6, loop: missed })).not.toHaveProperty('a.linlab');
   });
 
   test('sets no search option, and changes a test only if the fix is in the caller', () => {
@@ -42,8 +85,45 @@ describe('the benchmark of known bugs', () => {
     }
   });
 
-  test('can apply every blind change in exactly one place', () => {
-    for (const change of CHANGES) expect(changedSource(change)).not.toContain(change.find);
+  test('can apply every change in exactly one place', () => {
+    for (const { subject, change } of VARIANTS)
+      if (change) expect(changedSource(subject, change)).toContain(change.replace);
+  });
+
+  test('has a baseline that lets an unknown write take effect, but not a refused one', () => {
+    const put = { kind: 'put', args: { key: 'x', value: '1' }, startMs: 0 };
+    const get = { kind: 'get', args: { key: 'x' }, result: '1', startMs: 2, endMs: 3 };
+    const check = (status: 'unknown' | 'failed'): boolean =>
+      checkHistory({ model: kvModel }, [
+        { ...put, status },
+        { ...get, status: 'acknowledged' },
+      ]);
+    expect(check('unknown')).toBe(true);
+    expect(() => check('failed')).toThrow('not linearizable');
+  });
+
+  test.each([
+    [new Refused(), 'acknowledged'],
+    [new Error(), 'unknown'],
+  ])('has a baseline whose write after %s is %s', async (error, status) => {
+    const perform: Definition['perform'] = vi.fn().mockRejectedValueOnce(error);
+    const servers = [{ isUp: true }, { isUp: true }] as Member[];
+    const client = new Client({ perform } as Definition, { servers, context: null });
+    expect(await client.send({ kind: 'put' })).toMatchObject({ status });
+  });
+
+  test('has a baseline that compares the data of a test with an invariant', async () => {
+    let count = 0;
+    const counter = {
+      reset: () => (count = 0),
+      object: () => ({ add: async () => (count = (await Promise.resolve(count)) + 1) }),
+      calls: { add: [] },
+      invariant: () => true,
+    };
+    await loop(counter, 1, afterRounds(1));
+    await expect(loop({ ...counter, readData: () => count }, 1, afterRounds(1))).rejects.toThrow(
+      'no sequential order',
+    );
   });
 
   test('has a baseline that finds a lost update and accepts an atomic one', async () => {
@@ -54,7 +134,7 @@ describe('the benchmark of known bugs', () => {
       },
       calls: { add: [] },
     });
-    await expect(loop(counter(false), 1, 5)).rejects.toThrow('no sequential order');
-    await expect(loop(counter(true), 1, 5)).resolves.toBeUndefined();
+    await expect(loop(counter(false), 1, afterRounds(5))).rejects.toThrow('no sequential order');
+    await expect(loop(counter(true), 1, afterRounds(5))).resolves.toBeUndefined();
   });
 });

@@ -1,123 +1,94 @@
 /**
- * Runs the tests of publicly reported bugs in npm packages. docs/known-bugs.md describes the method.
+ * Runs linlab and a crude baseline on known bugs. docs/known-bugs.md describes the method and the flags.
  *
- * Usage: npm run bench -- known-bugs [NAME or KIND...] [--seed N] [--runs N] [--no-build] [--check-loop] [--write]
- *        npm run bench -- known-bugs --blind [NAME...] [--cpu SECONDS] [--jobs N] [--only linlab|loop|proof]
+ * Usage: npm run bench -- known-bugs [NAME or KIND...] [--blind] [--cpu SECONDS] [--no-shrink] [--write]
+ *          [--only linlab|loop|proof] [--check-loop] [--seed N] [--runs N] [--no-build]
  */
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { KnownBug, Verdict } from './known-bugs/cases.ts';
-import { CASES, CHECKOUT, classify, isSimulated, packagesOf } from './known-bugs/cases.ts';
-import { measureBlind } from './known-bugs/measure-blind.ts';
-import type { Result } from './known-bugs/page.ts';
-import {
-  GENERATED,
-  NOT_RUN,
-  PAGE,
-  parseResults,
-  renderResults,
-  renderTotals,
-} from './known-bugs/page.ts';
-import { CACHE, installDriver, npm, projectWith } from './known-bugs/projects.ts';
-import { runScript } from './known-bugs/script.ts';
+import { CASES, CHECKOUT, isSimulated } from './known-bugs/cases.ts';
+import type { Options } from './known-bugs/measure.ts';
+import { measurePublic, measureVariant, proveVariant } from './known-bugs/measure.ts';
+import { renderSummary, writeResults } from './known-bugs/page.ts';
+import { CACHE, installDriver, npm } from './known-bugs/projects.ts';
+import type { Mode, Results } from './known-bugs/results.ts';
+import { merge, readResults } from './known-bugs/results.ts';
 import { stopSharedServers } from './known-bugs/services.ts';
+import { VARIANTS } from './known-bugs/subjects.ts';
 
 const { values: flags, positionals: filters } = parseArgs({
   allowPositionals: true,
   options: {
-    seed: { type: 'string', default: '1' },
+    seed: { type: 'string' },
     runs: { type: 'string' },
     'no-build': { type: 'boolean' },
+    'no-shrink': { type: 'boolean' },
     'check-loop': { type: 'boolean' },
     blind: { type: 'boolean' },
     cpu: { type: 'string', default: '60' },
-    jobs: { type: 'string', default: '1' },
     only: { type: 'string' },
     write: { type: 'boolean' },
   },
 });
-const logs = join(CACHE, `logs-${flags.seed}`);
-const env = {
-  SEED: flags.seed,
-  RUNS: flags.runs,
-  RACE_THOROUGH: flags.write ? undefined : process.env['RACE_THOROUGH'],
+const { seed = '1', runs = '300', only } = flags;
+if (only !== undefined && !['linlab', 'loop', 'proof'].includes(only))
+  throw new Error(`--only must be linlab, loop or proof, but is "${only}".`);
+if (!(Number(flags.cpu) > 0))
+  throw new Error(`--cpu must be a positive number of seconds, but is "${flags.cpu}".`);
+if (flags.write && (flags.seed || flags.runs))
+  throw new Error('The page shows seed 1 and 300 runs. Remove --seed and --runs, or --write.');
+
+const modes: Mode[] = [];
+if (!only || only === 'linlab') modes.push('linlab', 'fixed');
+if (!only || only === 'loop') modes.push('loop');
+if (flags['check-loop']) modes.push('fixed-loop');
+
+let results: Results = {};
+const options: Options = {
+  modes,
+  logs: join(CACHE, `logs-${seed}`),
+  budget: Number(flags.cpu),
+  env: {
+    SEED: seed,
+    RUNS: runs,
+    NO_SHRINK: flags['no-shrink'] ? '1' : '',
+    RACE_THOROUGH: flags.write ? undefined : process.env['RACE_THOROUGH'],
+  },
+  onResult(name, result) {
+    results = merge(results, name, result);
+    if (flags.write) writeResults(merge(readResults(), name, result));
+  },
 };
 
-async function run(
-  bug: KnownBug,
-  mode: 'linlab' | 'fixed' | 'loop' | 'fixed-loop',
-): Promise<Verdict> {
-  const isFixed = mode.startsWith('fixed');
-  const cwd = projectWith(packagesOf(bug, isFixed));
-  const start = performance.now();
-  const { outcome } = await runScript({
-    file: bug.kind === 'store' ? 'durability.mjs' : bug.file,
-    argument: bug.file,
-    cwd,
-    env: { ...env, FIXED: isFixed ? '1' : '', LOOP: mode.endsWith('loop') ? '1' : '' },
-    service: bug.kind,
-    log: join(logs, `${bug.name}.${mode}.txt`),
-  });
-  const verdict = classify(outcome, bug.symptom, isFixed);
-  const seconds = ((performance.now() - start) / 1000).toFixed(1);
-  console.log(`${bug.name.padEnd(24)}${mode.padEnd(12)}${verdict.padEnd(15)}${seconds} s`);
-  if (verdict === 'error') process.exitCode = 1;
-  return verdict;
-}
+const tasks = [
+  ...VARIANTS.map((variant) => ({
+    name: variant.name,
+    kinds: [variant.subject.kind, variant.subject.seen ? 'seen' : 'blind'],
+    run: () => (only === 'proof' ? proveVariant : measureVariant)(variant, options),
+  })),
+  ...(flags.blind ? [] : CASES).map((bug) => ({
+    name: bug.name,
+    kinds: ['public', `public-${bug.kind}`, isSimulated(bug) ? 'public-fault' : 'public-race'],
+    run: () => measurePublic(bug, options),
+  })),
+];
+const selected = (filters.length > 0 ? filters : [flags.blind ? 'blind' : '']).flatMap((filter) => {
+  const matches = tasks.filter(
+    ({ name, kinds }) => name.startsWith(filter) || kinds.includes(filter),
+  );
+  if (matches.length === 0) throw new Error(`No bug matches "${filter}". See docs/known-bugs.md.`);
+  return matches;
+});
 
-async function measure(bug: KnownBug): Promise<Result> {
-  const hasFix = bug.fix !== 'none';
-  const linlab = await run(bug, 'linlab');
-  const fixed = hasFix ? await run(bug, 'fixed') : NOT_RUN;
-  const loop = isSimulated(bug) || flags.runs ? NOT_RUN : await run(bug, 'loop');
-  if (flags['check-loop'] && hasFix && loop === 'found') await run(bug, 'fixed-loop');
-  return { linlab, fixed, loop };
-}
-
-const matches = (bug: KnownBug, filter: string): boolean =>
-  bug.kind === filter || bug.name.startsWith(filter);
-
-for (const filter of filters) {
-  if (!flags.blind && !CASES.some((bug) => matches(bug, filter)))
-    throw new Error(`No case matches "${filter}". See examples/known-bugs/cases.yaml.`);
-}
-if (flags.runs && flags.write)
-  throw new Error('The page shows results with default settings. Remove --runs or --write.');
-if (flags.blind && flags.write)
-  throw new Error('The page keeps the first run of the blind benchmark. Remove --write.');
 if (!flags['no-build']) npm(CHECKOUT, 'run', 'build');
-mkdirSync(logs, { recursive: true });
+mkdirSync(options.logs, { recursive: true });
 await installDriver();
-
-async function measureKnown(): Promise<string> {
-  const results = new Map<string, Result>();
-  for (const bug of CASES) {
-    if (filters.length > 0 && !filters.some((filter) => matches(bug, filter))) continue;
-    if (flags.runs && isSimulated(bug)) continue;
-    const result = await measure(bug);
-    results.set(bug.name, result);
-    if (!flags.write) continue;
-    const page = readFileSync(PAGE, 'utf8');
-    const merged = new Map(parseResults(page)).set(bug.name, result);
-    writeFileSync(
-      PAGE,
-      page.replace(GENERATED, () => renderResults(merged)),
-    );
-  }
-  return renderTotals(results);
+if (flags.write) writeResults(readResults());
+try {
+  for (const task of new Set(selected)) await task.run();
+} finally {
+  await stopSharedServers();
 }
-
-const measurement = flags.blind
-  ? measureBlind({
-      filters,
-      logs,
-      env,
-      budget: Number(flags.cpu),
-      jobs: Number(flags.jobs),
-      only: flags.only,
-    })
-  : measureKnown();
-const summary = await measurement.finally(stopSharedServers);
-console.log(`\n${summary}\n\nThe messages of the tests are in ${logs}`);
+console.log(`\n${renderSummary(results)}\n\nThe messages of the tests are in ${options.logs}`);

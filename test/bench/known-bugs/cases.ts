@@ -19,6 +19,7 @@ const caseSchema = z
     symptom: z.string(),
     file: z.string().optional(),
     unseen: z.boolean().default(false),
+    partial: z.boolean().default(false),
   })
   .transform((bug) => ({ ...bug, file: bug.file ?? `${bug.name}.mjs` }));
 

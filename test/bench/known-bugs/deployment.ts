@@ -1,118 +1,163 @@
 // Starts the programs of a definition as plain child processes, for the random-kill loop.
 
+import type { ChildProcess } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
-import { resolve } from 'node:path';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import type { ClusterNode, NodeAddress, Role } from 'linlab';
+import { acceptsConnections, claimPorts, HOST } from '../../../src/platform/ports.ts';
+import type { ProcessDefinition } from '../../../src/systems/process/definition.ts';
+import { LoopError } from './loop.ts';
 
-interface Member {
-  readonly url: string;
-  ready(): Promise<void>;
-  restart(): Promise<void>;
-  stop(): Promise<void>;
+export type Definition = Omit<ProcessDefinition, 'model'> & Partial<ProcessDefinition>;
+type Program = Omit<Role, 'setup'>;
+
+const FAILED_STARTS_MAX = 5;
+const PORTS_MAX = 30;
+/** A worker has no port, so it counts as started after this time. */
+const WORKER_START_MS = 1000;
+
+function launch({ node: program, command }: Program, node: ClusterNode): ChildProcess {
+  if (program === undefined) {
+    const words = typeof command === 'function' ? command(node) : '';
+    if (typeof words === 'string')
+      throw new Error('The baseline needs `command` to return a list.');
+    return spawn(String(words[0]), words.slice(1), { stdio: ['ignore', 'ignore', 'pipe'] });
+  }
+  const { entry, args = [], env } = program;
+  const file = entry instanceof URL ? fileURLToPath(entry) : entry;
+  const words = [file, ...(typeof args === 'function' ? args(node) : args)].map(String);
+  const variables = (typeof env === 'function' ? env(node) : env) as NodeJS.ProcessEnv;
+  return spawn(process.execPath, words, { env: variables, stdio: ['ignore', 'ignore', 'pipe'] });
 }
 
-type Roles = Record<string, Member[]>;
+/** A program that exits starts again. An uncaught exception or a restart loop is an uncaught `LoopError`. */
+export class Member {
+  readonly program: Program;
+  readonly node: ClusterNode;
+  /** A paused process counts as up. */
+  isUp = false;
+  #child: ChildProcess | null = null;
+  #failedStarts = 0;
 
-interface Program {
-  readonly entry: URL;
-  env(node: { port: number; dir: string; roles: Roles }): NodeJS.ProcessEnv;
+  constructor(program: Program, node: ClusterNode) {
+    [this.program, this.node] = [program, node];
+  }
+
+  #launch(): void {
+    const child = (this.#child = launch(this.program, this.node));
+    const kill = (): boolean => child.kill('SIGKILL');
+    let output = '';
+    process.setMaxListeners(0).on('exit', kill);
+    child.stderr?.on('data', (text) => (output = (output + text).slice(-3000)));
+    child.on('close', () => {
+      process.off('exit', kill);
+      if (this.#child !== child) return;
+      if (this.isUp ? /^Node\.js v\d/m.test(output) : ++this.#failedStarts >= FAILED_STARTS_MAX)
+        throw new LoopError(`A process ${this.isUp ? 'crashed' : 'cannot start'}:\n${output}`);
+      this.isUp = false;
+      this.#launch();
+    });
+    void this.#awaitStart(child);
+  }
+
+  async #awaitStart(child: ChildProcess): Promise<void> {
+    if (this.program.listens === false) await sleep(WORKER_START_MS);
+    else
+      while (this.#child === child && !(await acceptsConnections(this.node.port))) await sleep(50);
+    if (this.#child === child) [this.isUp, this.#failedStarts] = [true, 0];
+  }
+
+  async start(): Promise<void> {
+    this.#launch();
+    while (!this.isUp) await sleep(20);
+  }
+
+  async kill(): Promise<void> {
+    const child = this.#child;
+    [this.#child, this.isUp] = [null, false];
+    if (child?.kill('SIGKILL')) await once(child, 'exit');
+  }
+
+  async pause(ms: number): Promise<void> {
+    this.#child?.kill('SIGSTOP');
+    await sleep(ms);
+    this.#child?.kill('SIGCONT');
+  }
 }
 
-interface Role {
-  /** A role without a program is PostgreSQL. */
-  readonly node?: Program;
-  readonly nodes?: number;
-  readonly listens?: boolean;
-  readonly faults?: readonly string[];
-  setup?(database: { url: string }): Promise<void>;
+async function isReady({ program: { ready }, node }: Member): Promise<boolean> {
+  const signal = AbortSignal.timeout(1000);
+  if (typeof ready === 'string') return (await fetch(node.url + ready, { signal })).ok;
+  return typeof ready !== 'function' || (await ready({ ...node, signal })) !== false;
 }
 
-export interface Topology {
-  readonly node: Program;
-  readonly roles?: Record<string, Role>;
+interface Database {
+  readonly address: NodeAddress;
+  /** The server is shared, so ending the connections to this database stands in for a crash. */
+  disconnect(): Promise<unknown>;
+  close(): Promise<void>;
+}
+
+async function openDatabase(role: Role): Promise<Database> {
+  const url = String(process.env['SERVICE']);
+  const address = { id: 0, url, host: HOST, port: Number(new URL(url).port), ports: {} };
+  const { Pool } = await import('pg');
+  const admin = new Pool({ connectionString: url, max: 1, idleTimeoutMillis: 0 });
+  const disconnect = (): Promise<unknown> =>
+    admin.query(`select pg_terminate_backend(pid) from pg_stat_activity
+      where datname = current_database() and pid <> pg_backend_pid()`);
+  await admin.query('drop schema public cascade; create schema public');
+  await role.setup?.(address);
+  return { address, disconnect, close: () => admin.end() };
 }
 
 export interface Deployment {
-  readonly main: Member;
-  readonly roles: Roles;
-  /** The members that may crash. */
-  readonly targets: readonly Member[];
+  /** The members that serve clients. */
+  readonly servers: readonly Member[];
+  readonly members: readonly Member[];
+  readonly roles: ClusterNode['roles'];
+  readonly database: Database | undefined;
+  readonly context: unknown;
   stop(): Promise<void>;
 }
 
-/** A program that exits by itself causes an uncaught error. */
-async function startProgram(program: Program, roles: Roles, listens = true): Promise<Member> {
-  const probe = createServer();
-  await once(probe.listen(0), 'listening');
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), 'close');
-  const url = `http://127.0.0.1:${port}`;
-  const env = program.env({ port, dir: mkdtempSync(resolve('data-')), roles });
-  const launch = () =>
-    spawn(process.execPath, [fileURLToPath(program.entry)], { env, stdio: 'inherit' }).on(
-      'exit',
-      (code) => {
-        if (code !== null) throw new Error(`${program.entry.href} exited with status ${code}`);
-      },
-    );
-  async function waitUntilHealthy(): Promise<void> {
-    if (!listens) return;
-    while (!(await fetch(`${url}/health`).catch(() => null))) await sleep(200);
+export async function deploy(definition: Definition): Promise<Deployment> {
+  const [claim, directory] = [await claimPorts(PORTS_MAX), mkdtempSync(resolve('data-'))];
+  const freePorts = [...claim.ports];
+  const roles: Record<string, NodeAddress[]> = {};
+  const members: Member[] = [];
+  function add(program: Program): Member[] {
+    const nodes = Array.from({ length: program.nodes ?? 1 }, (_, id): NodeAddress => {
+      const [port, names] = [Number(freePorts[0]), definition.ports ?? ['port']];
+      const ports = Object.fromEntries(names.map((name) => [name, Number(freePorts.shift())]));
+      return { id, host: HOST, port, ports, url: `http://${HOST}:${port}` };
+    });
+    for (const node of nodes) {
+      const dir = mkdtempSync(join(directory, 'node-'));
+      members.push(new Member(program, { ...node, dir, nodes, roles }));
+    }
+    return members.slice(-nodes.length);
   }
-  let child = launch();
-  const kill = () => child.kill('SIGKILL');
-  const end = async () => kill() && once(child, 'exit');
-  process.on('exit', kill);
-  let ready = waitUntilHealthy();
-  await ready;
-  return {
-    url,
-    ready: () => ready,
-    restart: () =>
-      (ready = end().then(() => {
-        child = launch();
-        return waitUntilHealthy();
-      })),
-    async stop() {
-      await end();
-      process.off('exit', kill);
-    },
-  };
-}
-
-/** The server is shared, so a restart only ends the connections to this database. */
-async function openDatabase(role: Role): Promise<Member> {
-  const url = String(process.env['SERVICE']);
-  const { Pool } = await import('pg');
-  const admin = new Pool({ connectionString: url, max: 1 });
-  async function restart(): Promise<void> {
-    await admin.query(`select pg_terminate_backend(pid) from pg_stat_activity
-      where datname = current_database() and pid <> pg_backend_pid()`);
+  let database: Database | undefined;
+  for (const [name, role] of Object.entries(definition.roles ?? {})) {
+    if (role.database) roles[name] = [(database = await openDatabase(role)).address];
+    else roles[name] = add(role).map(({ node }) => node);
   }
-  await restart();
-  await admin.query('drop schema public cascade; create schema public');
-  await role.setup?.({ url });
-  return { url, ready: async () => {}, restart, stop: () => admin.end() };
-}
-
-export async function deploy(topology: Topology): Promise<Deployment> {
-  const roles: Roles = {};
-  const targets: Member[] = [];
-  for (const [name, role] of Object.entries(topology.roles ?? {})) {
-    const start = () =>
-      role.node ? startProgram(role.node, roles, role.listens) : openDatabase(role);
-    const members = await Promise.all(Array.from({ length: role.nodes ?? 1 }, start));
-    roles[name] = members;
-    if (role.faults?.includes('crash') ?? true) targets.push(...members);
-  }
-  const main = await startProgram(topology.node, roles);
+  const servers = add(definition);
+  await Promise.all(members.map((member) => member.start()));
+  for (const member of members)
+    while (!(await isReady(member).catch(() => false))) await sleep(100);
+  const targets = servers.map(({ node }) => ({ ...node, signal: new AbortController().signal }));
+  const context = await definition.setup?.(targets);
   async function stop(): Promise<void> {
-    await Promise.all([main, ...Object.values(roles).flat()].map((member) => member.stop()));
+    await definition.teardown?.(context, targets);
+    await Promise.all(members.map((member) => member.kill()));
+    await Promise.all([database?.close(), claim.release()]);
+    rmSync(directory, { recursive: true });
   }
-  return { main, roles, targets: [main, ...targets], stop };
+  return { servers, members, roles, database, context, stop };
 }

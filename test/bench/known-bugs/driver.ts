@@ -1,66 +1,122 @@
-// The tests get this module for every import from linlab. It sets the seed, replaces the search with a
-// loop if LOOP is set, and sends the outcome to the parent process.
+// The tests get this module for every import from linlab. It sets the seed and the limits, replaces the
+// search with the baseline if LOOP is set, and reports to the parent process.
 
 import { race as realRace } from 'linlab/porcupine/race';
 import * as linlab from 'linlab';
-import type { Outcome } from './cases.ts';
-import type { KillTest } from './kill-loop.ts';
-import { builders, killLoop } from './kill-loop.ts';
+import type { Definition } from './deployment.ts';
+import { killLoop } from './kill-loop.ts';
 import type { LoopTest } from './loop.ts';
 import { loop, LoopError } from './loop.ts';
+import type { Message } from './script.ts';
+import { dataReader } from './stored-data.ts';
 
 export * from 'linlab';
-export { kvModel, models } from 'linlab/porcupine';
+export { checkOperations, kvModel, models } from 'linlab/porcupine';
 
-const seed = Number(process.env['SEED']);
-const budget = process.env['RUNS'] ? { runs: Number(process.env['RUNS']) } : {};
+const { SEED, RUNS, LOOP, NO_SHRINK, NO_BUDGET, OVERRIDES = '{}', SERVICE = '' } = process.env;
+const seed = Number(SEED);
 
-const baseline = process.env['LOOP'];
-
-export const { defineSystem, fresh, resultOf } = baseline ? builders : linlab;
-
-// The parent sends `stop` when the CPU budget is spent, and `exit` once it has measured the CPU time.
 const stop = new AbortController();
 const { signal } = stop;
-process.on('message', (message) => (message === 'exit' ? process.exit() : stop.abort()));
+let hasFailure = false;
+
+// The parent repeats `stop` once the CPU budget is spent, and sends `exit` after the outcome.
+process.on('message', (message) => {
+  if (message === 'exit') process.exit();
+  if (!hasFailure) stop.abort();
+});
+for (const event of ['disconnect', 'SIGINT', 'SIGTERM']) process.on(event, () => process.exit(1));
 process.channel?.unref();
 
+function send(message: Message): void {
+  hasFailure = message === 'failure';
+  process.send?.(message);
+}
+
 function finish(error: Error | null): Promise<never> {
-  const outcome: Outcome = error && { name: error.name, message: error.message };
   process.channel?.ref();
-  return new Promise(() => process.send?.({ outcome }));
+  send({ outcome: error && { name: error.name, message: error.message } });
+  return new Promise(() => {});
 }
 
 const report = (test: Promise<unknown>): Promise<never> => test.then(() => finish(null), finish);
 
-function reportLoop(rounds: Promise<void>): Promise<never> {
-  process.on('uncaughtException', (error) => void finish(new LoopError(String(error))));
-  return report(rounds);
-}
-
-async function redisReader(): Promise<() => Promise<unknown>> {
-  const { Redis } = await import('ioredis');
-  const redis = new Redis(String(process.env['SERVICE']));
-  const read = async (key: string) => [key, (await redis.dumpBuffer(key)).toString('latin1')];
-  return async () => Promise.all((await redis.keys('*')).toSorted().map(read));
-}
-
 type RaceTest = LoopTest & Parameters<typeof realRace>[0];
 
+/** `race` has no callbacks and no signal, so this reads its progress lines and ends it through `reset`. */
+function raceToFirstFinding(test: RaceTest): Promise<unknown> {
+  let isFound = false;
+  const write = process.stderr.write.bind(process.stderr);
+  process.stderr.write = (text: string) => {
+    const line = (!isFound && /^race(?: ".*?")?: (.*)/.exec(text)?.[1]) || '';
+    if (line.startsWith('checking a possible failure:')) send('failure');
+    if (/^[\d of]+ runs after/.test(line)) send('refuted');
+    if (line.startsWith('found:')) isFound = hasFailure = true;
+    return write(text);
+  };
+  signal.addEventListener('abort', () => void finish(null));
+  function reset(): unknown {
+    if (isFound) throw new Error('The benchmark stops at the first finding.');
+    return test.reset?.();
+  }
+  return realRace({ ...test, ...(test.reset && { reset }), runs: Number(RUNS), seed, keep: false });
+}
+
 async function loopUntilStopped(test: RaceTest): Promise<void> {
-  const data = test.compareData ? { readData: await redisReader() } : {};
-  for (let batch = 0; !signal.aborted; batch++)
-    await loop({ ...test, ...data, signal }, seed + batch);
+  process.on('uncaughtException', (error) => void finish(new LoopError(String(error))));
+  const data = test.compareData ? { readData: await dataReader(SERVICE) } : {};
+  await loop({ ...test, ...data }, seed, () => signal.aborted);
 }
 
-export function race(test: RaceTest): Promise<never> {
-  if (!baseline) return report(realRace({ ...test, ...budget, seed, keep: false }));
-  return reportLoop(baseline === 'until-stopped' ? loopUntilStopped(test) : loop(test, seed));
+export const race = (test: RaceTest): Promise<never> =>
+  report(LOOP ? loopUntilStopped(test) : raceToFirstFinding(test));
+
+let definition: Definition;
+
+export function defineSystem(fields: object): linlab.SystemUnderTest {
+  const all = { ...fields, ...JSON.parse(OVERRIDES) };
+  const system = linlab.defineSystem(all);
+  definition = { ...all, operations: system.operations };
+  return system;
 }
 
-export function testSystem(system: linlab.SystemUnderTest & KillTest): Promise<never> {
-  if (baseline) return reportLoop(killLoop(system, signal));
-  // A stopped campaign must give the verdict on its cases so far, and not an AbortError.
-  signal.throwIfAborted = () => {};
-  return report(linlab.testSystem(system, { seed, signal }));
+/** Runs the campaign of `testSystem` without a limit on cases. */
+async function searchUntilStopped(
+  system: linlab.SystemUnderTest,
+  { host, guarantees, faults, strategies }: linlab.TestOptions,
+): Promise<void> {
+  let violation: Error | undefined;
+  // One violation decides the campaign's verdict, even if it does not recur.
+  function onViolation(message: string): void {
+    if (violation) return;
+    violation = new linlab.ViolationError(message, null, null, null);
+    if (NO_SHRINK || signal.aborted) void finish(violation);
+    else send('failure');
+  }
+  const result = await linlab.runCampaign({
+    ...{ system, host, guarantees, seed, signal, casesMax: null, findingsMax: 1 },
+    limits: { ...(faults && { faults }), ...(strategies && { strategies }) },
+    onFailure: (index, explanation) => onViolation(`Case ${index}: ${explanation}`),
+    // Real processes do not call `onFailure`, but report progress before they repeat a failure.
+    onProgress({ verdicts, cases }) {
+      if (verdicts.violation > 0) onViolation(`A violation occurred within ${cases} cases.`);
+    },
+    onFinding: ({ scenario, record }) =>
+      console.log(record.judgement.explanation, linlab.formatScenario(scenario)),
+    onUnknown: ({ record }) => console.log(`No verdict: ${record.judgement.explanation}`),
+  });
+  console.log(`${result.cases} cases`, result.verdicts);
+  if (violation) throw violation;
+  if (result.verdicts.unknown > 0 || result.vacuous?.length)
+    throw new linlab.InconclusiveError(result);
+}
+
+export function testSystem(
+  system: linlab.SystemUnderTest,
+  options: linlab.TestOptions = {},
+): Promise<never> {
+  if (NO_BUDGET) return report(linlab.testSystem(system, { seed, shrink: !NO_SHRINK }));
+  if (!LOOP) return report(searchUntilStopped(system, options));
+  process.on('uncaughtException', (error) => void finish(error));
+  return report(killLoop(definition, signal));
 }

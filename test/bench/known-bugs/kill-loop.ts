@@ -1,115 +1,129 @@
-// The baseline for campaigns: runs the operations and rules of a definition on real processes, and
-// kills one at random times. It supports the fields that the blind tests use.
+// The baseline for campaigns: runs the operations and checks of a definition on real processes, which
+// it kills and pauses at random. It supports the fields that the subjects use.
 
-import { AssertionError } from 'node:assert';
-import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as fc from 'fast-check';
-import type { Deployment, Topology } from './deployment.ts';
+import { checkHistory, checkRules, watchInvariants } from './checks.ts';
+import { Client, pick, Workload } from './clients.ts';
+import type { Definition, Deployment, Member } from './deployment.ts';
 import { deploy } from './deployment.ts';
 import { LoopError } from './loop.ts';
 
-type Fields = Record<string, unknown>;
-type Argument = fc.Arbitrary<unknown> | ((earlier: readonly Operation[]) => unknown);
+/** Rules are checked only at the end of a round, and a model after each fault. */
+const FAULTS_PER_ROUND = { rules: 6, model: 15 };
 
-interface Operation {
-  readonly kind: string;
-  readonly args: Fields;
-  status: 'acknowledged' | 'unknown';
-  result?: Fields;
+/** The upper limits of the operations between two faults, and of a client's delays. */
+interface Pace {
+  readonly operations: number;
+  readonly delayMs: number;
+  readonly outageDelayMs: number;
 }
 
-export interface KillTest extends Topology {
-  readonly operations: Record<string, Record<string, Argument>>;
-  perform(node: Fields, operation: Fields): Promise<Fields>;
-  readonly retries: number;
-  readonly settleMs?: number;
-  readonly rules: Record<string, (state: Fields) => Promise<void>>;
+/** Clients slow down during an outage, so that it uses little of the budget. */
+const FAST: Pace = { operations: 30, delayMs: 20, outageDelayMs: 300 };
+/** Spreads the background work of a few operations over all faults, in case funds or stock run out. */
+const SLOW: Pace = { operations: 3, delayMs: 1000, outageDelayMs: 2000 };
+
+async function findLeader(
+  { leader }: Definition,
+  { servers, context }: Deployment,
+): Promise<Member | undefined> {
+  const signal = AbortSignal.timeout(1000);
+  return servers[(await leader?.(servers.map(({ node }) => ({ ...node, context, signal })))) ?? -1];
 }
 
-const CLIENTS = 3;
-const OPERATIONS_PER_KILL_MAX = 30;
-const KILLS_PER_ROUND = 5;
+/** Kills or pauses one process, two or all of them, or ends the database's connections. */
+async function injectFault(
+  definition: Definition,
+  deployment: Deployment,
+  leader: Member | undefined,
+): Promise<unknown> {
+  const { failoverMs = 1000, nodesDownMax, faults } = definition;
+  const { members, database } = deployment;
+  if (database && Math.random() < 0.25) return database.disconnect();
+  // Pausing the only process would change nothing.
+  const kind = members.length > 1 && Math.random() < 1 / 3 ? 'pause' : 'crash';
+  const targets = members.filter(
+    ({ program }) => (program.faults ?? faults)?.includes(kind) ?? true,
+  );
+  if (targets.length === 0) return;
+  const first = pick([leader, undefined]) ?? pick(targets);
+  const others = pick([[], [], [], [pick(targets)], kind === 'crash' ? targets : []]);
+  const victims = [...new Set([first, ...others])].slice(0, nodesDownMax);
+  return Promise.all(
+    victims.map(async (victim) => {
+      const ms = members.length > 1 ? Math.random() * 3 * failoverMs : 0;
+      if (kind === 'pause') return victim.pause(ms);
+      await victim.kill();
+      await sleep(pick([0, ms]));
+      await victim.start();
+    }),
+  );
+}
 
-const pick = <T>(items: readonly T[]): T => items[Math.floor(Math.random() * items.length)] as T;
-const acknowledgedIn = (operations: readonly Operation[], kind: string): Operation[] =>
-  operations.filter((operation) => operation.kind === kind && operation.status === 'acknowledged');
-
-/** These replace the functions with which a test builds its definition. */
-export const builders = {
-  defineSystem: (test: KillTest): KillTest => test,
-  fresh: (): Argument => () => randomUUID(),
-  resultOf:
-    (kind: string, field: string): Argument =>
-    (earlier) =>
-      acknowledgedIn(earlier, kind).at(-1)?.result?.[field],
-};
-
-async function sendOne(test: KillTest, { main }: Deployment, operations: Operation[]) {
-  const [kind, generators] = pick(Object.entries(test.operations));
-  const args: Fields = {};
-  for (const [name, generator] of Object.entries(generators)) {
-    args[name] =
-      typeof generator === 'function' ? generator(operations) : fc.sample(generator, 1)[0];
-    if (args[name] === undefined) return;
+/** Counting operations keeps the work between two faults the same on a loaded machine. */
+async function awaitProgress(
+  { progressWithinMs, operations }: Definition,
+  { history }: Workload,
+  pace: Pace,
+): Promise<void> {
+  const [startMs, due] = [performance.now(), Math.random() * pace.operations];
+  const limitMs = 3 * (progressWithinMs ?? 10_000);
+  let hasWritten = false;
+  while (performance.now() - startMs < limitMs) {
+    await sleep(Math.random() * 20);
+    const done = history.filter(
+      ({ status, endMs = 0 }) => status === 'acknowledged' && endMs > startMs,
+    );
+    hasWritten = done.some(({ kind, args }) => !operations.isReadOnly({ kind, ...args }));
+    if (hasWritten && done.length > due) return;
   }
-  const operation: Operation = { kind, args, status: 'unknown' };
-  operations.push(operation);
-  for (let attempt = 0; attempt <= test.retries; attempt++) {
-    try {
-      await main.ready();
-      const node = { url: main.url, signal: AbortSignal.timeout(5000) };
-      operation.result = await test.perform(node, { kind, ...args });
-      operation.status = 'acknowledged';
-      return;
-    } catch {
-      await sleep(100);
+  if (progressWithinMs && !hasWritten)
+    throw new LoopError(`No write succeeded for ${limitMs} ms without a fault.`);
+}
+
+async function runRound(definition: Definition, pace: Pace, signal: AbortSignal): Promise<void> {
+  const [deployment, workload] = [await deploy(definition), new Workload(definition)];
+  const [{ kinds, isReadOnly, draw }, { history }] = [definition.operations, workload];
+  const round = { faults: 0, isOver: false, delayMs: pace.delayMs };
+  // One client only reads, so that the next write is less likely to hide a lost one.
+  const reads = kinds.filter((kind) => isReadOnly(draw(kind, 0, 0)));
+  const clients = [kinds, kinds, kinds, reads].map(async (choices) => {
+    const client = new Client(definition, deployment);
+    while (choices.length > 0 && !round.isOver) {
+      await workload.sendOne(client, choices);
+      await sleep(Math.random() * round.delayMs);
     }
+    client.close();
+  });
+  const watcher = watchInvariants(definition, deployment, () => round.isOver);
+  const faultsMax = FAULTS_PER_ROUND[definition.model ? 'model' : 'rules'];
+  for (; ; round.faults++) {
+    await awaitProgress(definition, workload, pace);
+    if (round.faults === faultsMax || signal.aborted) break;
+    const leader = await findLeader(definition, deployment).catch(() => undefined);
+    round.delayMs = pace.outageDelayMs;
+    // The fault starts first, because the check would let the requests in flight finish.
+    const fault = injectFault(definition, deployment, leader);
+    const isDecided = checkHistory(definition, history);
+    await fault;
+    round.delayMs = pace.delayMs;
+    if (!isDecided) break;
   }
+  round.isOver = true;
+  await Promise.all([...clients, watcher]);
+  const count = history.filter(({ status }) => status === 'acknowledged').length;
+  if (count === 0) throw new Error('The baseline completed no operation.');
+  const note = checkHistory(definition, history) ? '' : ', too hard to check';
+  console.log(
+    `${round.faults} faults, ${count} of ${history.length} operations acknowledged${note}`,
+  );
+  console.log(new Set(history.flatMap(({ error }) => error ?? [])));
+  await checkRules(definition, deployment, history);
+  await deployment.stop();
 }
 
-/** A rule is violated if it keeps failing with one message for three times `settleMs`. */
-async function checkRules(test: KillTest, deployment: Deployment, operations: Operation[]) {
-  const { main, roles } = deployment;
-  const acknowledged = (kind: string) => acknowledgedIn(operations, kind);
-  let last = { message: '', since: 0 };
-  for (;;) {
-    try {
-      for (const rule of Object.values(test.rules))
-        await rule({ operations, acknowledged, nodes: [main], roles });
-      return;
-    } catch (error) {
-      if (String(error) !== last.message) last = { message: String(error), since: Date.now() };
-      if (Date.now() - last.since > 3 * (test.settleMs ?? 1000))
-        throw error instanceof AssertionError ? new LoopError(error.message) : error;
-      await sleep(500);
-    }
-  }
-}
-
-/** Rejects with a `LoopError` if a rule is violated. Each round has a new deployment. */
-export async function killLoop(test: KillTest, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
-    const deployment = await deploy(test);
-    const operations: Operation[] = [];
-    const round = { kills: 0, isOver: false };
-    const clients = Array.from({ length: CLIENTS }, async () => {
-      while (!round.isOver) {
-        await sendOne(test, deployment, operations);
-        await sleep(Math.random() * 20);
-      }
-    });
-    for (; round.kills < KILLS_PER_ROUND && !signal.aborted; round.kills++) {
-      // Counting operations keeps the work between two kills the same on a loaded machine.
-      const due = operations.length + Math.random() * OPERATIONS_PER_KILL_MAX;
-      while (operations.length < due) await sleep(Math.random() * 20);
-      await pick(deployment.targets).restart();
-    }
-    round.isOver = true;
-    await Promise.all(clients);
-    const count = operations.filter(({ status }) => status === 'acknowledged').length;
-    console.log(`${round.kills} kills, ${count} acknowledged operations`);
-    await checkRules(test, deployment, operations);
-    await deployment.stop();
-  }
+/** A violation is a `LoopError`, which may be uncaught. Each round has a new deployment. */
+export async function killLoop(definition: Definition, signal: AbortSignal): Promise<void> {
+  for (let round = 0; !signal.aborted; round++)
+    await runRound(definition, definition.roles && round % 2 === 1 ? SLOW : FAST, signal);
 }

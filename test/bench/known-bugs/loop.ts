@@ -11,15 +11,15 @@ type Call = readonly [method: string, ...args: unknown[]];
 type Steps = readonly (readonly Call[])[];
 
 export interface LoopTest {
-  object(slow: typeof withLatency): Methods | Promise<Methods>;
+  object(slow: typeof withLatency & { instance: number }): Methods | Promise<Methods>;
+  readonly instances?: number;
   readonly calls: Calls;
+  readonly setup?: readonly Call[];
   readonly then?: Calls;
   /** If set, the results are compared even though there is an invariant. */
   readonly reference?: unknown;
   /** Returns the stored data, which is then compared like the result of a last call. */
   readData?(): unknown;
-  /** Ends the loop, in place of the time limit. */
-  readonly signal?: AbortSignal;
   reset?(): unknown;
   close?(object: Methods): unknown;
   invariant?(object: Methods, calls: readonly Completion[]): unknown;
@@ -28,6 +28,9 @@ export interface LoopTest {
 
 interface Completion {
   readonly call: Call;
+  readonly method: string;
+  readonly args: readonly unknown[];
+  readonly status: 'returned' | 'threw';
   readonly result: unknown;
   readonly text: string;
 }
@@ -37,8 +40,7 @@ export class LoopError extends Error {
 }
 
 const READ_DATA: Call = ['readData'];
-const BUDGET_MS = 5000;
-const ROUNDS_MIN = 20;
+const EARLIER_CALLS_MAX = 12;
 const HANG_MS = 15_000;
 /** The time that background workers get to start, and to finish before the invariant is checked. */
 const SETTLE_MS = 50;
@@ -63,9 +65,24 @@ function perform(object: Methods, call: Call): Promise<Completion> {
     const timer = setTimeout(() => reject(new LoopError(`${name} never returns`)), HANG_MS);
     void (async () => object[method]?.(...args))()
       .then(
-        (result) => resolve({ call, result, text: `${name} returns ${JSON.stringify(result)}` }),
+        (result) =>
+          resolve({
+            call,
+            method,
+            args,
+            status: 'returned',
+            result,
+            text: `${name} returns ${JSON.stringify(result)}`,
+          }),
         (error: unknown) =>
-          resolve({ call, result: error, text: `${name} throws ${String(error)}` }),
+          resolve({
+            call,
+            method,
+            args,
+            status: 'threw',
+            result: error,
+            text: `${name} throws ${String(error)}`,
+          }),
       )
       .finally(() => clearTimeout(timer));
   });
@@ -74,20 +91,32 @@ function perform(object: Methods, call: Call): Promise<Completion> {
 /** Returns the calls of each step that were not refused. */
 async function execute(test: LoopTest, steps: Steps): Promise<Completion[][]> {
   await test.reset?.();
-  const object = await test.object(withLatency);
+  const objects: Methods[] = [];
+  for (let instance = 0; instance < (test.instances ?? 1); instance++)
+    objects.push(await test.object(Object.assign(withLatency.bind(null), { instance })));
+  const objectOf = (client: number): Methods => objects[client % objects.length] as Methods;
   if (test.close) await sleep(SETTLE_MS);
   const reader = { readData: () => test.readData?.() };
   const history: Completion[][] = [];
   for (const step of steps) {
-    const completions = await Promise.all(
-      step.map((call) => perform(call === READ_DATA ? reader : object, call)),
+    // The order in which the calls return is the likeliest to explain them, so it is checked first.
+    const completions: Completion[] = [];
+    await Promise.all(
+      step.map(async (call, client) =>
+        completions.push(await perform(call === READ_DATA ? reader : objectOf(client), call)),
+      ),
     );
     history.push(completions.filter(({ result }) => !test.mayRefuse?.(result)));
   }
   if (test.close) await sleep(SETTLE_MS);
-  if ((await test.invariant?.(object, history.flat())) === false)
-    throw new LoopError(`the invariant fails after ${describe(history.flat())}`);
-  await test.close?.(object);
+  const calls = history.flat().filter(({ call }) => call !== READ_DATA);
+  try {
+    if ((await test.invariant?.(objectOf(0), calls)) === false)
+      throw new Error('it returned false');
+  } catch (error) {
+    throw new LoopError(`the invariant fails after ${describe(calls)}: ${String(error)}`);
+  }
+  for (const object of objects) await test.close?.(object);
   return history;
 }
 
@@ -106,11 +135,16 @@ async function checkResults(
   history: Completion[][],
   expected: Map<string, string>,
 ): Promise<void> {
+  const comparesResults = !test.invariant || Boolean(test.reference);
+  if (!comparesResults && !test.readData) return;
+  const compared = (calls: readonly Completion[]): string =>
+    describe(comparesResults ? calls : calls.slice(-1));
+  const sequential = { ...test, invariant: () => true };
   for (const order of orders(history)) {
     const steps = order.map(({ call }) => [call]);
     const key = JSON.stringify(steps);
-    if (!expected.has(key)) expected.set(key, describe((await execute(test, steps)).flat()));
-    if (expected.get(key) === describe(order)) return;
+    if (!expected.has(key)) expected.set(key, compared((await execute(sequential, steps)).flat()));
+    if (expected.get(key) === compared(order)) return;
   }
   throw new LoopError(`no sequential order explains: ${describe(history.flat())}`);
 }
@@ -120,21 +154,27 @@ const anyCall = (calls: Calls): fc.Arbitrary<Call> =>
     ...Object.entries(calls).map(([method, args]) => fc.tuple(fc.constant(method), ...args)),
   );
 
-/** Rejects with a `LoopError` on the first wrong round. Checking results uses none of the time limit. */
-export async function loop(test: LoopTest, seed: number, numRuns = 1000): Promise<void> {
+/** Rejects with a `LoopError` on the first wrong round. */
+export async function loop(test: LoopTest, seed: number, isOver: () => boolean): Promise<void> {
   const call = anyCall(test.calls);
+  // Some races need an empty store, and others need data from many earlier calls.
   const round = fc.tuple(
-    fc.array(call, { maxLength: 1 }),
+    fc.oneof(
+      ...[1, EARLIER_CALLS_MAX].map((maxLength) => fc.array(call, { maxLength, size: 'max' })),
+    ),
     fc.tuple(call, call, call),
-    fc.tuple(anyCall(test.then ?? test.calls)),
+    anyCall(test.then ?? test.calls),
   );
   const expected = new Map<string, string>();
-  let elapsedMs = 0;
-  for (const [index, steps] of fc.sample(round, { seed, numRuns, unbiased: true }).entries()) {
-    if (test.signal?.aborted ?? (index >= ROUNDS_MIN && elapsedMs > BUDGET_MS)) return;
-    const start = performance.now();
-    const history = await execute(test, test.readData ? [...steps, [READ_DATA]] : steps);
-    elapsedMs += performance.now() - start;
-    if (!test.invariant || test.reference) await checkResults(test, history, expected);
+  for (let batch = 0; ; batch++) {
+    for (const [earlier, racing, last] of fc.sample(round, {
+      seed: seed + batch * 1000,
+      unbiased: true,
+    })) {
+      if (isOver()) return;
+      const steps = [...[...(test.setup ?? []), ...earlier].map((each) => [each]), racing, [last]];
+      const history = await execute(test, test.readData ? [...steps, [READ_DATA]] : steps);
+      await checkResults(test, history, expected);
+    }
   }
 }

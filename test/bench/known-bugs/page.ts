@@ -1,27 +1,57 @@
-// Renders the generated part of docs/known-bugs.md, and reads the results back from it.
+// Renders the results as the tables of docs/known-bugs.md and README.md.
 
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KnownBug } from './cases.ts';
+import { stringify } from 'yaml';
+import type { Verdict } from './cases.ts';
 import { CASES, CHECKOUT, isSimulated } from './cases.ts';
+import type { Mode, Result, Results, Score } from './results.ts';
+import { RESULTS } from './results.ts';
+import { VARIANTS } from './subjects.ts';
 
-export const PAGE = join(CHECKOUT, 'docs/known-bugs.md');
-export const GENERATED = /(?<=<!-- results -->\n\n).*(?=\n\n<!-- end -->)/s;
-export const NOT_RUN = 'n/a';
+export const PAGES = ['docs/known-bugs.md', 'README.md'].map((file) => join(CHECKOUT, file));
 
-/** The verdicts of linlab and of the loop on the faulty code, and of linlab on the fixed code. */
-export type Result = Readonly<Record<'linlab' | 'loop' | 'fixed', string>>;
-type Results = ReadonlyMap<string, Result>;
-
-const GROUPS: Readonly<Record<string, (bug: KnownBug) => boolean>> = {
-  'Races in memory': ({ kind }) => kind === 'memory',
-  'Races in a database or files': (bug) => bug.kind !== 'memory' && !isSimulated(bug),
-  'Crashes and network faults': isSimulated,
-  '**All**': () => true,
-  'Of these, unseen (†)': ({ unseen }) => unseen,
+const NOT_RUN = 'not run';
+const TITLES = {
+  consensus: 'Consensus',
+  application: 'Applications',
+  race: 'Races',
+  server: 'Real servers',
 };
 
+/** The part of a bug or of a correct program in the summary. */
+interface Entry {
+  readonly name: string;
+  readonly group: string;
+  readonly seen: boolean;
+  /** The runs that must all have ended before the bug counts. It is empty for correct code. */
+  readonly searches: readonly Mode[];
+  /** The runs of linlab and of the baseline in which a failure is a false alarm. */
+  readonly controls: readonly Mode[];
+}
+
+const BOTH = ['linlab', 'loop'] as const;
+const ENTRIES: readonly Entry[] = [
+  ...VARIANTS.map(({ name, bug, subject: { kind, seen } }) => ({
+    name,
+    group: `${TITLES[kind]}${seen ? '' : ', blind'}`,
+    seen,
+    searches: bug ? BOTH : [],
+    controls: bug ? [] : BOTH,
+  })),
+  ...CASES.map((bug): Entry => ({
+    name: bug.name,
+    group: isSimulated(bug)
+      ? 'Public crash and network bugs'
+      : `Public races in ${bug.kind === 'memory' ? 'memory' : 'a database or files'}`,
+    seen: !bug.unseen,
+    searches: isSimulated(bug) ? ['linlab'] : BOTH,
+    controls: bug.partial ? [] : ['fixed', 'fixed-loop'],
+  })),
+];
+
 /** Aligns the columns as the formatter does. */
-export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = header.map((title, column) =>
     Math.max(3, title.length, ...rows.map((row) => row[column]?.length ?? 0)),
   );
@@ -30,37 +60,94 @@ export function table(header: readonly string[], rows: readonly (readonly string
     .join('\n');
 }
 
-export function renderTotals(results: Results): string {
-  const rows = Object.entries(GROUPS).map(([title, includes]) => {
-    const group = CASES.filter(includes).flatMap(({ name }) => results.get(name) ?? []);
-    const share = (column: keyof Result, verdict: string): string => {
-      const cells = group.map((result) => result[column]).filter((cell) => cell !== NOT_RUN);
-      const count = cells.filter((cell) => cell === verdict).length;
-      return cells.length === 0 ? NOT_RUN : `${count} of ${cells.length}`;
-    };
-    return [title, share('linlab', 'found'), share('loop', 'found'), share('fixed', 'passes')];
-  });
-  return table(['Bugs', 'linlab finds', 'The loop finds', 'Fixed code passes'], rows);
+/** A run that broke says nothing about its tool. */
+const isMeasured = (score?: Score): score is Score =>
+  score !== undefined && score.verdict !== 'error';
+
+function share(verdict: Verdict, scores: readonly (Score | undefined)[]): string {
+  const measured = scores.filter(isMeasured);
+  const count = measured.filter((score) => score.verdict === verdict).length;
+  return measured.length === 0 ? NOT_RUN : `${count} of ${measured.length}`;
 }
 
-export function renderResults(results: Results): string {
-  const rows = CASES.flatMap(({ name, file, unseen, bug, report, packages, fix }) => {
-    const result = results.get(name);
+export function renderSummary(results: Results): string {
+  const rows = [...new Set(ENTRIES.map(({ group }) => group))].flatMap((title) => {
+    const entries = ENTRIES.filter(({ group }) => group === title);
+    const all = entries.filter(({ searches }) => searches.length > 0);
+    const bugs = all.filter(({ name, searches }) =>
+      searches.every((mode) => isMeasured(results[name]?.[mode])),
+    );
+    if (bugs.length === 0) return [];
+    const finds = BOTH.map((mode) =>
+      share(
+        'found',
+        bugs.map(({ name }) => results[name]?.[mode]),
+      ),
+    );
+    const alarms = BOTH.map((_, tool) =>
+      share(
+        'fails',
+        entries.map(({ name, controls: { [tool]: mode } }) => mode && results[name]?.[mode]),
+      ),
+    );
+    const count = bugs.filter(({ seen }) => seen).length;
+    const seen = { 0: 'No', [bugs.length]: 'Yes' }[count] ?? `${count} of ${bugs.length}`;
+    const rest = bugs.length < all.length ? ` (${all.length - bugs.length} more ${NOT_RUN})` : '';
+    return [[title + rest, ...finds, alarms.join(' / '), seen]];
+  });
+  const alarms = 'False alarms, linlab / baseline';
+  return table(['Bugs', 'linlab finds', 'Baseline finds', alarms, 'Seen during development'], rows);
+}
+
+const time = (seconds?: number): string => (seconds === undefined ? '' : `${seconds.toFixed(1)} s`);
+const cell = (score?: Score): string =>
+  score ? [score.verdict, time(score.seconds)].filter(Boolean).join(', ') : NOT_RUN;
+
+const COLUMNS = ['Budget', 'linlab', 'Shrinking', 'Baseline'];
+const cellsOf = ({ budget, linlab, loop }: Result): string[] => [
+  budget === null ? '200 cases' : `${budget} s`,
+  cell(linlab),
+  time(linlab?.shrinkSeconds),
+  cell(loop),
+];
+
+function renderSubjects(results: Results): string {
+  const rows = VARIANTS.flatMap(({ name, bug = 'None' }) =>
+    results[name] ? [[name, bug, ...cellsOf(results[name])]] : [],
+  );
+  return table(['Name', 'Bug', ...COLUMNS], rows);
+}
+
+function renderPublic(results: Results): string {
+  const rows = CASES.flatMap(({ name, file, unseen, bug, report, packages, fix, partial }) => {
+    const result = results[name];
     if (result === undefined) return [];
     const test = `[${name}](../examples/known-bugs/${file})${unseen ? ' †' : ''}`;
     const version = /@(\d\S*)/.exec(packages)?.[1] ?? '';
-    return [[test, `[${bug}](${report})`, version, result.linlab, result.loop, fix, result.fixed]];
+    const fixed = [result.fixed, result['fixed-loop']].map((score) => score?.verdict ?? NOT_RUN);
+    const fixCells = [partial ? `${fix}, partial` : fix, fix === 'none' ? '' : fixed.join(' / ')];
+    return [[test, `[${bug}](${report})`, version, ...cellsOf(result), ...fixCells]];
   });
-  const header = ['Test', 'Report', 'Version', 'linlab', 'Loop', 'Fix', 'Fixed code'];
-  return `${renderTotals(results)}\n\n${table(header, rows)}`;
+  const fixed = 'Fixed code, linlab / baseline';
+  return table(['Test', 'Report', 'Version', ...COLUMNS, 'Fix', fixed], rows);
 }
 
-export function parseResults(page: string): Results {
-  const rows = (GENERATED.exec(page)?.[0] ?? '').matchAll(/^\| \[(.*?)\].*/gm);
-  return new Map(
-    [...rows].map(([row, name = '']) => {
-      const [linlab = '', loop = '', , fixed = ''] = row.split(/ *\| */).slice(4);
-      return [name, { linlab, loop, fixed }];
-    }),
+const TABLES = { summary: renderSummary, subjects: renderSubjects, public: renderPublic };
+
+/** Replaces the text between each `<!-- results: TABLE -->` and the next `<!-- end -->`. */
+export const withTables = (page: string, results: Results): string =>
+  page.replace(
+    /(?<=<!-- results: (\w+) -->).*?(?=<!-- end -->)/gs,
+    (_, name: keyof typeof TABLES) => `\n\n${TABLES[name](results)}\n\n`,
   );
+
+/** Another runner must never read half of a file. */
+function replaceFile(path: string, text: string): void {
+  writeFileSync(`${path}.${process.pid}`, text);
+  renameSync(`${path}.${process.pid}`, path);
+}
+
+export function writeResults(results: Results): void {
+  replaceFile(RESULTS, stringify(results, { sortMapEntries: true }));
+  for (const page of PAGES) replaceFile(page, withTables(readFileSync(page, 'utf8'), results));
 }

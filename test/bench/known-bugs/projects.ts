@@ -2,12 +2,14 @@
 // they cannot resolve its dependencies.
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
-import { CHECKOUT, TESTS } from './cases.ts';
+import { build, transformSync } from 'esbuild';
+import { CHECKOUT } from './cases.ts';
+import type { Variant } from './subjects.ts';
+import { changedSource, PACKAGES } from './subjects.ts';
 
 export const CACHE = process.env['KNOWN_BUGS_CACHE'] ?? join(homedir(), '.cache/linlab-known-bugs');
 
@@ -41,8 +43,8 @@ export async function installDriver(): Promise<void> {
   writeFileSync(join(outdir, 'package.json'), JSON.stringify({ type: 'module', exports }));
 }
 
-/** Returns a directory with the packages and a copy of the tests. No install script runs. */
-export function projectWith(packages: readonly string[]): string {
+/** Returns a directory with the packages. No install script runs. */
+function projectWith(packages: readonly string[]): string {
   const directory = join(CACHE, packages.join('+').replaceAll('/', '-'));
   if (!existsSync(join(directory, 'package-lock.json'))) {
     mkdirSync(directory, { recursive: true });
@@ -52,6 +54,27 @@ export function projectWith(packages: readonly string[]): string {
     const flags = ['--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--prefer-offline'];
     npm(directory, 'install', ...flags, ...packages);
   }
-  cpSync(TESTS, directory, { recursive: true });
   return directory;
+}
+
+/** Copies `source` into a project with the packages, and returns the path of the copy. */
+export function copyToProject(source: string, packages: readonly string[], name: string): string {
+  const directory = join(projectWith(packages), name);
+  rmSync(directory, { recursive: true, force: true });
+  cpSync(source, directory, { recursive: true });
+  return directory;
+}
+
+/** Copies a subject, applies the change, and returns the location of the test script. */
+export function copyVariant(
+  { subject, change }: Variant,
+  name: string,
+): { cwd: string; file: string } {
+  const cwd = copyToProject(subject.root, PACKAGES, name);
+  if (change) writeFileSync(join(cwd, change.file), changedSource(subject, change));
+  if (subject.definition === undefined) return { cwd, file: `${subject.name}/test.mjs` };
+  const { code } = transformSync(readFileSync(join(cwd, subject.definition)), { loader: 'ts' });
+  const test = "import { testSystem } from 'linlab';\nawait testSystem(system);";
+  writeFileSync(join(cwd, 'test.mjs'), code + test);
+  return { cwd, file: 'test.mjs' };
 }

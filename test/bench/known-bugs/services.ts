@@ -14,16 +14,20 @@ import {
 import type { KnownBug } from './cases.ts';
 
 /** These servers start slowly, so tests share them and get a new database each. */
-const shared: { postgres?: Promise<TestServer>; mongodb?: Promise<TestServer> } = {};
+const shared = new Map<KnownBug['kind'], TestServer>();
 
 export async function openService(kind: KnownBug['kind']): Promise<TestServer | null> {
+  // An idle server would use up the CPU budget of a test that does not need it.
+  if (!shared.has(kind)) await stopSharedServers();
   if (kind === 'redis') return startRedis();
   if (kind === 'directory') {
     const url = await mkdtemp(join(tmpdir(), 'known-bug-'));
     return { url, stop: () => rm(url, { recursive: true }) };
   }
   if (kind !== 'postgres' && kind !== 'mongodb') return null;
-  const server = await (shared[kind] ??= kind === 'postgres' ? startPostgres() : startMongodb());
+  const server =
+    shared.get(kind) ?? (await (kind === 'postgres' ? startPostgres() : startMongodb()));
+  shared.set(kind, server);
   const database = randomUUID();
   if (kind === 'postgres') {
     const admin = new pg.Pool({ connectionString: server.url });
@@ -35,5 +39,6 @@ export async function openService(kind: KnownBug['kind']): Promise<TestServer | 
 }
 
 export async function stopSharedServers(): Promise<void> {
-  for (const server of Object.values(shared)) await (await server).stop();
+  for (const server of shared.values()) await server.stop();
+  shared.clear();
 }
