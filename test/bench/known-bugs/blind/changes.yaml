@@ -121,3 +121,146 @@
   file: sandboxes/database.mjs
   find: pool.on('error', (error) => console.error(error.message));
   replace: ''
+
+- name: registry-recovery
+  bug: A new leader keeps the first reported value
+  file: registry/paxos.mjs
+  find: '!other || entry.ballot > other.ballot'
+  replace: '!other'
+- name: registry-commit
+  bug: Followers commit entries of older ballots
+  file: registry/paxos.mjs
+  find: '!entry || entry.ballot !== ballot'
+  replace: '!entry'
+- name: registry-read-round
+  bug: An earlier heartbeat confirms a read
+  file: registry/paxos.mjs
+  find: if (round > read.round) read.votes
+  replace: read.votes
+- name: registry-step-down
+  bug: A replaced leader rejects pending writes
+  file: registry/paxos.mjs
+  find: reply?.(UNKNOWN)
+  replace: reply?.(NOT_LEADER)
+- name: registry-log-sync
+  bug: The acceptor log is not synced
+  file: registry/storage.mjs
+  find: fs.fdatasyncSync(file);
+  replace: ''
+- name: registry-snapshot-ids
+  bug: Snapshots omit request IDs
+  file: registry/store.mjs
+  find: ', results: [...this.results]'
+  replace: ''
+- name: registry-promise-snapshot
+  bug: Promises omit compacted slots
+  file: registry/paxos.mjs
+  find: "'Promise', { entries, snapshot: this.snapshotAfter(applied) }"
+  replace: "'Promise', { entries }"
+- name: registry-compaction
+  bug: Compaction drops the promised ballot
+  file: registry/paxos.mjs
+  find: '[{ ballot: this.promised }, ...entries]'
+  replace: entries
+
+- name: payouts-reclaim
+  bug: An expired lease is never reclaimed
+  file: payouts/sender.mjs
+  find: state in ('queued', 'sending')
+  replace: state = 'queued'
+- name: payouts-requeue
+  bug: A failed send becomes cancelable again
+  file: payouts/sender.mjs
+  find: '{ amount, account });'
+  replace: |-
+    { amount, account }).catch(async (error) => {
+      await pool.query("update payouts set state = 'queued' where id = $1 and state = 'sending'", [id]);
+      throw error;
+    });
+- name: payouts-void-await
+  bug: The void request is not awaited
+  file: payouts/sender.mjs
+  find: await bank('POST'
+  replace: bank('POST'
+- name: payouts-late-write
+  bug: A late sender overwrites a final state
+  file: payouts/sender.mjs
+  find: " and state = 'sending'"
+  replace: ''
+- name: payouts-fencing
+  bug: A reconciler trusts an expired lease
+  file: payouts/reconciler.mjs
+  find: ' and sequence = $1 - 1'
+  replace: ''
+- name: payouts-cursor
+  bug: The cursor commits before its event
+  file: payouts/reconciler.mjs
+  find: db.query(ADVANCE
+  replace: pool.query(ADVANCE
+- name: payouts-early-event
+  bug: An event for an unconfirmed send is dropped
+  file: payouts/reconciler.mjs
+  find: "const payout = await setState(db, id, status === 'settled' ? 'paid' : 'refunded');"
+  replace: |-
+    const text = "update payouts set state = $2 where id = $1 and state = 'sent' returning *";
+    const payout = await first(db, text, [id, status === 'settled' ? 'paid' : 'refunded']);
+- name: payouts-release
+  bug: An open transaction returns to the pool
+  file: payouts/common.mjs
+  find: client.release(error);
+  replace: client.release();
+
+- name: auctions-first-deposit
+  bug: A new account has no row to lock
+  file: auctions/auctions.mjs
+  find: 'deposit: async (name, amount) => (await first(pool, DEPOSIT, [name, amount])).balance,'
+  replace: |-
+    deposit: (name, amount) =>
+      transaction(pool, async (db) => {
+        const [account] = await lockAccounts(db, [name]);
+        const text = `insert into accounts (name, balance) values ($1, $2)
+          on conflict (name) do update set balance = $2 returning balance`;
+        return (await first(db, text, [name, (account?.balance ?? 0) + amount])).balance;
+      }),
+- name: auctions-withdrawal
+  bug: Funds are checked without a lock
+  file: auctions/auctions.mjs
+  find: const [account] = await lockAccounts(db, [name]);
+  replace: const account = await first(db, ACCOUNT, [name]);
+- name: auctions-shared-lock
+  bug: A shared lock guards the listing limit
+  file: auctions/auctions.mjs
+  find: const [account] = await lockAccounts(db, [seller]);
+  replace: const account = await first(db, 'select * from accounts where name = $1 for share', [seller]);
+- name: auctions-leader-lock
+  bug: The previous leader is locked too late
+  file: auctions/auctions.mjs
+  find: '[bidder, lot.leader]'
+  replace: '[bidder]'
+- name: auctions-history
+  bug: A bid is logged outside its transaction
+  file: auctions/auctions.mjs
+  find: db.query('insert into bids
+  replace: pool.query('insert into bids
+- name: auctions-skip-locked
+  bug: A locked lot is treated as missing
+  file: auctions/auctions.mjs
+  find: where id = $1 for update
+  replace: where id = $1 for update skip locked
+- name: auctions-subquery
+  bug: Cancellation checks a stale subquery
+  file: auctions/auctions.mjs
+  find: and leader is null
+  replace: and not exists (select from bids where lot = $1)
+- name: auctions-shared-read
+  bug: A read reuses an older pending query
+  file: auctions/auctions.mjs
+  find: 'lot: (id) => first(pool, LOT, [id]),'
+  replace: |-
+    lot: (() => {
+      const reads = new Map();
+      return (id) => {
+        if (!reads.has(id)) reads.set(id, first(pool, LOT, [id]).finally(() => reads.delete(id)));
+        return reads.get(id);
+      };
+    })(),
