@@ -129,7 +129,7 @@ const allow = {
     'src/(base|platform|lab|systems/(shared|object|process|simulated|transactions))',
   ],
   'src/systems/shared': [CHECKER_API, 'src/(base|lab)'],
-  'src/systems/eventual': [CHECKER_API, 'src/(lab|systems/(shared|definition))'],
+  'src/systems/eventual': [CHECKER_API, 'src/(base|lab|systems/(shared|definition))'],
   'src/systems/transactions': [
     CHECKER_API,
     'checker/src/race/index.ts',
