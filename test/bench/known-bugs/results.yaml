@@ -381,6 +381,9 @@ mongodb-w1:
   linlab:
     seconds: 30.53
     verdict: found
+  loop:
+    seconds: 45.84
+    verdict: missed
 mongoose-10128:
   budget: 10
   fixed:
@@ -677,6 +680,14 @@ raft-vote-not-saved:
   loop:
     seconds: 7.79
     verdict: found
+redis-cluster:
+  budget: 45
+  linlab:
+    seconds: 10.36
+    verdict: found
+  loop:
+    seconds: 5.58
+    verdict: found
 redis-semaphore-206:
   budget: 10
   fixed:
@@ -798,6 +809,9 @@ sandboxes-job-order:
   linlab:
     seconds: 18.18
     verdict: found
+  loop:
+    seconds: 8.13
+    verdict: found
 sandboxes-key:
   budget: 45
   linlab:
@@ -805,6 +819,14 @@ sandboxes-key:
     verdict: found
   loop:
     seconds: 8.73
+    verdict: found
+sandboxes-pool-error:
+  budget: 45
+  linlab:
+    seconds: 19.32
+    verdict: found
+  loop:
+    seconds: 6.99
     verdict: found
 sandboxes-transaction:
   budget: 45
