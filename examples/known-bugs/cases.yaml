@@ -6,7 +6,6 @@
 #           a simulated cluster, or `store` for a server that durability.mjs tests.
 # symptom   A failure counts as the reported bug only if its message matches this pattern.
 # file      Default: NAME.mjs.
-# unseen    The bug was not used while developing linlab.
 # partial   The fix leaves a real bug, so a failure of the fixed code is no false alarm.
 
 - name: async-lock-57
@@ -24,7 +23,6 @@
   fix: 0.2.6
   kind: memory
   symptom: 'never|deadlock'
-  unseen: true
 
 - name: async-mutex-52
   bug: '`waitForUnlock` ends early'
@@ -49,7 +47,6 @@
   fix: 5.7.6
   kind: memory
   symptom: '(returns|got) "(users|posts)/'
-  unseen: true
 
 - name: cacheable-888
   bug: Cache stampede
@@ -106,7 +103,6 @@
   fix: caller
   kind: memory
   symptom: 'shown\(\).*(returns|got) \d'
-  unseen: true
 
 - name: typeorm-1884
   bug: SQLite transactions mix
@@ -163,7 +159,6 @@
   fix: caller
   kind: postgres
   symptom: 'was not equal'
-  unseen: true
 
 - name: sequelize-9245
   bug: Duplicate rows
@@ -244,7 +239,6 @@
   fix: 5.13.22
   kind: mongodb
   symptom: 'invariant'
-  unseen: true
 
 - name: node-json-db-484
   bug: Lost write

@@ -11,10 +11,10 @@ import { parseArgs } from 'node:util';
 import { CASES, CHECKOUT, isSimulated } from './known-bugs/cases.ts';
 import type { Options } from './known-bugs/measure.ts';
 import { measurePublic, measureVariant, proveVariant } from './known-bugs/measure.ts';
-import { renderSummary, writeResults } from './known-bugs/page.ts';
+import { renderSummary, updateResults } from './known-bugs/page.ts';
 import { CACHE, installDriver, npm } from './known-bugs/projects.ts';
 import type { Mode, Results } from './known-bugs/results.ts';
-import { merge, readResults } from './known-bugs/results.ts';
+import { merge } from './known-bugs/results.ts';
 import { stopSharedServers } from './known-bugs/services.ts';
 import { VARIANTS } from './known-bugs/subjects.ts';
 
@@ -58,7 +58,7 @@ const options: Options = {
   },
   onResult(name, result) {
     results = merge(results, name, result);
-    if (flags.write) writeResults(merge(readResults(), name, result));
+    if (flags.write) updateResults((saved) => merge(saved, name, result));
   },
 };
 
@@ -85,7 +85,7 @@ const selected = (filters.length > 0 ? filters : [flags.blind ? 'blind' : '']).f
 if (!flags['no-build']) npm(CHECKOUT, 'run', 'build');
 mkdirSync(options.logs, { recursive: true });
 await installDriver();
-if (flags.write) writeResults(readResults());
+if (flags.write) updateResults((saved) => saved);
 try {
   for (const task of new Set(selected)) await task.run();
 } finally {

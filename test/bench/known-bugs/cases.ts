@@ -18,7 +18,6 @@ const caseSchema = z
     kind: z.enum(['memory', 'postgres', 'redis', 'mongodb', 'directory', 'cluster', 'store']),
     symptom: z.string(),
     file: z.string().optional(),
-    unseen: z.boolean().default(false),
     partial: z.boolean().default(false),
   })
   .transform((bug) => ({ ...bug, file: bug.file ?? `${bug.name}.mjs` }));

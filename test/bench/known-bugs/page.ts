@@ -1,12 +1,12 @@
 // Renders the results as the tables of docs/known-bugs.md and README.md.
 
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { Verdict } from './cases.ts';
 import { CASES, CHECKOUT, isSimulated } from './cases.ts';
 import type { Mode, Result, Results, Score } from './results.ts';
-import { RESULTS } from './results.ts';
+import { readResults, RESULTS } from './results.ts';
 import { VARIANTS } from './subjects.ts';
 
 export const PAGES = ['docs/known-bugs.md', 'README.md'].map((file) => join(CHECKOUT, file));
@@ -44,7 +44,7 @@ const ENTRIES: readonly Entry[] = [
     group: isSimulated(bug)
       ? 'Public crash and network bugs'
       : `Public races in ${bug.kind === 'memory' ? 'memory' : 'a database or files'}`,
-    seen: !bug.unseen,
+    seen: true,
     searches: isSimulated(bug) ? ['linlab'] : BOTH,
     controls: bug.partial ? [] : ['fixed', 'fixed-loop'],
   })),
@@ -90,8 +90,7 @@ export function renderSummary(results: Results): string {
         entries.map(({ name, controls: { [tool]: mode } }) => mode && results[name]?.[mode]),
       ),
     );
-    const count = bugs.filter(({ seen }) => seen).length;
-    const seen = { 0: 'No', [bugs.length]: 'Yes' }[count] ?? `${count} of ${bugs.length}`;
+    const seen = bugs.some((bug) => bug.seen) ? 'Yes' : 'No';
     const rest = bugs.length < all.length ? ` (${all.length - bugs.length} more ${NOT_RUN})` : '';
     return [[title + rest, ...finds, alarms.join(' / '), seen]];
   });
@@ -119,10 +118,10 @@ function renderSubjects(results: Results): string {
 }
 
 function renderPublic(results: Results): string {
-  const rows = CASES.flatMap(({ name, file, unseen, bug, report, packages, fix, partial }) => {
+  const rows = CASES.flatMap(({ name, file, bug, report, packages, fix, partial }) => {
     const result = results[name];
     if (result === undefined) return [];
-    const test = `[${name}](../examples/known-bugs/${file})${unseen ? ' †' : ''}`;
+    const test = `[${name}](../examples/known-bugs/${file})`;
     const version = /@(\d\S*)/.exec(packages)?.[1] ?? '';
     const fixed = [result.fixed, result['fixed-loop']].map((score) => score?.verdict ?? NOT_RUN);
     const fixCells = [partial ? `${fix}, partial` : fix, fix === 'none' ? '' : fixed.join(' / ')];
@@ -141,13 +140,25 @@ export const withTables = (page: string, results: Results): string =>
     (_, name: keyof typeof TABLES) => `\n\n${TABLES[name](results)}\n\n`,
   );
 
-/** Another runner must never read half of a file. */
-function replaceFile(path: string, text: string): void {
-  writeFileSync(`${path}.${process.pid}`, text);
-  renameSync(`${path}.${process.pid}`, path);
-}
+const LOCK = `${RESULTS}.lock`;
 
-export function writeResults(results: Results): void {
-  replaceFile(RESULTS, stringify(results, { sortMapEntries: true }));
-  for (const page of PAGES) replaceFile(page, withTables(readFileSync(page, 'utf8'), results));
+/** Saves the changed results and their tables. Several runners may do so at once. */
+export function updateResults(change: (saved: Results) => Results): void {
+  for (let waitedMs = 0; ; waitedMs += 50) {
+    try {
+      mkdirSync(LOCK);
+      break;
+    } catch (cause) {
+      if (waitedMs > 30_000)
+        throw new Error(`If no other runner is active, remove ${LOCK}.`, { cause });
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+    }
+  }
+  try {
+    const results = change(readResults());
+    writeFileSync(RESULTS, stringify(results, { sortMapEntries: true }));
+    for (const page of PAGES) writeFileSync(page, withTables(readFileSync(page, 'utf8'), results));
+  } finally {
+    rmdirSync(LOCK);
+  }
 }

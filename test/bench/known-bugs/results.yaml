@@ -119,6 +119,9 @@ bullmq-2988:
   fixed:
     seconds: 10.24
     verdict: passes
+  fixed-loop:
+    seconds: 10.04
+    verdict: passes
   linlab:
     seconds: 10.05
     verdict: missed
@@ -163,6 +166,9 @@ connect-redis-328:
   fixed:
     seconds: 10.05
     verdict: passes
+  fixed-loop:
+    seconds: 10.15
+    verdict: passes
   linlab:
     seconds: 10.06
     verdict: missed
@@ -173,6 +179,9 @@ connect-redis-75:
   budget: 10
   fixed:
     seconds: 10.18
+    verdict: passes
+  fixed-loop:
+    seconds: 10.3
     verdict: passes
   linlab:
     seconds: 10.14
@@ -313,6 +322,9 @@ hocuspocus-344:
     verdict: found
 lobby-inbox:
   budget: 30
+  linlab:
+    seconds: 3.3
+    verdict: found
   loop:
     seconds: 3.27
     verdict: found
@@ -692,6 +704,9 @@ redis-semaphore-206:
   budget: 10
   fixed:
     seconds: 10.01
+    verdict: passes
+  fixed-loop:
+    seconds: 10
     verdict: passes
   linlab:
     seconds: 10.04
