@@ -81,7 +81,7 @@ it.skipIf(missing('redis'))(
     const worker = runQueueWorker({ address, log, ...rest }).catch((error: unknown) => error);
     await until(() => messages.some((text) => text.startsWith('waiting for cases')));
     await sendCommand(redis, 'CONFIG', 'SET', 'maxmemory', '1');
-    expect(String(await worker)).toMatch(/rejected commands for 3 s: its memory is full/);
+    expect(String(await worker)).toMatch(/rejected commands for 2\.5 s: its memory is full/);
     expect(messages.length).toBeLessThan(5);
 
     await sendCommand(redis, 'CONFIG', 'SET', 'maxmemory', '0');
@@ -99,7 +99,7 @@ it.skipIf(missing('redis'))(
     const backend = await redisBackend(address, task, log);
     await sendCommand(redis, 'CONFIG', 'SET', 'maxmemory', '1');
     const run = backend.run([1], null).catch((error: unknown) => error);
-    expect(String(await run)).toMatch(/rejected commands for 3 s: its memory is full/);
+    expect(String(await run)).toMatch(/rejected commands for 2\.5 s: its memory is full/);
     await backend.stop();
     expect(messages.length).toBeLessThan(10);
   },
