@@ -18,7 +18,7 @@ import { parseJepsenEvent } from './jepsen.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
 import { endOfValue } from './json-offsets.ts';
 import type { Located } from './json-stream.ts';
-import { BLANK, DUPLICATE_FIELD, isMap, readItem, streamArray, streamKeys } from './json-stream.ts';
+import { DUPLICATE_FIELD, isMap, readItem, streamArray, streamKeys } from './json-stream.ts';
 import { orderEvents } from './order.ts';
 import { pairRawEvents } from './pairing.ts';
 import { newRoleCache, toReports } from './reports.ts';
@@ -107,7 +107,7 @@ const OBJECT_LENGTH_MAX = 1 << 20;
 /** Yields each event with its offset in the whole text. */
 export function* streamEvents(window: TextWindow, tally: Tally): Generator<Located> {
   // Commas are allowed because users often copy a fragment out of an array.
-  for (let hasEvents = false, next; (next = window.skip(`${BLANK},`)) !== '';) {
+  for (let hasEvents = false, next; (next = window.skip(/[ \t\r\n,]+/y)) !== '';) {
     if (next === '[') yield* streamArray(window, tally);
     else if (next === '{' && !hasEvents && isLongObject(window)) yield* streamObject(window, tally);
     else {

@@ -5,7 +5,7 @@ import type { Tally } from './history-file.ts';
 import { countFields, endOfItem, parseJson, syntaxErrorAt } from './json-offsets.ts';
 import type { TextWindow } from './text-window.ts';
 
-export const BLANK = ' \t\r\n';
+export const BLANK = /[ \t\r\n]+/y;
 
 export const DUPLICATE_FIELD =
   'records with a duplicate field, of which only the last value was used';

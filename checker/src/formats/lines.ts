@@ -22,7 +22,7 @@ function findLineEnd(text: string, from: number): number {
 /** Yields each non-blank line, without trailing whitespace. */
 export function nonBlankLines(source: Source): Generator<SourceLine> {
   return windowOf(source).read(function* (window) {
-    while (window.skip('\r\n') !== '') {
+    while (window.skip(/[\r\n]+/y) !== '') {
       const end = window.reach(findLineEnd);
       const { part, cursor: from, offset } = window;
       const line = part.text.slice(from, end).trimEnd();

@@ -286,7 +286,7 @@ function* jsonCells(
   tally: Tally,
 ): Generator<readonly [at: number, cells: Cells]> {
   const window = windowOf(source);
-  window.skip('\ufeff');
+  window.skip(/\ufeff+/y);
   for (const [at, row] of window.read(() => streamEvents(window, tally))) {
     if (!isMap(row))
       throw errorAt(source, at, 'a row that is not an object', 'an object for each operation');

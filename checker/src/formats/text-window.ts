@@ -37,11 +37,11 @@ export class TextWindow {
     }
   }
 
-  /** Moves the cursor past `characters`. Returns the next character, or "" at the end. */
-  skip(characters: string): string {
+  /** Moves the cursor past the characters of a sticky pattern. Returns the next one, or "" at the end. */
+  skip(run: RegExp): string {
     this.reach((text) => {
-      while (this.cursor < text.length && characters.includes(text.charAt(this.cursor)))
-        this.cursor++;
+      run.lastIndex = this.cursor;
+      if (run.test(text)) this.cursor = run.lastIndex;
       return this.cursor;
     });
     return this.part.text.charAt(this.cursor);
