@@ -3,9 +3,10 @@
 
 import { build } from 'esbuild';
 import type { Plugin } from 'esbuild';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { TestProject } from 'vitest/node';
+import { withoutImpliedImports } from './implied-imports.ts';
 import { PROGRAMS_ENV } from './own-program.ts';
 import { testSourcesPlugin, compileSources, OWN_PROGRAM, ROOT } from './sources.ts';
 
@@ -35,7 +36,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   if (process.env[PROGRAMS_ENV] !== undefined) return () => undefined;
   mkdirSync(CACHE, { recursive: true });
   const directory = mkdtempSync(join(CACHE, 'programs-'));
-  await build({
+  const { outputFiles } = await build({
     entryPoints: {
       linlab: join(SOURCES, 'linlab.ts'),
       kvpaxos: join(SOURCES, 'kvpaxos.ts'),
@@ -48,9 +49,9 @@ export async function setup(project?: TestProject): Promise<() => void> {
     outdir: directory,
     bundle: true,
     splitting: true,
-    sourcemap: 'linked',
-    // A program parses these maps after it has loaded a TypeScript system.
-    sourcesContent: false,
+    write: false,
+    // A program would parse these maps whenever it has loaded a TypeScript system.
+    sourcemap: process.env['NODE_OPTIONS']?.includes('--enable-source-maps') ?? false,
     platform: 'node',
     format: 'esm',
     target: 'node20',
@@ -62,6 +63,11 @@ export async function setup(project?: TestProject): Promise<() => void> {
     },
     plugins: [replaceOwnProgram, testSourcesPlugin],
   });
+  for (const { path, text } of withoutImpliedImports(outputFiles)) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+  }
+  writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
   process.env[PROGRAMS_ENV] = directory;
   // In watch mode the sources change, so vitest must transform them itself.
   if (project?.vitest.config.watch === false) await compileSources(join(directory, 'sources'));

@@ -100,6 +100,7 @@ export async function compileSources(directory: string): Promise<void> {
     outbase: ROOT,
     bundle: true,
     sourcemap: 'linked',
+    sourcesContent: false,
     platform: 'node',
     format: 'esm',
     target: 'node20',

@@ -11,6 +11,7 @@ import {
 import { PAGE_ENTRIES, pageScript } from '../../src/report/bundle.ts';
 import { publishedSchemas } from '../../src/builtin/published-schemas.ts';
 import { clockScript, PREBUILT_CLOCK_SCRIPT } from '../../src/systems/maelstrom/clock-script.ts';
+import { withoutImpliedImports } from '../setup/implied-imports.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const dist = join(root, 'dist');
@@ -67,7 +68,8 @@ const moduleUrls = {
 async function writeCode() {
   const packages = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
   const external = ['linlab', ...packages.filter((name) => !INLINED.includes(name))];
-  for (const { path, text } of await bundle(root, ENTRIES, { external, plugins: [moduleUrls] })) {
+  const files = await bundle(root, ENTRIES, { external, plugins: [moduleUrls] });
+  for (const { path, text } of withoutImpliedImports(files)) {
     const code = text.replaceAll(
       new RegExp(`"${DIST_PLACEHOLDER}([^"]*)"`, 'g'),
       `new URL("${urlPath(dirname(path), dist)}$1", import.meta.url).href`,
