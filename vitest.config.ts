@@ -10,6 +10,7 @@ import { JsonReporter } from 'vitest/node';
 import { LongestFirst } from './test/setup/longest-first.ts';
 import { isInNodeShare } from './test/setup/node-versions.ts';
 import {
+  LAZY_GC_FLAGS,
   LAZY_JIT_FLAGS,
   MAIN_THREAD_JIT_FLAG,
   SHORT_LIVED_FLAGS,
@@ -59,10 +60,10 @@ const ISOLATED_FILES = 'test/systems/simulated/*.test.ts';
 /** A file that inspects or replaces the state of its process needs a process of its own. */
 const USES_PROCESS_STATE = /\bvi\.(spyOn|stubEnv)\(|\/proc\/self\//;
 
-const sharableFilesIn = (directories: RegExp): string[] =>
+const sharableFilesIn = (directories: RegExp, suffix = '.integration'): string[] =>
   TEST_FILES.filter(({ text }) => !USES_PROCESS_STATE.test(text))
     .map(({ path }) => path)
-    .filter((path) => directories.test(path) && path.endsWith('.integration.test.ts'));
+    .filter((path) => directories.test(path) && path.endsWith(`${suffix}.test.ts`));
 
 /** The integration tests of simulated servers share processes with each other. */
 const SIMULATOR_FILES = sharableFilesIn(
@@ -73,7 +74,10 @@ const SIMULATOR_FILES = sharableFilesIn(
 const SHARED_FILES = [
   /^checker\/test\/(cli|formats|page|transactions)\//,
   /^test\/(cli|lab\/campaign|report|schemas|systems\/(kvpaxos|maelstrom))\//,
-].flatMap(sharableFilesIn);
+].flatMap((directories) => sharableFilesIn(directories));
+
+/** The tests of services need real timers, but mostly compute. They also share the same drivers. */
+const SERVICE_FILES = sharableFilesIn(/^checker\/test\/race\/services\//, '.realtime');
 
 const NODE_SHARE = process.env['LINLAB_NODE_SHARE'];
 
@@ -87,6 +91,9 @@ const filesOutside = (share: string | undefined): string[] =>
  * collection work.
  */
 const LARGE_YOUNG_GENERATION = '--max-semi-space-size=64';
+
+/** The other flags pause the main thread, which would delay real timers. */
+const REAL_TIME_FLAGS = [LARGE_YOUNG_GENERATION, ...LAZY_JIT_FLAGS, ...LAZY_GC_FLAGS];
 
 /** A test that waits leaves its core to one that computes. */
 const INTEGRATION_WORKERS = Math.ceil(availableParallelism() * 1.5);
@@ -119,10 +126,20 @@ const INTEGRATION_PROJECTS: readonly InlineConfig[] = [
   {
     name: 'integration-realtime',
     include: filesEndingIn('.realtime'),
-    // The other flags pause the main thread, which would delay real timers.
-    execArgv: [LARGE_YOUNG_GENERATION, ...LAZY_JIT_FLAGS],
+    exclude: SERVICE_FILES,
+    execArgv: REAL_TIME_FLAGS,
+  },
+  {
+    name: 'integration-services',
+    include: SERVICE_FILES,
+    execArgv: REAL_TIME_FLAGS,
+    ...SHARED_PROCESSES,
   },
   { name: 'integration-shared', include: SHARED_FILES, ...SHARED_PROCESSES },
+];
+
+/** These tests rarely wait, so a further worker would only load and optimize the sources again. */
+const COMPUTING_PROJECTS: readonly InlineConfig[] = [
   { name: 'integration-simulator', include: SIMULATOR_FILES, ...SHARED_PROCESSES },
   {
     name: 'integration-slow',
@@ -141,17 +158,17 @@ const DEEP_PROJECT: InlineConfig = {
   env: { RUNS_SHARE: process.env['RUNS_SHARE'] ?? '1' },
 };
 
-/** The tiers run in turn, and the projects of one tier share a pool of workers. */
+/** The groups run in turn, and the projects of one group share a pool of workers. */
 function project(
   settings: InlineConfig,
-  tier: number,
+  group: number,
   nodeShare?: string,
 ): TestProjectInlineConfiguration {
   return {
     ...sourceResolution,
     test: {
       execArgv: [LARGE_YOUNG_GENERATION, ...SHORT_LIVED_FLAGS, MAIN_THREAD_JIT_FLAG],
-      sequence: { groupOrder: tier },
+      sequence: { groupOrder: group },
       runner: `${SETUP}/runner.ts`,
       tags: [{ name: 'slow', description: 'Searches, uses large inputs or needs real time.' }],
       setupFiles: SETUP_FILES,
@@ -183,7 +200,8 @@ export const config = defineConfig({
       ...INTEGRATION_PROJECTS.map((settings) =>
         project({ ...settings, maxWorkers: INTEGRATION_WORKERS }, 2, NODE_SHARE),
       ),
-      project(DEEP_PROJECT, 3),
+      ...COMPUTING_PROJECTS.map((settings) => project(settings, 3, NODE_SHARE)),
+      project(DEEP_PROJECT, 4),
     ],
   },
 });

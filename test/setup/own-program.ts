@@ -35,9 +35,17 @@ export const LAZY_JIT_FLAGS = [
     : []),
 ];
 
+/** With these V8 flags, a small heap gets no full collection, and no function is compiled twice. */
+export const LAZY_GC_FLAGS = [
+  '--initial-old-space-size=256',
+  '--no-flush-bytecode',
+  '--no-memory-reducer',
+];
+
 /** V8 flags for short-lived test processes. */
 export const SHORT_LIVED_FLAGS = [
   ...LAZY_JIT_FLAGS,
+  ...LAZY_GC_FLAGS,
   '--single-threaded-gc',
   '--min-semi-space-size=16',
 ];
