@@ -57,6 +57,7 @@ export interface PageOptions {
   readonly width?: number;
   readonly height?: number;
   readonly colorScheme?: 'light' | 'dark';
+  /** Default: `reduce`, because each frame of an animation is drawn in software. */
   readonly reducedMotion?: 'reduce' | 'no-preference';
   /** The file extension, which determines how the browser parses the content. */
   readonly extension?: 'html' | 'svg';
@@ -77,7 +78,7 @@ export interface PageOptions {
 /** Opens an empty page, in the shared context unless an option applies to a whole context. */
 export async function newPage(options: PageOptions = {}, browser?: Browser): Promise<Page> {
   const { width = 1280, height = 900, bypassCSP = false, hasTouch = false } = options;
-  const { colorScheme = 'light', reducedMotion = 'no-preference', scripts = true } = options;
+  const { colorScheme = 'light', reducedMotion = 'reduce', scripts = true } = options;
   const viewport = { width, height };
   const media = { colorScheme, reducedMotion };
   if (browser || options.isolated || bypassCSP || hasTouch || !scripts) {

@@ -90,7 +90,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
   });
 
   it('following a link to a step scrolls to the diagram and step controls and enables keyboard shortcuts', async () => {
-    const page = await open('local-reads', '', { reducedMotion: 'reduce' });
+    const page = await open('local-reads');
     await page.locator('section.parting a.to-step').first().focus();
     await page.keyboard.press('Enter');
     const readTopOffsets = (): Promise<number[]> =>

@@ -65,7 +65,6 @@ If every page differs, check that you use Debian's chromium-headless-shell and f
 export const SCREENSHOT_OPTIONS: PageOptions = {
   width: 1100,
   height: 1560,
-  reducedMotion: 'reduce',
   bypassCSP: true,
   keepInitialView: true,
 };

@@ -199,7 +199,11 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       page.locator('#run-0 .player [role=status]').textContent();
 
     async function openPaused(fragment: string, options: PageOptions = {}): Promise<Page> {
-      const page = await open(STALE_READ, 'local-reads', fragment, { ...options, isolated: true });
+      const page = await open(STALE_READ, 'local-reads', fragment, {
+        reducedMotion: 'no-preference',
+        ...options,
+        isolated: true,
+      });
       await page.clock.install({ time: 0 });
       await page.clock.pauseAt(1000);
       return page;
