@@ -78,15 +78,22 @@ describe('mutant summary', () => {
 
 describe('mutation benchmark command', () => {
   it('measures each mutant, saves the results and accepts them as a baseline', async () => {
-    const argv = ['mutants', '--mutants', `no-dedup,${MUTANT}`, '--trials', '2', '--cases', '300'];
+    const argv = [
+      'mutants',
+      '--mutants',
+      `minority-quorum,${MUTANT}`,
+      '--trials',
+      '2',
+      '--cases',
+      '300',
+    ];
     const result = await cli.run(...argv, '--out', 'zoo.json');
     expect(result.code).toBe(0);
-    expect(result.stdout).toMatch(/^no-dedup +\w+ +2\/2 /m);
-    expect(result.stderr).toContain('1 of 2: no-dedup');
+    expect(result.stdout).toMatch(/^minority-quorum +\w+ +2\/2 /m);
+    expect(result.stderr).toContain('1 of 2: minority-quorum');
     const benchmark = parseMutationBenchmark(cli.read('zoo.json'), 'zoo.json');
     expect(benchmark.rows.map(({ trials }) => trials)).toEqual([2, 2]);
     expect(benchmark.rows[0]).toMatchObject({ failOnSound: 0, censored: 0 });
-    // Shrinking no-dedup is expensive, so only the other mutant is measured again.
     const baselineResult = await cli.run(
       ...argv.with(2, MUTANT),
       '--baseline',

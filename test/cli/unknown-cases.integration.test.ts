@@ -1,6 +1,6 @@
 // Tests how a campaign counts, saves and reports the cases that the checker cannot decide.
 
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findCampaign, listCampaignFiles } from '../../src/cli/serve/campaigns.ts';
@@ -86,7 +86,7 @@ describe('a campaign with a small --check-budget', () => {
   });
 
   it('deletes the undecided cases of a previous campaign in the same directory', async () => {
-    await cli.run(...CAMPAIGN, ...ONE_WORKER, '--out', 'reused');
+    cpSync(absolutePath('whole'), absolutePath('reused'), { recursive: true });
     const result = await cli.run(
       'run',
       '--host',

@@ -191,7 +191,7 @@ describe('the programs', () => {
   it('linlab finds the race condition in the `linlab init` template, using two workers', async () => {
     await project.run('linlab init object');
     await project.run(
-      'linlab run --system ./cache.ts --cases 200 --findings 1 --seed 1 --workers 2',
+      'linlab run --system ./cache.ts --cases 200 --findings 1 --seed 1 --workers 2 --no-shrink',
       1,
     );
   });

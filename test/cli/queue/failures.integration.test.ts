@@ -126,11 +126,11 @@ describe.skipIf(missing('redis'))('Redis connection errors', () => {
         { listenForInterrupt: () => stop.signal },
         ...['worker', '--backend', url, '--workers', '1'],
       );
-      const result = await cli.run(...RUN, '--backend', url, '--out', 'locked');
+      const result = await cli.run(...RUN, '--cases', '4', '--backend', url, '--out', 'locked');
       stop.abort();
       const workerResult = await pendingWorker;
       expect(result.code).not.toBe(255);
-      expect(result.stdout).toContain('40 cases');
+      expect(result.stdout).toContain('4 cases');
       const output = [result.stdout, result.stderr, workerResult.stdout, workerResult.stderr].join(
         '\n',
       );

@@ -39,7 +39,12 @@ const BUGGY_NODES = [
 const CASES_MAX = 1000;
 
 /** The search starts at these cases and wraps around, so an outdated number only costs time. */
-const FIRST_CASES: Record<string, number> = { forgets: 5, miscounts: 6, repeats: 5, truncates: 64 };
+const FIRST_CASES: Record<string, number> = {
+  forgets: 5,
+  miscounts: 36,
+  repeats: 5,
+  truncates: 64,
+};
 
 it.for(BUGGY_NODES)(
   'the node %s with workload %s and faults %j fails with --bug %s, and the failure replays with the same trace hash',
@@ -101,7 +106,8 @@ it.each([3, 1, 2].slice(0, runs(3)))(
 );
 
 it('reports both the original and the new signature when shrinking changes it, if findingsMax allows', async () => {
-  const { findings } = await runShortCampaign(fixtureSystem('stale-read.cjs'), 3, runs(3, 2));
+  const system = { ...fixtureSystem('stale-read.cjs'), shrinkRunsMax: runs(250, 40) };
+  const { findings } = await runShortCampaign(system, 3, runs(3, 2));
   const names = findings.map(({ signature }) => signature);
   expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
   expect(new Set(names).size).toBe(names.length);

@@ -48,6 +48,7 @@ const LONG_FAILURES = [
     1,
     /--availability is 0.999/,
   ],
+  ['gives-up', '-w broadcast --node-count 2 --nemesis partition --test-count 0', 1, /Lost a value/],
   ['stale-counter', '-w g-counter --node-count 3', 1, /Returned an incorrect sum/],
   ['later-pages-skip', '-w kafka --node-count 1', 1, /Lost a value: n0 acknowledged message/],
 ] as const;
@@ -71,8 +72,7 @@ it.each([
     1,
     /--availability is total.*\n +Fault: .*\n +1 operation, 1 fault/,
   ],
-  ['gives-up', '-w broadcast --node-count 2 --nemesis partition --test-count 0', 1, /Lost a value/],
-  ['ignores-topology', '-w broadcast', 1, /n0 did not respond to `topology`/],
+  ['ignores-topology', '-w broadcast --node-count 2', 1, /n0 did not respond to `topology`/],
   ['forgets-commits', '-w kafka --node-count 1', 1, /was acknowledged, but no node listed/],
   ['snapshot-isolation', '-w txn-list-append --node-count 1', 1, /G2-item/],
 ] as const)('the broken node %s fails with %s', async (mode, flags, exitCode, message) => {
@@ -136,7 +136,10 @@ it('measures the full test on 12 nodes, and writes its history and logs', async 
 });
 
 it('applies the nemesis of the published command that spells the flag with an en dash', async () => {
-  const { code, stderr } = await test('sends-once', '-w broadcast --cases 1 –-nemesis partition');
+  const { code, stderr } = await test(
+    'sends-once',
+    '-w broadcast --node-count 2 --cases 1 –-nemesis partition',
+  );
   expect(stderr).toContain('--nemesis partition -- sends-once');
   expect(code).toBe(1);
 });

@@ -116,10 +116,10 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
       const op = async (id: string) => {
         const client = await leaky.connect();
         clients.push(client);
-        await client.query('begin');
-        await add(client, id);
+        await client.query('begin').then(() => add(client, id));
       };
       const options = {
+        ...directed('[["op","a"],["op","a"]]'),
         reference: () => ({ op() {} }),
         reset: () => (clients.splice(0).forEach((client) => client.release()), reset()),
       };

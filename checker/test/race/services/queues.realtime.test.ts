@@ -27,6 +27,9 @@ const FAILED = /^the invariant does not hold/;
 const ONE_CALL = { replay: '[["op"]]' };
 const CRASH_IN_JOB = { crashes: true, replay: '[["op"]] @ object:pg.update.total?/crash' };
 
+/** After a crash, workers poll for a whole second, so a short interval is expensive. */
+const RECOVERY_POLL_MS = 200;
+
 /** Returns a function that stops the worker. */
 function poll(step: () => Promise<unknown>, ms = 20) {
   const run = () =>
@@ -90,7 +93,7 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
   const enqueue = (delayMs: number) =>
     sql("insert into jobs (at) values (now() + $1 * interval '1 ms')", delayMs);
   const inTable =
-    ({ due = "status = 'new' and at <= now()", delayMs = 0, handle = add }) =>
+    ({ due = "status = 'new' and at <= now()", delayMs = 0, handle = add, pollMs = 20 }) =>
     (): App => ({
       op: () => enqueue(delayMs),
       stop: poll(async () => {
@@ -98,9 +101,9 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
           (select id from jobs where ${due} order by id limit 1 for update skip locked) returning id`);
         if (job)
           await handle().then(() => sql("update jobs set status = 'over' where id = $1", job.id));
-      }),
+      }, pollMs),
     });
-  const withoutLease = inTable({ due: "status = 'new'" });
+  const withoutLease = inTable({ due: "status = 'new'", pollMs: RECOVERY_POLL_MS });
 
   describe('gives no verdict', () => {
     it('on a job that is delayed for an hour', async () => {
