@@ -127,8 +127,8 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     ],
   ])('filters messages by sender "%s" and receiver "%s"', async (from, to, predicate, hash) => {
     const page = await open();
-    await endpointField(page, 'from').selectOption(from);
     await openTable(page);
+    await endpointField(page, 'from').selectOption(from);
     await endpointField(page, 'to').selectOption(to);
     await expectVisibleMessages(page, findMessageIds(predicate));
     expect(hashOf(page)).toBe(hash);
