@@ -1,6 +1,7 @@
 // If a replica's event loop was blocked for longer than the election timeout, the replica must read
 // the queued heartbeats before it considers starting an election.
 
+import { spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,8 +10,8 @@ import { afterEach, expect, it } from 'vitest';
 import { formatReplica } from '../../../../src/systems/kvpaxos/runtime/bootstrap.ts';
 import { Connection } from '../../../../src/systems/kvpaxos/runtime/client/connection.ts';
 import type { ReplicaConfig } from '../../../../src/systems/kvpaxos/runtime/config.ts';
-import { newCounters } from '../../../../src/systems/kvpaxos/runtime/counters.ts';
-import { PeerSockets } from '../../../../src/systems/kvpaxos/runtime/peer-sockets.ts';
+import { encodeFrame } from '../../../../src/systems/kvpaxos/runtime/frame.ts';
+import { encodePart } from '../../../../src/systems/kvpaxos/runtime/frame-parts.ts';
 import { ReplicaServer } from '../../../../src/systems/kvpaxos/runtime/replica-server.ts';
 import type { ReplicaStatus } from '../../../../src/systems/kvpaxos/runtime/status.ts';
 import { Timers } from '../../../../src/systems/kvpaxos/runtime/timers.ts';
@@ -26,14 +27,34 @@ afterEach(async () => {
 
 const ANY_PORT = 'tcp://127.0.0.1:*';
 const CLUSTER = '00000000000000ab';
-const ELECTION_MS = 300;
+const ELECTION_MS = 1500;
 const ignore = (): void => undefined;
 
-function createConfig(replica: number, dir: string, peer: string): ReplicaConfig {
-  const replicas = [0, 1, 2].map((id) => ({ id, peer, client: 'tcp://127.0.0.1:1' }));
+function createConfig(dir: string): ReplicaConfig {
+  const peer = 'tcp://127.0.0.1:1';
+  const replicas = [0, 1, 2].map((id) => ({ id, peer, client: peer }));
   const settings = { electionMs: ELECTION_MS, electionJitterMs: 0 };
   const listen = { peer: ANY_PORT, client: ANY_PORT };
-  return { cluster: CLUSTER, replica, dir, replicas, voters: [0, 1, 2], listen, settings };
+  return { cluster: CLUSTER, replica: 1, dir, replicas, voters: [0, 1, 2], listen, settings };
+}
+
+/**
+ * Sends heartbeats from another process. A leader in this process would be silent during an unplanned
+ * stall, and the follower would be right to start an election.
+ */
+function startLeader(endpoint: string): void {
+  const ballot = { round: 1000, replica: replicaId(0) };
+  const heartbeat = encodePart({ kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(0) }, 1);
+  const frame = encodeFrame({ kind: 'peer', cluster: CLUSTER, from: 0, to: 1, change: 1 }, [
+    heartbeat,
+  ]);
+  const script = `
+    const socket = new (require('zeromq').Push)({ linger: 0 });
+    socket.connect('${endpoint}');
+    setInterval(() => socket.send(Buffer.from('${frame.toString('hex')}', 'hex')), 50);
+    process.stdin.resume().on('end', () => process.exit());`;
+  const leader = spawn(process.execPath, ['-e', script], { stdio: ['pipe', 'ignore', 'inherit'] });
+  cleanups.push(() => void leader.kill());
 }
 
 /** Blocks the event loop for `ms` milliseconds. */
@@ -44,48 +65,31 @@ function blockFor(ms: number): void {
 it('a follower starts no election if heartbeats arrived while its event loop was blocked', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'linlab-busy-'));
   cleanups.push(() => rm(dir, { recursive: true }));
-  const config = createConfig(1, join(dir, 'r1'), 'tcp://127.0.0.1:1');
+  const config = createConfig(join(dir, 'r1'));
   await formatReplica(config);
   const { server, listening } = await ReplicaServer.start(config, {
     rules: CORRECT_RULES,
     tell: ignore,
   });
   cleanups.push(() => server.stop());
-  const leader = new PeerSockets({
-    config: createConfig(0, '', listening.peer),
-    counters: newCounters(),
-    tell: ignore,
-    change: () => 1,
-    onMessage: ignore,
-  });
-  cleanups.push(() => leader.close());
+  startLeader(listening.peer);
   const client = { endpoint: listening.client, cluster: CLUSTER, format: NEWEST_FORMAT };
   const connection = new Connection({ ...client, onReply: ignore });
   cleanups.push(() => connection.close());
   const status = async (): Promise<ReplicaStatus> =>
     (await connection.query('status', 20_000)) as ReplicaStatus;
 
-  const sendHeartbeat = (): void => {
-    const ballot = { round: 1000, replica: replicaId(0) };
-    const heartbeat = { kind: 'heartbeat', ballot, round: 1, decidedUpTo: slotAt(0) } as const;
-    leader.send(replicaId(1), heartbeat);
-    leader.flush();
-  };
-  const heartbeatTimer = setInterval(sendHeartbeat, 10);
-  cleanups.push(() => clearInterval(heartbeatTimer));
   await waitUntil('the replica follows the leader', async () => (await status()).leader === 0);
   const { marks } = await status();
   for (let stall = 0; stall < 5; stall++) {
-    sendHeartbeat();
-    blockFor(3 * ELECTION_MS);
+    blockFor(1.2 * ELECTION_MS);
     expect((await status()).marks.canvassed).toBe(marks.canvassed);
   }
   // The election timer expires during the first stall. The second stall occurs after the sockets
   // are polled but before that timer fires.
   for (let stall = 0; stall < 2; stall++) {
     await nextTurn();
-    sendHeartbeat();
-    blockFor(3 * ELECTION_MS);
+    blockFor(1.2 * ELECTION_MS);
   }
   expect((await status()).marks.canvassed).toBe(marks.canvassed);
 });
