@@ -11,14 +11,40 @@ const AXE_SOURCE = readFileSync(
 );
 
 /**
- * Builds the browser script that runs axe. To save time, it checks only the first 20 rows of each
- * table and returns only the violations.
+ * A browser function that describes an element's markup. Text, coordinates and most other attribute
+ * values count only as empty or not.
+ */
+const SHAPE_OF = `function shapeOf(node) {
+  if (!(node instanceof Element)) return node.textContent.trim() === '' ? '' : 'text';
+  const attributes = [...node.attributes].map(({ name, value }) =>
+    name + '=' + (/^(id|class|style|role|tabindex|scope|fill|aria-(?!label$).*)$/.test(name) ? value : value !== ''));
+  return node.tagName + '[' + attributes + '](' + [...node.childNodes].map(shapeOf) + ')';
+}`;
+
+/**
+ * Builds the browser script that runs axe, whose cost grows with the page. In each table and diagram,
+ * it checks two siblings of every shape. A table keeps its size, so that its container still scrolls.
  */
 const buildAxeScript = (options: axe.RunOptions): string => `(async () => {
-  const tails = [...document.querySelectorAll('tbody')].map((body) => [body, [...body.children].slice(20)]);
-  for (const [, rows] of tails) for (const row of rows) row.remove();
+  ${SHAPE_OF}
+  const undo = [];
+  const tables = [...document.querySelectorAll('table')].filter((table) => table.checkVisibility());
+  for (const [{ style }, box] of tables.map((table) => [table, table.getBoundingClientRect()])) {
+    const { width, height } = style;
+    Object.assign(style, { width: box.width + 'px', height: Math.min(box.height, innerHeight) + 'px' });
+    undo.push(() => Object.assign(style, { width, height }));
+  }
+  for (const parent of document.querySelectorAll('tbody, svg, g')) {
+    for (const siblings of Map.groupBy(parent.children, shapeOf).values()) {
+      for (const element of siblings.slice(2)) {
+        const next = element.nextSibling;
+        element.remove();
+        undo.push(() => parent.insertBefore(element, next));
+      }
+    }
+  }
   const { violations } = await axe.run(${JSON.stringify(options)});
-  for (const [body, rows] of tails) body.append(...rows);
+  for (const restore of undo.reverse()) restore();
   return violations;
 })()`;
 

@@ -173,6 +173,19 @@ describe.skipIf(isChromiumMissing)('report pages in a browser', () => {
     await close();
   });
 
+  it('the accessibility check sees a late row and the overflow of a long table, and restores it', async () => {
+    const rows = Array.from({ length: 50 }, (_, index) => `<tr><td>row ${index}`).join('');
+    const { page, close } = await openPage(
+      `<div style="height: 600px; overflow: auto"><table>${rows}<tr><td><img src="data:,">${rows}`,
+    );
+    const before = await page.innerHTML('table');
+    const violations = await findAxeViolations(page);
+    expect(violations).toContainEqual(expect.stringMatching(/^image-alt: /));
+    expect(violations).toContainEqual(expect.stringMatching(/^scrollable-region-focusable: /));
+    expect(await page.innerHTML('table')).toBe(before);
+    await close();
+  });
+
   it.each(PAGES)('the report of a %s has no horizontal overflow on a phone', async (_, create) => {
     const { page, close } = await openPage(await create(), { width: 360 });
     await page.evaluate(
