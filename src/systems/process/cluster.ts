@@ -13,17 +13,16 @@ import type {
   NodeWithContext,
 } from './definition.ts';
 import { FAILOVER_MS } from './definition.ts';
-import { withCallbackTimeout, PROBE_TIMEOUT_MS, sleep } from './timeouts.ts';
+import { withCallbackTimeout, PROBE_TIMEOUT_MS } from './timeouts.ts';
 import type { NodeProcesses } from './socket-owners.ts';
 import type { Disks } from './disks.ts';
 import type { Network } from './network.ts';
 import type { NodeProgram, Platform, RunningNode } from './platform.ts';
-import { whyNotReady } from './readiness.ts';
+import { pauseBetweenPolls, whyNotReady } from './readiness.ts';
 import { openRealPlatform } from './real-platform.ts';
 import { nodeRolesOf } from './roles.ts';
 
 export const READY_WITHIN_MS = 20_000;
-const POLL_INTERVAL_MS = 10;
 
 const LEADER_WITHIN_MS = 5000;
 
@@ -214,10 +213,11 @@ export class Cluster {
   ): Promise<void> {
     const { program } = node;
     const { name } = this.#definition;
-    const deadline = performance.now() + readyWithinMs;
+    const startMs = performance.now();
+    const deadline = startMs + readyWithinMs;
     let notReadyReason: string | null = null;
     do {
-      if (notReadyReason !== null) await sleep(POLL_INTERVAL_MS);
+      if (notReadyReason !== null) await pauseBetweenPolls(startMs, this.isSimulated);
       if (signal?.aborted === true) return;
       const { exitReason } = program;
       if (exitReason !== null) {
@@ -328,16 +328,16 @@ export class Cluster {
     withinMs = Math.max(LEADER_WITHIN_MS, 2 * (this.#definition.failoverMs ?? 0)),
   ): Promise<number> {
     const { name } = this.#definition;
-    const deadline = performance.now() + withinMs;
+    const startMs = performance.now();
     let reason: unknown = '`leader` kept returning null';
-    while (performance.now() < deadline) {
+    while (performance.now() < startMs + withinMs) {
       try {
         const leaderId = await this.#callLeader(withinMs + PROBE_TIMEOUT_MS);
         if (leaderId !== null) return leaderId;
       } catch (error) {
         reason = error;
       }
-      await sleep(POLL_INTERVAL_MS);
+      await pauseBetweenPolls(startMs, this.isSimulated);
     }
     throw new HostError('timeout', `${name}: could not determine the leader: ${String(reason)}`);
   }

@@ -12,6 +12,16 @@ import { PROBE_TIMEOUT_MS, sleep } from './timeouts.ts';
 /** A node that does not read the faked clock within this time is assumed never to read it. */
 const CLOCK_READ_TIMEOUT_MS = 2000;
 const POLL_INTERVAL_MS = 10;
+const POLL_INTERVAL_MS_MAX = 200;
+
+/**
+ * Pauses for a twentieth of the time spent waiting, because each poll takes CPU time from the nodes.
+ * In the simulator, the interval is fixed, because saved scenarios depend on it.
+ */
+export function pauseBetweenPolls(startMs: number, isSimulated: boolean): Promise<void> {
+  const ms = isSimulated ? 0 : (performance.now() - startMs) / 20;
+  return sleep(Math.min(Math.max(POLL_INTERVAL_MS, ms), POLL_INTERVAL_MS_MAX));
+}
 
 /** Returns the reason why a node is not ready, or null if it is ready. */
 export async function whyNotReady(

@@ -17,9 +17,9 @@ const MODULE_URL = import.meta.url;
  * source.
  */
 async function bundle(outfile: string): Promise<void> {
-  const { buildSync } = await import('esbuild');
+  const { build } = await import('esbuild');
   const entry = new URL(`disk-main.${MODULE_URL.endsWith('.ts') ? 'ts' : 'js'}`, MODULE_URL);
-  buildSync({
+  await build({
     entryPoints: [fileURLToPath(entry)],
     outfile,
     bundle: true,
