@@ -13,29 +13,33 @@ import { Client } from 'pg';
 const level = process.env['READ_COMMITTED'] === '1' ? 'read committed' : 'serializable';
 const account = fc.constantFrom('alice', 'bob');
 
-/** The SQLSTATE codes serialization_failure, deadlock_detected and cannot_connect_now. */
-const NO_EFFECT_CODES = ['40001', '40P01', '57P03'];
+/** The SQLSTATE codes serialization_failure and deadlock_detected. */
+const NO_EFFECT_CODES = ['40001', '40P01'];
 
-async function withClient<T>(
-  { host, port, signal }: TargetNode,
-  action: (db: Client) => Promise<T>,
-) {
+async function connect({ host, port }: Pick<TargetNode, 'host' | 'port'>): Promise<Client> {
   const db = new Client({ host, port, user: 'lab', database: 'postgres' });
-  // The pending call also rejects on a connection error, so the event can be ignored.
+  // The pending query also rejects on a connection error, so the event can be ignored.
   db.on('error', () => undefined);
-  const disconnect = (): void => void db.end();
-  signal.addEventListener('abort', disconnect);
+  await db.connect();
+  return db;
+}
+
+async function execute(node: TargetNode, sql: string): Promise<void> {
+  const db = await connect(node);
+  await db.query(sql).finally(() => db.end());
+}
+
+/** linlab keeps a connection after `Refused`, and replaces it after any other error. */
+async function inTransaction<T>(db: Client, action: () => Promise<T>): Promise<T> {
   try {
-    await db.connect().catch((error: unknown) => {
-      throw new Refused(String(error));
-    });
-    return await action(db);
+    await db.query(`begin isolation level ${level}`);
+    const result = await action();
+    await db.query('commit');
+    return result;
   } catch (error) {
-    const code = (error as { readonly code?: string }).code ?? '';
-    throw NO_EFFECT_CODES.includes(code) ? new Refused(String(error)) : error;
-  } finally {
-    signal.removeEventListener('abort', disconnect);
-    disconnect();
+    if (!NO_EFFECT_CODES.includes((error as { readonly code?: string }).code ?? '')) throw error;
+    await db.query('rollback');
+    throw new Refused(String(error));
   }
 }
 
@@ -75,15 +79,15 @@ const server = {
   // initdb writes and syncs about a thousand files.
   readyWithinMs: 120_000,
   ready: (node: TargetNode) =>
-    withClient(node, (db) =>
-      db.query(
-        `create table if not exists accounts (name text primary key, balance int);
+    execute(
+      node,
+      `create table if not exists accounts (name text primary key, balance int);
          insert into accounts values ('alice', 100), ('bob', 100) on conflict do nothing;
          create table if not exists register as select null::text as value`,
-      ),
     ),
-  reset: (nodes: readonly TargetNode[]) =>
-    Promise.all(nodes.map((node) => withClient(node, (db) => db.query(RESET)))),
+  reset: (nodes: readonly TargetNode[]) => Promise.all(nodes.map((node) => execute(node, RESET))),
+  connect,
+  close: (db: Client) => db.end(),
 } as const;
 
 const accounts = defineSystem({
@@ -94,16 +98,14 @@ const accounts = defineSystem({
     read: {},
     transfer: { from: account, to: account, amount: fc.integer({ min: 1, max: 60 }) },
   },
-  perform: (node, operation) =>
-    withClient(node, async (db) => {
-      if (operation.kind === 'read') return balances(db);
-      const { from, to, amount } = operation;
-      await db.query(`begin isolation level ${level}`);
-      const hasFunds =
-        (await adjustBalance(db, from, -amount)) && (await adjustBalance(db, to, amount));
-      await db.query('commit');
-      return hasFunds;
-    }),
+  async perform({ client: db }, operation) {
+    if (operation.kind === 'read') return balances(db);
+    const { from, to, amount } = operation;
+    return inTransaction(
+      db,
+      async () => (await adjustBalance(db, from, -amount)) && adjustBalance(db, to, amount),
+    );
+  },
 });
 
 const register = defineSystem({
@@ -111,15 +113,14 @@ const register = defineSystem({
   name: `postgres-register-${level.replace(' ', '-')}`,
   model: swapRegister({ initial: null }),
   operations: { read: {}, swap: { value: fresh() } },
-  perform: (node, operation) =>
-    withClient(node, async (db) => {
-      if (operation.kind === 'read') return readRegister(db);
-      await db.query(`begin isolation level ${level}`);
+  async perform({ client: db }, operation) {
+    if (operation.kind === 'read') return readRegister(db);
+    return inTransaction(db, async () => {
       const old = await readRegister(db);
       await db.query('update register set value = $1', [operation.value]);
-      await db.query('commit');
       return old;
-    }),
+    });
+  },
 });
 
 export const system = process.env['REGISTER'] === '1' ? register : accounts;
