@@ -57,8 +57,9 @@ describe.each(releasesWith('secured'))('a replica restored from a backup of %s',
     const outputs = unpack(release, 'outputs', store.directory);
     const exported = readFileSync(join(outputs, 'export.jsonl'), 'utf8');
     const lines = (text: string): string[] => text.split('\n').sort();
+    // The log's time resumes where the backup left it, so the key lives for about 20 more seconds.
     await expect
-      .poll(async () => lines((await client('export')).stdout))
+      .poll(async () => lines((await client('export')).stdout), { timeout: 90_000, interval: 1000 })
       .toStrictEqual(lines(exported));
   });
 

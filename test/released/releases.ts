@@ -11,7 +11,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { unzipSync } from 'fflate';
+import { inflateRawSync } from 'node:zlib';
+import { Unzip, UnzipPassThrough } from 'fflate';
 import { afterAll } from 'vitest';
 import { freePort } from '../cli/queue/redis.ts';
 
@@ -27,14 +28,27 @@ export function releasePath(release: string, name: string): string {
   return join(import.meta.dirname, release, name);
 }
 
+/** A store has 100 MB of preallocated segments, which zlib inflates much faster than fflate. */
+class NativeInflate extends UnzipPassThrough {
+  static override compression = 8;
+
+  /** Requires the whole file in one chunk. */
+  override push(bytes: Uint8Array, isFinal: boolean): void {
+    super.push(inflateRawSync(bytes), isFinal);
+  }
+}
+
 /** Unpacks `files/NAME.zip` into the directory `destination/NAME` and returns that path. */
 export function unpack(release: string, name: string, destination: string): string {
-  const zip = readFileSync(releasePath(release, `files/${name}.zip`));
-  for (const [path, bytes] of Object.entries(unzipSync(zip))) {
-    mkdirSync(dirname(join(destination, name, path)), { recursive: true });
+  const unzip = new Unzip((file) => {
+    const path = join(destination, name, file.name);
+    mkdirSync(dirname(path), { recursive: true });
     // The archives store no modes. Scripts must be executable, and key files private.
-    writeFileSync(join(destination, name, path), bytes, { mode: 0o700 });
-  }
+    file.ondata = (_, bytes) => writeFileSync(path, bytes, { mode: 0o700 });
+    file.start();
+  });
+  unzip.register(NativeInflate);
+  unzip.push(readFileSync(releasePath(release, `files/${name}.zip`)), true);
   return join(destination, name);
 }
 

@@ -47,6 +47,8 @@ export const SHORT_LIVED_FLAGS = [
   ...LAZY_JIT_FLAGS,
   ...LAZY_GC_FLAGS,
   '--single-threaded-gc',
+  // A new hash seed takes a tenth of the CPU time of a trivial command.
+  '--no-rehash-snapshot',
   '--min-semi-space-size=16',
 ];
 

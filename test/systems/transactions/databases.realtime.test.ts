@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startMariadb, startPostgres } from '../../../checker/test/race/services/servers.ts';
-import type { Scenario } from '../../../src/index.ts';
+import type { CampaignOptions, Scenario } from '../../../src/index.ts';
 import { checkRun, runCampaign } from '../../../src/index.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { expectScriptResults } from './paste-script.ts';
@@ -20,17 +20,29 @@ async function campaign(
   name: keyof typeof EXAMPLES,
   level: string,
   casesMax: number,
-  shrink = false,
+  options: Partial<CampaignOptions> = {},
 ) {
   vi.stubEnv('LEVEL', level).resetModules();
   const { system } = await EXAMPLES[name]();
-  return runCampaign({ system, seed: 1, casesMax, shrink, findingsMax: shrink ? 1 : 10 });
+  return runCampaign({ system, seed: 1, casesMax, shrink: false, findingsMax: 10, ...options });
 }
 
-const anomaliesOf = async (...args: Parameters<typeof campaign>) =>
-  (await campaign(...args)).findings
-    .map(({ anomaly, record }) => `${anomaly} ${record.judgement.explanation}`)
-    .join('\n');
+/** Runs a campaign until it reports the anomaly. */
+async function expectAnomaly(
+  pattern: RegExp,
+  ...[name, level, casesMax]: Parameters<typeof campaign>
+) {
+  const found = new AbortController();
+  let anomalies = '';
+  await campaign(name, level, casesMax, {
+    signal: found.signal,
+    onFinding({ anomaly, record }) {
+      anomalies += `${anomaly} ${record.judgement.explanation}\n`;
+      if (pattern.test(anomalies)) found.abort();
+    },
+  });
+  expect(anomalies).toMatch(pattern);
+}
 
 for (const name of ['postgres', 'mariadb'] as const) {
   it.skipIf(missing(name))(`${name} passes at serializable`, async () => {
@@ -43,18 +55,23 @@ for (const name of ['postgres', 'mariadb'] as const) {
 }
 
 it.skipIf(missing('mariadb'))('finds a lost update at the repeatable read of MariaDB', async () => {
-  expect(await anomaliesOf('mariadb', 'repeatable read', 15)).toMatch(
+  await expectAnomaly(
     /^isolation:(lost-update|G-single lost update)/m,
+    'mariadb',
+    'repeatable read',
+    15,
   );
 });
 
 describe.skipIf(missing('postgres'))('PostgreSQL', () => {
   it('has G-single at read committed', async () => {
-    expect(await anomaliesOf('postgres', 'read committed', 10)).toMatch(/^isolation:G-single/m);
+    await expectAnomaly(/^isolation:G-single/m, 'postgres', 'read committed', 10);
   });
 
   it('has write skew at repeatable read, and the printed statements reproduce it', async () => {
-    const [finding] = (await campaign('postgres', 'repeatable read', 60, true)).findings;
+    const [finding] = (
+      await campaign('postgres', 'repeatable read', 60, { shrink: true, findingsMax: 1 })
+    ).findings;
     expect(finding?.anomaly).toBe('isolation:G2-item');
     const server = await startPostgres();
     onTestFinished(() => server.stop());

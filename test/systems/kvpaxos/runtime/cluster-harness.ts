@@ -26,10 +26,12 @@ export async function waitUntil(
   description: string,
   condition: () => boolean | Promise<boolean>,
 ): Promise<void> {
-  const deadline = performance.now() + WAIT_TIMEOUT_MS;
+  const startMs = performance.now();
   while (!(await condition())) {
-    if (performance.now() > deadline) expect.fail(`timed out waiting until ${description}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    const waitedMs = performance.now() - startMs;
+    if (waitedMs > WAIT_TIMEOUT_MS) expect.fail(`timed out waiting until ${description}`);
+    // Most conditions query every replica, so a long wait polls less often.
+    await new Promise((resolve) => setTimeout(resolve, Math.min(5 + waitedMs / 5, 200)));
   }
 }
 
