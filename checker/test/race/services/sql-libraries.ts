@@ -4,7 +4,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import pg from 'pg';
@@ -120,7 +120,8 @@ interface PrismaTransaction {
 
 async function prisma(url: string): Promise<Bank> {
   const require = createRequire(import.meta.url);
-  const cache = join(require.resolve('prisma/package.json'), '../../.cache');
+  // The client must be next to Prisma's dependencies, and `resolve` may return the link to Prisma.
+  const cache = join(realpathSync.native(require.resolve('prisma/package.json')), '../../.cache');
   mkdirSync(cache, { recursive: true });
   const cwd = mkdtempSync(join(cache, 'prisma-'));
   writeFileSync(join(cwd, 'schema.prisma'), PRISMA_SCHEMA);
