@@ -26,7 +26,15 @@ async function connect({ host, port }: Pick<TargetNode, 'host' | 'port'>): Promi
 
 async function execute(node: TargetNode, sql: string): Promise<void> {
   const db = await connect(node);
-  await db.query(sql).finally(() => db.end());
+  const disconnect = (): void => void db.end();
+  node.signal.addEventListener('abort', disconnect);
+  try {
+    node.signal.throwIfAborted();
+    await db.query(sql);
+  } finally {
+    node.signal.removeEventListener('abort', disconnect);
+    disconnect();
+  }
 }
 
 /** linlab keeps a connection after `Refused`, and replaces it after any other error. */
