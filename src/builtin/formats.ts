@@ -18,7 +18,7 @@ import { systemScenarioSchema } from '../schemas/system-scenario.ts';
 import { runSchema } from '../systems/kvpaxos/schemas/run.ts';
 import { storeScenarioSchema } from '../systems/kvpaxos/schemas/scenario.ts';
 
-export { formatHistory, parseHistory } from '../systems/kvpaxos/schemas/history.ts';
+export { parseHistory } from '../systems/kvpaxos/schemas/history.ts';
 
 /** Accepts both scenario formats and fills in defaults for omitted fields. */
 export const scenarioSchema = z.discriminatedUnion('format', [

@@ -37,7 +37,6 @@ export { mutationTable } from './mutation-section.ts';
 export type { CampaignSummary, FindingReport, ReportedFinding } from './campaign-summary.ts';
 export type { RunReportOptions } from './run-section.ts';
 export { MODULE_PLACEHOLDER } from './run-section.ts';
-export type { ReplicaStateSource } from './run-views.ts';
 
 /** Renders the report of one run as an HTML document. */
 export async function renderRunReport(
