@@ -19,9 +19,16 @@ function readStatus(path: string): ProcessStatus[] {
   const text = readProc(`${path}/stat`);
   if (text === '') return [];
   // The command name may itself contain spaces and parentheses.
-  const [state = '', ...fields] = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const [parent = 0, , session = 0] = fields.map(Number);
-  return [{ pid: parseInt(text, 10), state, parent, session, startTime: Number(fields[18]) }];
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ', 20);
+  return [
+    {
+      pid: parseInt(text, 10),
+      state: fields[0] ?? '',
+      parent: Number(fields[1]),
+      session: Number(fields[3]),
+      startTime: Number(fields[19]),
+    },
+  ];
 }
 
 function runPs(): ProcessStatus[] {

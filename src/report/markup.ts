@@ -28,13 +28,23 @@ function contentHtml(content: Content): string {
 
 /** The tag function for HTML templates. Attribute values must be enclosed in double quotes. */
 export function html(parts: TemplateStringsArray, ...contents: readonly Content[]): Markup {
-  const filled = parts.map((part, index) => {
+  const filled = unindent(parts).map((part, index) => {
     const content = contents[index];
-    // Strip the source code's indentation to keep the page small.
-    const unindented = part.replace(/\n\s+/g, '\n');
-    return content === undefined ? unindented : unindented + contentHtml(content);
+    return content === undefined ? part : part + contentHtml(content);
   });
   return { html: filled.join('') };
+}
+
+const unindented = new WeakMap<TemplateStringsArray, readonly string[]>();
+
+/** Strips the source code's indentation to keep the page small. */
+function unindent(template: TemplateStringsArray): readonly string[] {
+  let parts = unindented.get(template);
+  if (parts === undefined) {
+    parts = template.map((part) => part.replace(/\n\s+/g, '\n'));
+    unindented.set(template, parts);
+  }
+  return parts;
 }
 
 export const NOTHING: Markup = { html: '' };

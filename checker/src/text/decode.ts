@@ -5,7 +5,7 @@
  * Sources: WHATWG Encoding, and RFC 4627, section 3, for UTF-16 without a byte-order mark.
  */
 
-import { isUtf8 } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 import { TEXT_MAX, tooLargeError } from './limit.ts';
 import { decompressIfGzip } from './decompress.ts';
 import { wholeFileError, TextError } from './text-error.ts';
@@ -38,6 +38,9 @@ export function* decodeChunks(chunks: Iterable<Uint8Array>): Generator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let [line, column, tail] = [1, 1, ''];
   const decode = (chunk: Uint8Array, stream: boolean): string => {
+    // A streaming decoder is slow. After an ASCII byte, it holds no part of a UTF-8 character.
+    if (decoder?.encoding === 'utf-8' && tail.charCodeAt(tail.length - 1) < 0x80 && isAscii(chunk))
+      return Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString('latin1');
     decoder ??= new TextDecoder(detectEncoding(chunk), { fatal: true });
     try {
       return decoder.decode(chunk, { stream });

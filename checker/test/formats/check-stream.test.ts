@@ -47,6 +47,13 @@ it('stops reading soon after an event that is never closed', () => {
   expect(() => checkTransactionText(open, 'h', {})).toThrow('h:2:1: unclosed "{"');
 });
 
+it('rejects a character that an ASCII chunk interrupts, and keeps a later byte-order mark', () => {
+  const decode = (...chunks: string[]): string =>
+    [...decodeChunks(chunks.map((chunk) => Buffer.from(chunk, 'latin1')))].join('');
+  expect(() => decode('a\xc3', 'b', '\xa9')).toThrow('not valid UTF-8');
+  expect(decode('a', 'b', '\xef\xbb\xbf', 'c')).toBe('ab\ufeffc');
+});
+
 it('decodes a character that spans chunks, and names the line of an invalid one', () => {
   const decode = (bytes: Buffer): string =>
     [...decodeChunks([bytes.subarray(0, 5), bytes.subarray(5)])].join('');
