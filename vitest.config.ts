@@ -74,10 +74,14 @@ const SIMULATOR_FILES = sharableFilesIn(
 const SHARED_FILES = [
   /^checker\/test\/(cli|formats|page|transactions)\//,
   /^test\/(cli|lab\/campaign|report|schemas|systems\/(kvpaxos|maelstrom))\//,
+  /^test\/(tools\/|released\/(commands|files|outputs|programs|routes|settings|store)\.)/,
 ].flatMap((directories) => sharableFilesIn(directories));
 
 /** The tests of services need real timers, but mostly compute. They also share the same drivers. */
 const SERVICE_FILES = sharableFilesIn(/^checker\/test\/race\/services\//, '.realtime');
+
+/** These tests start replicas, servers and workers, whose programs each process bundles once. */
+const SERVER_FILES = sharableFilesIn(/^test\/(cli|released|systems)\//, '.realtime');
 
 const NODE_SHARE = process.env['LINLAB_NODE_SHARE'];
 
@@ -126,8 +130,14 @@ const INTEGRATION_PROJECTS: readonly InlineConfig[] = [
   {
     name: 'integration-realtime',
     include: filesEndingIn('.realtime'),
-    exclude: SERVICE_FILES,
+    exclude: [...SERVICE_FILES, ...SERVER_FILES],
     execArgv: REAL_TIME_FLAGS,
+  },
+  {
+    name: 'integration-servers',
+    include: SERVER_FILES,
+    execArgv: REAL_TIME_FLAGS,
+    ...SHARED_PROCESSES,
   },
   {
     name: 'integration-services',

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type { Project } from '../package/project.ts';
 import { LINLAB } from '../package/project.ts';
 import { CHECKOUT, tarballs } from '../package/tarballs.ts';
+import { sharedFixture } from '../setup/shared-fixture.ts';
 
 /** The dependencies of linlab, and the packages that the manual instructs readers to install. */
 const LINKED_PACKAGES = [
@@ -32,9 +33,12 @@ function unpack(tarball: string, directory: string): void {
 /** Unpacks the two tarballs and links all other packages from the checkout. */
 export async function installOffline(project: Project): Promise<void> {
   const installed = (...path: string[]): string => project.path(join('node_modules', ...path));
-  const { linlab, checker } = await tarballs();
-  unpack(linlab, installed('linlab'));
-  unpack(checker, installed('porcupine-ts'));
+  const unpacked = await sharedFixture('unpacked', async (directory) => {
+    const { linlab, checker } = await tarballs();
+    unpack(linlab, join(directory, 'linlab'));
+    unpack(checker, join(directory, 'porcupine-ts'));
+  });
+  execFileSync('cp', ['-R', `${unpacked}/.`, installed()]);
   for (const name of [...LINKED_PACKAGES, '.bin/esbuild', '.bin/tsx', '.bin/vitest']) {
     link(join(CHECKOUT, 'node_modules', name), installed(name));
   }

@@ -5,13 +5,15 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
+import { readApi } from '../tools/reference/api-model.ts';
 import { audiencePage, AUDIENCES, ENTRY_POINTS, ROOT } from '../tools/reference/entry-points.ts';
 import { GENERATED_DIRECTORIES, referencePages } from '../tools/reference/pages.ts';
 
 /** Declares the names that examples use without defining them. */
 const PLACEHOLDERS = join(import.meta.dirname, 'fixtures/example-placeholders.ts');
 
-const pages = await referencePages();
+const api = await readApi();
+const pages = referencePages(api);
 
 /** Returns the text of all pages of an entry point. */
 const textOf = (page: string): string =>
@@ -19,8 +21,10 @@ const textOf = (page: string): string =>
     .map((path) => pages.get(path))
     .join('\n');
 
-/** Both programs share their files, so that each is parsed only once. */
-const sourceFiles = new Map<string, ts.SourceFile | undefined>();
+/** The programs share their files with TypeDoc, so that each is parsed only once. */
+const sourceFiles = new Map<string, ts.SourceFile | undefined>(
+  api.programs[0]?.getSourceFiles().map((file) => [file.fileName, file]),
+);
 
 function compile(files: readonly string[], inMemory = new Map<string, string>()): ts.Program {
   const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), ts.sys.readFile);

@@ -74,7 +74,14 @@ it('ts-jest loads every module of both packages and finds races', () =>
 
 it.skipIf(missing('newest-node'))(
   'ts-jest loads every module and finds races on the newest Node',
-  () => expectOnlyBrokenCountersToFail(NEWEST_NODE),
+  () => {
+    // The types do not depend on Node.js, so only the first test checks them.
+    const { compilerOptions } = JSON.parse(project.read('tsconfig.json'));
+    project.write('tsconfig.json', {
+      compilerOptions: { ...compilerOptions, isolatedModules: true },
+    });
+    return expectOnlyBrokenCountersToFail(NEWEST_NODE);
+  },
 );
 
 it('jest finds the race in its ES module mode', async () => {

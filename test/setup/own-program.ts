@@ -20,18 +20,15 @@ export function runFolder(): string {
 
 /**
  * These V8 flags make the JIT optimize less, because it otherwise takes a quarter of the CPU time of a
- * short-lived process. On Node.js 20, they also delay optimization tenfold, and never optimize
- * WebAssembly, such as PGlite and the HTTP parser of `fetch`.
+ * short-lived process. They never optimize WebAssembly, such as PGlite and the HTTP parser of `fetch`.
+ * On Node.js 20, they also delay optimization tenfold.
  */
 export const LAZY_JIT_FLAGS = [
   '--max-inlined-bytecode-size-cumulative=200',
+  '--no-wasm-dynamic-tiering',
+  '--no-wasm-tier-up',
   ...(process.versions.v8.startsWith('11.3.')
-    ? [
-        '--ticks-before-optimization=30',
-        '--bytecode-size-allowance-per-tick=15',
-        '--no-wasm-dynamic-tiering',
-        '--no-wasm-tier-up',
-      ]
+    ? ['--ticks-before-optimization=30', '--bytecode-size-allowance-per-tick=15']
     : []),
 ];
 

@@ -3,9 +3,10 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from './reference/entry-points.ts';
+import { readApi } from './reference/api-model.ts';
 import { GENERATED_DIRECTORIES, referencePages } from './reference/pages.ts';
 
-const pages = await referencePages();
+const pages = referencePages(await readApi());
 for (const directory of GENERATED_DIRECTORIES) {
   rmSync(join(ROOT, directory), { recursive: true, force: true });
 }

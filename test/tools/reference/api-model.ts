@@ -16,6 +16,7 @@ import { ENTRY_POINTS } from './entry-points.ts';
 export interface ApiModel {
   readonly app: Application;
   readonly project: ProjectReflection;
+  readonly programs: Context['programs'];
   /** The declarations that a user can import. */
   readonly exported: ReadonlySet<Reflection>;
 }
@@ -88,12 +89,14 @@ export async function readApi(): Promise<ApiModel> {
   });
   app.converter.on(Converter.EVENT_CREATE_SIGNATURE, keepWrittenTypes);
   const exported = new Set<Reflection>();
-  const recordExports = ({ project }: Context): void => {
-    for (const reflection of Object.values(project.reflections)) exported.add(reflection);
+  let programs: Context['programs'] = [];
+  const recordExports = (context: Context): void => {
+    programs = context.programs;
+    for (const reflection of Object.values(context.project.reflections)) exported.add(reflection);
   };
   // The highest priority runs this listener before the plugin adds the unexported types.
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, recordExports, Infinity);
   const project = await app.convert();
   if (!project) throw new Error('TypeDoc could not read the entry points. See its errors above.');
-  return { app, project, exported };
+  return { app, project, programs, exported };
 }

@@ -7,7 +7,7 @@ import { MarkdownPageEvent, MarkdownTheme, ModuleRouter } from 'typedoc-plugin-m
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
 import { blockTags, renderDeclaration } from './api-declaration.ts';
 import type { ApiModel } from './api-model.ts';
-import { byText, readApi } from './api-model.ts';
+import { byText } from './api-model.ts';
 import type { EntryPoint } from './entry-points.ts';
 import {
   audienceOf,
@@ -142,8 +142,7 @@ function sortLiteralUnions({ partials }: MarkdownThemeContext): void {
   };
 }
 
-export async function apiPages(): Promise<[path: string, text: string][]> {
-  const model = await readApi();
+export function apiPages(model: ApiModel): [path: string, text: string][] {
   const { app, project } = model;
   app.renderer.router = new ModuleRouter(app);
   app.renderer.router.buildPages(project);

@@ -1,6 +1,7 @@
 // Assembles all pages of the generated reference.
 
 import { posix } from 'node:path';
+import type { ApiModel } from './api-model.ts';
 import { apiPages } from './api-pages.ts';
 import { checkerCliPage, kvpaxosCliPage, linlabCliPage } from './cli-pages.ts';
 import type { EntryPoint } from './entry-points.ts';
@@ -98,10 +99,10 @@ const deprecatedPage = (entries: readonly EntryPoint[], spelling: 'name' | 'linl
   );
 
 /** Returns the text of each page by its path in the repository. Call it once per process. */
-export async function referencePages(): Promise<Map<string, string>> {
+export function referencePages(model: ApiModel): Map<string, string> {
   const checkerEntries = ENTRY_POINTS.filter(({ page }) => page.startsWith(CHECKER_API));
   const pages: [string, string][] = [
-    ...(await apiPages()),
+    ...apiPages(model),
     [`${LINLAB_API}/README.md`, linlabIndex()],
     [`${CHECKER_API}/README.md`, checkerIndex(checkerEntries)],
     [`${LINLAB_API}/${DEPRECATED_PAGE}`, deprecatedPage(ENTRY_POINTS, 'linlabName')],

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { claimPorts } from '../../../../src/platform/ports.ts';
+import { sharedFixture } from '../../../../test/setup/shared-fixture.ts';
 
 /** It needs percent-encoding in a URL. */
 export const PASSWORD = 'open/sesame@42';
@@ -24,14 +25,14 @@ async function start(
   urlStart: string,
   path: string,
   ready: RegExp,
-  prepare: (directory: string, port: number) => readonly string[],
+  prepare: (directory: string, port: number) => string[] | Promise<string[]>,
   options: Partial<typeof OPTIONS> = OPTIONS,
 ): Promise<TestServer> {
   const directory = mkdtempSync(join(tmpdir(), 'race-server-'));
   chmodSync(directory, 0o777);
   const claim = await claimPorts(1);
   const [port = 0] = claim.ports;
-  const [program = '', ...args] = prepare(directory, port);
+  const [program = '', ...args] = await prepare(directory, port);
   const child = spawn(program, args, options);
   let log = '';
   await new Promise((resolve, reject) => {
@@ -50,34 +51,60 @@ async function start(
   };
 }
 
+/** Creates `directory/data`. In a test run, only the first server of each kind calls `create`. */
+async function initializeData(kind: string, directory: string, create: () => unknown) {
+  if (process.env['VITEST'] === undefined) return void create();
+  const copy = (from: string, to: string) => execFileSync('cp', ['-Rp', join(from, 'data'), to]);
+  const template = await sharedFixture(kind, (target) => {
+    create();
+    copy(directory, target);
+  });
+  if (!existsSync(join(directory, 'data'))) copy(template, directory);
+}
+
 function postgresProgram(name: string): string {
   const root = '/usr/lib/postgresql';
   return existsSync(root) ? join(root, String(readdirSync(root).at(-1)), 'bin', name) : name;
 }
 
 export const startPostgres = ({ tls = false } = {}) =>
-  start('postgres://postgres', '/postgres', /ready to accept connections/, (directory, port) => {
-    const [data, passwordFile] = [join(directory, 'data'), join(directory, 'password')];
-    writeFileSync(passwordFile, PASSWORD);
-    const flags = ['-U', 'postgres', '-A', 'scram-sha-256', '--no-sync', '--pwfile', passwordFile];
-    execFileSync(postgresProgram('initdb'), ['-D', data, ...flags], OPTIONS);
-    const certificate =
-      'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout server.key -out server.crt';
-    if (tls)
-      execFileSync('openssl', certificate.split(' '), { ...OPTIONS, cwd: data, stdio: 'ignore' });
-    return [
-      postgresProgram('postgres'),
-      '-D',
-      data,
-      '-F',
-      '-p',
-      `${port}`,
-      '-k',
-      '',
-      '-c',
-      `ssl=${tls}`,
-    ];
-  });
+  start(
+    'postgres://postgres',
+    '/postgres',
+    /ready to accept connections/,
+    async (directory, port) => {
+      const [data, passwordFile] = [join(directory, 'data'), join(directory, 'password')];
+      writeFileSync(passwordFile, PASSWORD);
+      const flags = [
+        '-U',
+        'postgres',
+        '-A',
+        'scram-sha-256',
+        '--no-sync',
+        '--pwfile',
+        passwordFile,
+      ];
+      await initializeData('postgres', directory, () =>
+        execFileSync(postgresProgram('initdb'), ['-D', data, ...flags], OPTIONS),
+      );
+      const certificate =
+        'req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout server.key -out server.crt';
+      if (tls)
+        execFileSync('openssl', certificate.split(' '), { ...OPTIONS, cwd: data, stdio: 'ignore' });
+      return [
+        postgresProgram('postgres'),
+        '-D',
+        data,
+        '-F',
+        '-p',
+        `${port}`,
+        '-k',
+        '',
+        '-c',
+        `ssl=${tls}`,
+      ];
+    },
+  );
 
 export const startRedis = () =>
   start('redis://', '', /Ready to accept/, (directory, port) => [
@@ -96,16 +123,18 @@ export const startRedis = () =>
 
 /** The user `admin` has every privilege. The user `limited` may only use the database `app`. */
 export const startMariadb = () =>
-  start('mysql://admin', '/app', /ready for connections/, (directory, port) => {
+  start('mysql://admin', '/app', /ready for connections/, async (directory, port) => {
     const script = join(directory, 'init.sql');
     const grant = (user: string, scope: string) =>
       `grant all on ${scope}.* to ${user}@'127.0.0.1' identified by '${PASSWORD}' with grant option;\n`;
     writeFileSync(script, `create database app;\n${grant('admin', '*')}${grant('limited', 'app')}`);
     const flags = ['--no-defaults', `--datadir=${directory}/data`, '--innodb-log-file-size=8M'];
-    execFileSync('mariadb-install-db', [...flags, '--skip-test-db'], {
-      ...OPTIONS,
-      stdio: 'ignore',
-    });
+    await initializeData('mariadb', directory, () =>
+      execFileSync('mariadb-install-db', [...flags, '--skip-test-db'], {
+        ...OPTIONS,
+        stdio: 'ignore',
+      }),
+    );
     return [
       'mariadbd',
       ...flags,
