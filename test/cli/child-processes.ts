@@ -97,6 +97,6 @@ export async function until(condition: () => boolean | Promise<boolean>): Promis
   for (let result = condition(); !(await result); result = condition()) {
     if (performance.now() > deadlineMs) throw new Error(`never became true: ${String(condition)}`);
     // An asynchronous condition sends a request, so polling it as often would keep a core busy.
-    await wait(result instanceof Promise ? 50 : 5);
+    await wait(result instanceof Promise ? 50 : 20);
   }
 }

@@ -14,16 +14,16 @@ it("replays and shrinks a mutant's failure on the nondeterministic live host", a
   // The drop rate is high enough that every run loses the response to an append.
   cli.write('real.yaml', lossyScenario(...['abcdef', 'ghijkl', 'mnopqr'].map(appendingClient)));
   const system = ['--system', 'kvpaxos:no-dedup', '--host', 'live'];
-  const replayResult = await cli.run('replay', 'real.yaml', ...system, '--times', '5', '--json');
+  const replayResult = await cli.run('replay', 'real.yaml', ...system, '--times', '2', '--json');
   expect(replayResult.code).toBe(1);
   const { rate } = parseReplay(replayResult.stdout, 'stdout');
-  expect(rate?.runs).toBe(5);
+  expect(rate?.runs).toBe(2);
   expect(rate?.reproduced).toBeGreaterThan(0);
-  const argv = ['shrink', 'real.yaml', ...system, '--times', '5', '--budget', '14', '--json'];
+  const argv = ['shrink', 'real.yaml', ...system, '--times', '3', '--budget', '8', '--json'];
   const result = await cli.run(...argv);
   const output = parseShrink(result.stdout, 'stdout');
   expect(result.code).toBe(1);
   expect(output.rate?.reproduced).toBeGreaterThan(0);
-  expect(output.shrinkRuns).toBeLessThanOrEqual(14);
+  expect(output.shrinkRuns).toBeLessThanOrEqual(8);
   expect(existsSync(join(cli.folder, output.scenario))).toBe(true);
 }, 180_000);

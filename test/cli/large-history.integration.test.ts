@@ -8,7 +8,11 @@ import { linlabArgv } from './child-processes.ts';
 function run(text: string, command = ['check', '--spec', 'kv']): unknown {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
-    ['--max-old-space-size=48', ...linlabArgv(...command, '-', '--json')],
+    [
+      '--max-old-space-size=48',
+      '--no-incremental-marking',
+      ...linlabArgv(...command, '-', '--json'),
+    ],
     { input: gzipSync(text, { level: 1 }), encoding: 'utf8' },
   );
   expect(stderr).toBe('');

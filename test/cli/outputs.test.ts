@@ -201,10 +201,10 @@ describe('linlab tables', () => {
     'renders mutation benchmark results as a table and a chart, but linlab report rejects them',
     { tags: 'slow' },
     async () => {
-      const argv = ['--mutants', 'no-dedup', '--trials', '1', '--cases', '200'];
+      const argv = ['--mutants', 'local-reads', '--trials', '1', '--cases', '200'];
       await cli.run('zoo', ...argv, '--out', 'zoo.json', '--html', 'zoo.html');
       const { stdout } = await cli.run('tables', 'zoo.json', '--table', 'zoo');
-      expect(stdout).toMatch(/^no-dedup,\w+,1,1,\d+/m);
+      expect(stdout).toMatch(/^local-reads,\w+,1,1,\d+/m);
       expect(cli.read('zoo.html')).toContain('number of cases needed to detect each');
       const result = await cli.run('report', 'zoo.json');
       expect(result.code).toBe(254);

@@ -177,7 +177,9 @@ describe('run --resume', () => {
   it('resumes an interrupted campaign, but rejects a new --seed or a completed campaign', async () => {
     const stop = new AbortController();
     const interrupt = { listenForInterrupt: () => stop.signal };
-    const running = cli.runWith(interrupt, ...CAMPAIGN, '--workers', '1', '--out', 'stopped');
+    const system = resolve(import.meta.dirname, 'fixtures/short-cases.ts');
+    const flags = ['--system', system, '--workers', '1', '--out', 'stopped'];
+    const running = cli.runWith(interrupt, ...CAMPAIGN, ...flags);
     // The exact delay does not matter: progress is saved even before the first case.
     await wait(50);
     stop.abort();

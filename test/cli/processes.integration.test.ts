@@ -12,7 +12,7 @@ import { linlabArgv, linlabFromSources } from './child-processes.ts';
 import { startProgram } from './store/cli-harness.ts';
 import { missing } from '../setup/prerequisites.ts';
 
-const MUTANT = join(import.meta.dirname, 'fixtures/simulated-only.ts');
+const MUTANT = join(import.meta.dirname, 'fixtures/short-mutant.ts');
 const folder = mkdtempSync(join(tmpdir(), 'linlab-process-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -28,14 +28,16 @@ const normalizedOutputOf = (result: CliResult): CampaignOutput =>
 const absolutePath = (path: string): string => join(cli.folder, path);
 
 let baseline: CliResult;
+let expected: CampaignOutput;
 
 beforeAll(async () => {
-  baseline = await cli.run(...CAMPAIGN, ...ONE_WORKER, '--out', 'whole');
+  baseline = await cli.run(...RUN, '--cases', '100', ...ONE_WORKER, '--out', 'whole');
+  expected = parseCampaign(cli.read('whole/campaign.json'), 'whole');
 });
 
 describe('a campaign with a small --check-budget', () => {
   it('counts undecided cases, saves the first ten in order and exits with code 2', () => {
-    const { verdicts, unknowns = [] } = outputOf(baseline);
+    const { verdicts, unknowns = [] } = expected;
     expect(baseline.code).toBe(2);
     expect(verdicts.unknown).toBeGreaterThan(SAVED_CASES_MAX);
     expect(unknowns).toHaveLength(SAVED_CASES_MAX);
@@ -49,7 +51,7 @@ describe('a campaign with a small --check-budget', () => {
   });
 
   it('saves a scenario and a run record that replay and report accept', async () => {
-    const [first] = outputOf(baseline).unknowns ?? [];
+    const [first] = expected.unknowns ?? [];
     const path = first?.scenario ?? '';
     const scenario = parseScenario(cli.read(path), path);
     expect(scenario.provenance?.case).toBe(first?.case);
@@ -66,18 +68,14 @@ describe('a campaign with a small --check-budget', () => {
   });
 
   it('suggests a replay command whose larger budget decides the case', async () => {
-    const result = await cli.run(...RUN, '--cases', '100', ...ONE_WORKER, '--out', 'text-output');
-    expect(result.code).toBe(2);
-    const [first] = outputOf(baseline).unknowns ?? [];
-    const file = `text-output/unknown/case-${String(first?.case)}.json`;
+    const [first] = expected.unknowns ?? [];
+    const file = `whole/unknown/case-${String(first?.case)}.json`;
     const command = ['replay', file, '--check-budget', String(BUDGET * 10)];
-    expect(result.stderr).toContain(`unknown verdict in case ${String(first?.case)}: ${file}`);
-    expect(result.stdout).toContain('cases, the first 10 saved in text-output/unknown');
-    expect(result.stdout).toContain(`npx linlab ${command.join(' ')}`);
-    expect(result.stdout).toContain(
-      `--check-budget ${String(BUDGET)} --cases 100 --out text-output`,
-    );
-    for (const reportPath of ['text-output/report.html', 'text-output/summary.md']) {
+    expect(baseline.stderr).toContain(`unknown verdict in case ${String(first?.case)}: ${file}`);
+    expect(baseline.stdout).toContain('cases, the first 10 saved in whole/unknown');
+    expect(baseline.stdout).toContain(`npx linlab ${command.join(' ')}`);
+    expect(baseline.stdout).toContain(`--check-budget ${String(BUDGET)} --cases 100 --out whole`);
+    for (const reportPath of ['whole/report.html', 'whole/summary.md']) {
       const reportText = cli.read(reportPath).replace(/<[^>]*>/g, '');
       expect(reportText).toContain(`npx linlab ${command.join(' ')}`);
     }
@@ -115,7 +113,7 @@ async function renderCampaignPage(name: string): Promise<string> {
 describe('linlab serve', () => {
   it('lists each saved undecided case with file links and a replay button', async () => {
     const page = await renderCampaignPage('whole');
-    const savedCases = outputOf(baseline).unknowns ?? [];
+    const savedCases = expected.unknowns ?? [];
     expect(savedCases).toHaveLength(SAVED_CASES_MAX);
     for (const { case: index } of savedCases) {
       expect(page).toContain(`id="unknown-${String(index)}"`);
@@ -129,7 +127,7 @@ describe('linlab serve', () => {
 describe('reproducibility of undecided cases', () => {
   it('saves the same undecided cases with two workers as with one', async () => {
     const parallelResult = await cli.run(...CAMPAIGN, '--workers', '2', '--out', 'shared');
-    expect(normalizedOutputOf(parallelResult)).toEqual(normalizedOutputOf(baseline));
+    expect(normalizedOutputOf(parallelResult)).toEqual(normalizeCampaign(expected));
     expect(readdirSync(absolutePath('shared/runs'))).toEqual(
       readdirSync(absolutePath('whole/runs')),
     );
@@ -141,7 +139,7 @@ describe('reproducibility of undecided cases', () => {
     }
     const mergeResult = await cli.run('merge', 'part-2', 'part-1', '--out', 'merged', '--json');
     expect(mergeResult.code).toBe(2);
-    expect(normalizedOutputOf(mergeResult)).toEqual(normalizedOutputOf(baseline));
+    expect(normalizedOutputOf(mergeResult)).toEqual(normalizeCampaign(expected));
     expect(readdirSync(absolutePath('merged/unknown'))).toEqual(
       readdirSync(absolutePath('whole/unknown')),
     );
@@ -164,7 +162,7 @@ describe('reproducibility of undecided cases', () => {
     expect(outputOf(interruptedResult).unknowns?.length).toBeGreaterThan(0);
     expect(outputOf(interruptedResult).unknowns?.length).toBeLessThan(SAVED_CASES_MAX);
     const resumeResult = await cli.run('run', '--resume', 'cut', '--json');
-    expect(normalizedOutputOf(resumeResult)).toEqual(normalizedOutputOf(baseline));
+    expect(normalizedOutputOf(resumeResult)).toEqual(normalizeCampaign(expected));
 
     const child = spawnLinlab(cli.folder, ...CAMPAIGN, ...ONE_WORKER, '--out', 'killed');
     const progress = 'killed/progress.json';
@@ -178,7 +176,7 @@ describe('reproducibility of undecided cases', () => {
       /The campaign process exited.*id="unknowns"/s,
     );
     const resumedAfterKill = await cli.run('run', '--resume', 'killed', '--json');
-    expect(normalizedOutputOf(resumedAfterKill)).toEqual(normalizedOutputOf(baseline));
+    expect(normalizedOutputOf(resumedAfterKill)).toEqual(normalizeCampaign(expected));
     expect(readdirSync(absolutePath('killed/unknown'))).toHaveLength(SAVED_CASES_MAX);
   });
 });

@@ -23,10 +23,9 @@ afterEach(async () => {
 });
 afterAll(cli.clear);
 
-// This mutant keeps the tests fast: it fails in the first case, shrinks quickly and needs no ZeroMQ
-// confirmation.
-const SYSTEM = resolve(import.meta.dirname, 'fixtures/simulated-only.ts');
-const MUTANT_CAMPAIGN = ['run', '--system', SYSTEM, '--host', 'sim', '--seed', '11'];
+/** This system fails in the first case. */
+const SYSTEM = resolve(import.meta.dirname, 'fixtures/paced-counter.ts');
+const CAMPAIGN = ['run', '--system', SYSTEM, '--host', 'sim', '--seed', '11', '--no-shrink'];
 
 function start(...argv: string[]): ProcessHandle {
   const child = spawnLinlab(cli.folder, ...argv);
@@ -46,16 +45,16 @@ const parseUpdates = (text: string): WatchOutput[] =>
 
 describe.skipIf(missing('proc'))('live.json', () => {
   it('a campaign writes its progress to live.json and deletes the file when it finishes', async () => {
-    const campaign = start(...MUTANT_CAMPAIGN, '--cases', '40', '--workers', '1', '--out', 'short');
+    const campaign = start(...CAMPAIGN, '--cases', '40', '--workers', '1', '--out', 'short');
     await until(() => hasLiveFile('short') || !campaign.isRunning());
     const first = readLiveFile('short');
-    expect(first).toMatchObject({ system: 'simulated-only', host: 'sim', seed: 11 });
+    expect(first).toMatchObject({ system: 'counting', host: 'sim', seed: 11 });
     expect(first.process.pid).toBe(campaign.pid);
     await until(() => !hasLiveFile('short') || readLiveFile('short').findings.length > 0);
     const later = readLiveFile('short');
     expect(later.progress.cases).toBeGreaterThan(0);
     expect(later.progress.casesMax).toBe(40);
-    expect(later.findings[0]).toMatchObject({ signature: 'invariant:same-state', firstCase: 0 });
+    expect(later.findings[0]).toMatchObject({ signature: 'non-linearizable', firstCase: 0 });
     expect(Date.parse(later.updatedAt)).toBeGreaterThan(Date.parse(first.updatedAt));
     expect(await campaign.ended).toBe(1);
     expect(hasLiveFile('short')).toBe(false);
@@ -66,7 +65,7 @@ describe.skipIf(missing('proc'))('live.json', () => {
     const redis = await startRedis();
     try {
       const backendFlags = ['--cases', '30', '--backend', redis.url, '--out', 'queued', '--json'];
-      const coordinator = start(...MUTANT_CAMPAIGN, ...backendFlags);
+      const coordinator = start(...CAMPAIGN, ...backendFlags);
       await until(() => hasLiveFile('queued') || !coordinator.isRunning());
       // The coordinator updates the file even before any worker has started.
       const { updatedAt } = readLiveFile('queued');
@@ -130,18 +129,18 @@ describe.skipIf(missing('proc'))('live.json', () => {
 
 describe('watch', () => {
   it("shows a running campaign's findings and exits with the campaign's exit code", async () => {
-    const campaign = start(...MUTANT_CAMPAIGN, '--cases', '60', '--workers', '1', '--out', 'run');
+    const campaign = start(...CAMPAIGN, '--cases', '60', '--workers', '1', '--out', 'run');
     await until(() => hasLiveFile('run') || !campaign.isRunning());
     const [textResult, jsonResult] = await Promise.all([
       cli.run('watch', 'run'),
       cli.run('watch', 'run', '--json'),
     ]);
     expect([await campaign.ended, textResult.code, jsonResult.code]).toEqual([1, 1, 1]);
-    expect(textResult.stderr).toContain('simulated-only on sim, seed 11\n');
+    expect(textResult.stderr).toContain('counting on sim, seed 11\n');
     expect(textResult.stderr).toContain(
-      'found invariant:same-state in case 0: run/findings/01-invariant-same-state.json\n',
+      'found non-linearizable in case 0: run/findings/01-non-linearizable.json\n',
     );
-    expect(textResult.stdout).toMatch(/✗ simulated-only on sim: .* violations?, .*; 1 finding\n/);
+    expect(textResult.stdout).toMatch(/✗ counting on sim: .* violations?, .*; 1 finding\n/);
     expect(textResult.stdout).toContain('report: run/report.html\n');
     const updates = parseUpdates(jsonResult.stdout);
     expect(updates.length).toBeGreaterThan(2);
@@ -155,15 +154,7 @@ describe('watch', () => {
   });
 
   it('reports that a killed campaign died and prints the resume command', async () => {
-    const campaign = start(
-      ...MUTANT_CAMPAIGN,
-      '--cases',
-      '100000',
-      '--workers',
-      '1',
-      '--out',
-      'dead',
-    );
+    const campaign = start(...CAMPAIGN, '--cases', '100000', '--workers', '1', '--out', 'dead');
     await until(() => hasLiveFile('dead') || !campaign.isRunning());
     const pendingWatch = cli.run('watch', 'dead', '--json');
     // The campaign can be resumed once progress.json exists.
@@ -180,23 +171,14 @@ describe('watch', () => {
     expect(textResult.code).toBe(2);
     expect(textResult.stdout).toContain(`process ${String(campaign.pid)} on `);
     expect(textResult.stdout).toContain('resume with: npx linlab run --resume dead');
-    expect(textResult.stderr).toContain('found invariant:same-state in case 0');
+    expect(textResult.stderr).toContain('found non-linearizable in case 0');
   });
 
   it('reports an interrupted campaign and follows it after it is resumed', async () => {
     const stop = new AbortController();
     stop.abort();
     const interrupt = { listenForInterrupt: () => stop.signal };
-    await cli.runWith(
-      interrupt,
-      ...MUTANT_CAMPAIGN,
-      '--cases',
-      '30',
-      '--workers',
-      '1',
-      '--out',
-      'cut',
-    );
+    await cli.runWith(interrupt, ...CAMPAIGN, '--cases', '30', '--workers', '1', '--out', 'cut');
     const textResult = await cli.run('watch', 'cut');
     expect(textResult.code).toBe(130);
     expect(textResult.stdout).toContain('the campaign was interrupted; resume with');
@@ -216,15 +198,7 @@ describe('watch', () => {
   });
 
   it('exits on SIGINT and leaves the campaign running', async () => {
-    const campaign = start(
-      ...MUTANT_CAMPAIGN,
-      '--cases',
-      '100000',
-      '--workers',
-      '1',
-      '--out',
-      'on',
-    );
+    const campaign = start(...CAMPAIGN, '--cases', '100000', '--workers', '1', '--out', 'on');
     await until(() => hasLiveFile('on') || !campaign.isRunning());
     const watcher = start('watch', 'on');
     await until(() => watcher.stderr().includes('seed 11'));

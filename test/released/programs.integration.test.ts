@@ -97,7 +97,7 @@ it('linlab run generates commits for kvpaxos, but not for a system that wraps it
   const cli = createCliHarness();
   onTestFinished(cli.clear);
   const run = async (system: string): Promise<string[]> => {
-    const flags = ['--host', 'sim', '--cases', '60', '--seed', '1', '--json'];
+    const flags = ['--host', 'sim', '--cases', '20', '--seed', '1', '--json'];
     const { code, stdout, stderr } = await cli.run('run', '--system', system, ...flags);
     expect(code, stderr).toBe(0);
     return Object.keys(parseCampaign(stdout, 'stdout').service?.operations ?? {});

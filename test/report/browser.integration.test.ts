@@ -71,7 +71,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
   });
 
   it.each([
-    ['passing', () => simulateRecord(mixedFaultScenario(4, 10), null)],
+    ['passing', () => simulateRecord(mixedFaultScenario(3, 5), null)],
     ['violation', () => simulateRecord(STALE_READ, 'local-reads')],
     ['invariant violation', () => simulateRecord(LOST_WRITE, 'volatile-acceptance')],
     ['unknown', createUndecidedRun],

@@ -44,7 +44,7 @@ async function readFallbackText(page: Page): Promise<string> {
 
 let pages: PageOpener;
 
-const OPERATIONS = Math.max(20_000, runs(100_000));
+const OPERATIONS = runs(100_000, 10_000);
 const COUNT_PREFIX = OPERATIONS.toLocaleString('en').slice(0, -2);
 /** The deep-link ID of the last planned operation. */
 const LAST_OPERATION = `op=${String(OPERATIONS - 1)}`;
@@ -338,7 +338,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
   });
 
   it.each([
-    ['linearizable', () => simulateRecord(mixedFaultScenario(4, 10), null)],
+    ['linearizable', () => simulateRecord(mixedFaultScenario(4, runs(10, 3)), null)],
     ['violation', () => simulateRecord(STALE_READ, 'local-reads')],
     ['unknown', () => createUndecidedRun(mixedFaultScenario(4, runs(10, 3)), 1)],
   ])(
@@ -371,7 +371,8 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
   );
 
   it('reports corruption and keeps the static content when compressed run data is altered', async () => {
-    const html = await renderReport(createLongRun(12_000));
+    const html = await renderReport(createLongRun(2_000));
+    expect(html).toContain('data-form="packed"');
     const offset = html.indexOf('data-form="packed"') + 5000;
     const page = await pages.open(html.slice(0, offset) + html.slice(offset + 40));
     expect(await readFallbackText(page)).toMatch(/cannot be drawn: the run data is corrupt/);

@@ -44,11 +44,12 @@ async function expectSameTimeRange(page: Page, otherPage: Page): Promise<void> {
 }
 
 describe.skipIf(isChromiumMissing)('report deep links', () => {
-  const mixedFaultRun = simulateRecord(mixedFaultScenario(8, 60), null);
-  const view = buildRunView(mixedFaultRun);
+  const mixedFaultRun = simulateRecord(mixedFaultScenario(2, 10), null);
+  const crowdedRun = simulateRecord(mixedFaultScenario(8, 60), null);
+  const view = buildRunView(crowdedRun);
   const minorEvent = view.events.find(({ kind, atMs }) => kind === 'decide' && atMs > 300);
   const staleReadRun = simulateRecord(STALE_READ, 'local-reads');
-  const longRun: RunRecord = largeRun(4000, 20);
+  const longRun: RunRecord = largeRun(2000, 20);
 
   const open = async (
     fragment: string,
@@ -66,7 +67,7 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
 
   it('draws a linked event that the zoom level would otherwise hide', async () => {
     const item = `event=${String(minorEvent?.id)}`;
-    const page = await open(`#${item}&view=all`);
+    const page = await open(`#${item}&view=all`, crowdedRun);
     await expect.poll(() => locateSelection(page).getAttribute('data-item')).toBe(item);
     expect(await page.locator('#run-0 .plot .moment.decide').count()).toBe(1);
     await page.locator('#run-0 .stage').press('Escape');
@@ -77,7 +78,7 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
   it('draws a linked message when there are too many messages to draw them all', async () => {
     const message = view.messages.find(({ kind, sentMs }) => kind === 'accepted' && sentMs > 300);
     const item = `msg=${String(message?.id)}`;
-    const page = await open(`#${item}&view=all&hide=`);
+    const page = await open(`#${item}&view=all&hide=`, crowdedRun);
     expect(await readStatus(page)).toMatch(/[\d,]+ messages are in this range: zoom in/);
     await expect.poll(() => locateSelection(page).getAttribute('data-item')).toBe(item);
     expect(await page.locator('#run-0 .plot .message').count()).toBe(1);

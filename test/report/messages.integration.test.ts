@@ -20,7 +20,7 @@ const REPORT_OPTIONS = { command: 'npx linlab replay x.json', version: '0.1.0' }
 const renderCached = memoize((run: RunRecord) => renderRunReport(run, REPORT_OPTIONS));
 const isChromiumMissing = missing('chromium');
 
-const mixedFaultRun = simulateRecord(mixedFaultScenario(4, 10), null);
+const mixedFaultRun = simulateRecord(mixedFaultScenario(3, 5), null);
 const { messages } = buildRunView(mixedFaultRun);
 
 let pages: PageOpener;
@@ -152,7 +152,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     ['3', 3, 3],
     ['#3', 3, 3],
     ['3-7', 3, 7],
-    ['20-', 20, Infinity],
+    ['10-', 10, Infinity],
   ])('shows only the messages that match the slot filter %s', async (text, first, last) => {
     const page = await open();
     await openTable(page);

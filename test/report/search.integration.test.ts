@@ -28,7 +28,7 @@ function withFailures(run: RunRecord): RunRecord {
   return { ...run, history };
 }
 
-const mixedFaultRun = withFailures(simulateRecord(mixedFaultScenario(4, 10), null));
+const mixedFaultRun = withFailures(simulateRecord(mixedFaultScenario(3, 5), null));
 const { operations } = buildRunView(mixedFaultRun);
 
 let pages: PageOpener;

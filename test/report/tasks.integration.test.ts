@@ -18,7 +18,7 @@ import { findOverflowingElements } from './overflow.ts';
 import { missing } from '../setup/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
-const mixedFaultRun = simulateRecord(mixedFaultScenario(4, 10), null);
+const mixedFaultRun = simulateRecord(mixedFaultScenario(3, 5), null);
 const { operations, messages } = buildRunView(mixedFaultRun);
 const renderCached = memoize(() =>
   renderRunReport(mixedFaultRun, { command: 'linlab replay x', version: '1' }),

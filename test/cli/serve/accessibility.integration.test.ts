@@ -73,7 +73,7 @@ async function serveAll(): Promise<void> {
   emptyServer = await startTestServer(cli, 'empty');
   const flags = [
     '--system',
-    join(import.meta.dirname, '../fixtures/stable-local-reads.ts'),
+    join(import.meta.dirname, '../fixtures/paced-local-reads.ts'),
     '--host',
     'sim',
     '--seed',

@@ -55,7 +55,7 @@ const eventually = <T>(getValue: () => Promise<T>) =>
 function startCampaign(name: string): ProcessHandle {
   const flags = [
     '--system',
-    join(import.meta.dirname, '../fixtures/stable-local-reads.ts'),
+    join(import.meta.dirname, '../fixtures/paced-local-reads.ts'),
     '--host',
     'sim',
     '--seed',

@@ -106,7 +106,8 @@ it.each([3, 1, 2].slice(0, runs(3)))(
 );
 
 it('reports both the original and the new signature when shrinking changes it, if findingsMax allows', async () => {
-  const { findings } = await runShortCampaign(fixtureSystem('stale-read.cjs'), 3, runs(3, 2));
+  const system = fixtureSystem('stale-read.cjs', { nodes: 2 });
+  const { findings } = await runShortCampaign(system, 2, runs(3, 2));
   const names = findings.map(({ signature }) => signature);
   expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
   expect(new Set(names).size).toBe(names.length);

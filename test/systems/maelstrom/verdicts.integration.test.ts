@@ -68,7 +68,7 @@ it.each([
   ...LONG_FAILURES.flatMap((row) => deepOnly(row)),
   [
     'ids-from-first-node',
-    '-w unique-ids --nemesis partition --availability total',
+    '-w unique-ids --node-count 2 --nemesis partition --availability total',
     1,
     /--availability is total.*\n +Fault: .*\n +1 operation, 1 fault/,
   ],
@@ -101,7 +101,7 @@ it('reports and replays the storm of nodes that forward every value again', asyn
 });
 
 it('names a node that floods the network at a steady rate and shows its log', async () => {
-  const { code, stdout } = await test('floods', '-w broadcast --node-count 2 --cases 1');
+  const { code, stdout } = await test('resends-forever', '-w broadcast --node-count 2 --cases 1');
   expect(stdout).toMatch(/n\d floods the network: .* `share` messages[^]*sharing again/);
   expect(code).toBe(2);
 });

@@ -123,8 +123,17 @@ const MODES = {
   floods: () =>
     serve({
       ...setMethods(share),
-      share: ({ value }) => (console.error('sharing again'), share(value)),
+      share: ({ value }) => share(value),
     }),
+  'resends-forever': () =>
+    serve(
+      setMethods((value) =>
+        setInterval(() => {
+          console.error('sharing again');
+          for (let copy = 0; copy < 1000; copy++) share(value);
+        }, 10),
+      ),
+    ),
   'stale-counter': () =>
     serve({
       async add({ delta }) {
