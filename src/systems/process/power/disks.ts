@@ -45,8 +45,12 @@ function spawnDisks(program: string, directory: string, ...sizes: readonly numbe
     [...namespaceFlags, process.execPath, program, directory, CALL_POINTS, ...sizes.map(String)],
     {
       stdio: ['pipe', 'pipe', 'pipe'],
-      // The user's preloaded scripts would run again in the thread of each disk.
-      env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '' },
+      // The user's preloaded scripts would run again in the thread of each disk. Yarn's Plug'n'Play
+      // needs its own, to load `CALL_POINTS` from an archive.
+      env:
+        'pnp' in process.versions
+          ? process.env
+          : { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '' },
       // Use a separate process group, so that Ctrl-C does not kill the FUSE server. The server exits
       // when its stdin closes.
       detached: true,
