@@ -30,6 +30,7 @@ class Cache {
 const key = fc.constantFrom('x', 'y');
 export const system = defineSystem({
   name: 'cache',
+  strict: true,
   expected: 'violation',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },

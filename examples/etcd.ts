@@ -48,10 +48,13 @@ const serializable = process.env['SERIALIZABLE'] === '1';
 
 export const system = defineSystem({
   name: serializable ? 'etcd-serializable' : 'etcd',
+  strict: true,
   expected: serializable ? 'violation' : 'linearizable',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },
   nodes: 3,
+  // A member stops when it finds that its data is corrupt.
+  exitsOnPurpose: ['damage'],
   ports: ['client', 'peer'],
   network: process.env['NAMESPACES'] === '1' ? 'namespaces' : 'proxies',
   command: ({ id, dir, url, host, ports, nodes }) => {

@@ -5,6 +5,7 @@ import { models } from 'linlab/porcupine';
 
 export const system = defineSystem({
   name: 'sync',
+  strict: true,
   guarantees: ['eventual'],
   model: models.setall,
   operations: { add: { element: fresh() }, read: {} },

@@ -26,6 +26,7 @@ const on =
 
 export const system = defineSystem({
   name: BARRIER ? 'zookeeper-barrier' : 'zookeeper',
+  strict: true,
   expected: BARRIER ? 'linearizable' : 'violation',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },

@@ -7,7 +7,7 @@ import { formatScenario } from './builtin/formats.ts';
 import { narrateRun } from './builtin/reports.ts';
 import { withDefaultWorkload, KNOWN_FAULTS } from './builtin/systems.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
-import { campaignVerdict, describePartialPass } from './lab/campaign/verdict.ts';
+import { campaignVerdict, describePartialPass, doubtsOf } from './lab/campaign/verdict.ts';
 import { replayScenario } from './lab/replay/replay.ts';
 import { addFinding, campaignOutput, closeFolder, openFolder } from './runner/campaign/folder.ts';
 import { groupHostErrors } from './runner/campaign/host-errors.ts';
@@ -21,7 +21,7 @@ import { describeRate } from './lab/run/rate.ts';
 import type { RunRecord } from './lab/run/record.ts';
 import type { HostName, SystemUnderTest } from './lab/run/system.ts';
 import { defaultHost, hasPlan } from './lab/run/system.ts';
-import { warnIgnoredOption, warnUnknownOptions } from './lab/run/warnings.ts';
+import { warnIgnoredOption, warnUnknownOptions, warnOfDoubts } from './lab/run/warnings.ts';
 import type { Guarantee } from './lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from './lab/scenario/guarantee.ts';
 import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
@@ -258,7 +258,13 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
   const io = workspace();
   const scenario = await loadScenario(io, file);
   checkScenarioNames(io, scenario, system);
-  const { verdict, record, nearby, broken } = await replayScenario({
+  const {
+    verdict,
+    record,
+    nearby,
+    broken,
+    doubts = [],
+  } = await replayScenario({
     system,
     host,
     scenario,
@@ -280,6 +286,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
     throw new ViolationError(lines.join('\n'), record, resolve(file), null);
   }
   signal?.throwIfAborted();
+  warnOfDoubts(`testSystem: ${file}`, doubts);
   if (nearby?.warning !== undefined)
     process.emitWarning(`testSystem: ${file}: ${nearby.warning}`, 'LinlabWarning');
   if (verdict === 'unknown')
@@ -341,6 +348,7 @@ export async function testSystem(
   const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
   if (verdict === 'violation') throw await violationError(result, options);
   signal?.throwIfAborted();
+  warnOfDoubts(`testSystem: ${system.name}`, doubtsOf(result));
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));
   const partial = describePartialPass({ ...result, allowInconclusive: options.allowInconclusive });
   if (partial !== null)

@@ -7,6 +7,7 @@ import {
   corpusResultsWith,
   campaignVerdict,
   describePartialPass,
+  doubtsOf,
 } from '../lab/campaign/verdict.ts';
 import { describeMeasurements } from './measurements.ts';
 import type { IndexedFinding } from './campaign/findings.ts';
@@ -28,12 +29,13 @@ import { describeStopReason } from './stop-reason.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING, withCode } from './markup.ts';
 import type { Fact, RunReportOptions } from './run-section.ts';
-import { commandBox, factList, runSection } from './run-section.ts';
+import { commandBox, factList, runSection, renderDoubts } from './run-section.ts';
 import {
   formatSummarySentence,
   explainAnomaly,
   extractRuleDescription,
   systemTitle,
+  markOf,
 } from './verdict.ts';
 import { escapeInvisible } from './view/format.ts';
 import { describeGaps } from '../lab/campaign/inconclusive.ts';
@@ -74,7 +76,8 @@ function renderHeadline(
 ): Markup {
   const { system, cases, findings, verdicts, vacuous = [] } = campaign;
   const kind = campaignVerdict(campaign);
-  const sign = { violation: '✗', unknown: '?', linearizable: '✓' }[kind];
+  const doubts = doubtsOf(campaign);
+  const { sign, tone, suffix } = markOf(kind, doubts);
   const findingCount = pluralize(findings.length, 'finding');
   const partial = describePartialPass(campaign);
   const badge =
@@ -85,7 +88,7 @@ function renderHeadline(
           ? pluralize(verdicts.violation, 'violation')
           : describeCorpusResults(campaign)
       : kind === 'linearizable'
-        ? `no findings${partial === null ? '' : ', but partial'}`
+        ? `no findings${suffix || (partial === null ? '' : ', but partial')}`
         : vacuous.length > 0
           ? 'no findings, but low coverage'
           : 'no violations, but inconclusive';
@@ -98,10 +101,10 @@ function renderHeadline(
     verdicts.violation > 0
       ? `${systemTitle(system)} failed in ${formatDecimal(verdicts.violation)} of ${pluralize(cases, 'case')}${distinctSuffix}.`
       : `${systemTitle(system)} passed ${formatDecimal(countPassedCases(campaign))} of ${pluralize(cases, 'case')}.`;
-  return html`<header class="verdict ${kind}">
-    <p class="badge ${kind}"><span aria-hidden="true">${sign}</span> ${badge}</p>
+  return html`<header class="verdict ${tone}">
+    <p class="badge ${tone}"><span aria-hidden="true">${sign}</span> ${badge}</p>
     <h1>${sentence}</h1>
-    ${partial === null ? NOTHING : html`<p class="gist">This is a ${partial}.</p>`}
+    ${renderDoubts(doubts)}${partial === null ? NOTHING : html`<p class="gist">This is a ${partial}.</p>`}
     ${rule === null ? NOTHING : html`<p class="gist">${causePrefix}${rule}.</p>`}
   </header>`;
 }

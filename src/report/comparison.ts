@@ -5,6 +5,7 @@ import { findDifferingSettings } from './differing-settings.ts';
 import { campaignTables } from './campaign/tables.ts';
 import type { CampaignSummary } from './campaign-summary.ts';
 import type { Cell, DataTable } from './data-table.ts';
+import { isSameSignature } from '../lab/run/signature.ts';
 
 /**
  * The members of two sets, grouped by whether they occur in the first set, the second set or both.
@@ -203,7 +204,24 @@ function coveragePointTable(
   };
 }
 
-export function compareCampaigns(first: CampaignSummary, second: CampaignSummary): Comparison {
+/** Gives a finding of `later` the signature that it has in `first`, if an edit has changed that. */
+function withEarlierSignatures(first: CampaignSummary, later: CampaignSummary): CampaignSummary {
+  const lacks = ({ findings }: CampaignSummary, wanted: string): boolean =>
+    findings.every(({ signature }) => signature !== wanted);
+  const unmatched = first.findings
+    .map(({ signature }) => signature)
+    .filter((each) => lacks(later, each));
+  const findings = later.findings.map((finding) => {
+    const index = unmatched.findIndex((each) => isSameSignature(each, finding.signature));
+    const [signature = finding.signature] =
+      index >= 0 && lacks(first, finding.signature) ? unmatched.splice(index, 1) : [];
+    return { ...finding, signature };
+  });
+  return { ...later, findings };
+}
+
+export function compareCampaigns(first: CampaignSummary, later: CampaignSummary): Comparison {
+  const second = withEarlierSignatures(first, later);
   const signatures = ({ findings }: CampaignSummary): string[] =>
     findings.map(({ signature }) => signature);
   const coveragePointsOf = ({ coverage }: CampaignSummary): string[] =>

@@ -17,7 +17,13 @@ import { html, NOTHING, withCode } from './markup.ts';
 import { violatedRuleSection, divergenceSection } from './divergence-section.ts';
 import { renderNarrative } from './narrative-section.ts';
 import { renderRunTables } from './tables.ts';
-import { asSentence, formatSummarySentence, verdictSentence, VERDICT_SYMBOLS } from './verdict.ts';
+import {
+  asSentence,
+  formatSummarySentence,
+  verdictSentence,
+  doubtSentence,
+  markOf,
+} from './verdict.ts';
 import type { ReplicaStateSource } from './run-views.ts';
 import { buildRunViews } from './run-views.ts';
 import type { RunView } from './view/run-view.ts';
@@ -29,6 +35,7 @@ import { verdictLabel } from '../lab/run/check-run.ts';
 import { withNodeNames } from '../lab/narrative/names.ts';
 import { describeNoise } from '../lab/narrative/descriptions.ts';
 import { renderCauseSection } from './cause-section.ts';
+import type { Doubt } from '../lab/run/doubts.ts';
 
 /** Information that a run report displays in addition to the run record. */
 export interface RunReportOptions {
@@ -215,6 +222,9 @@ function describeFaults({ judgement, scenario }: RunRecord, view: RunView): stri
   return `${causes.length === 1 ? 'Fault' : 'Faults'}: ${causes.slice(0, NAMED_FAULTS_MAX).join('; ')}${more}.`;
 }
 
+export const renderDoubts = (doubts: readonly Doubt[]): Markup[] =>
+  doubts.map((doubt) => html`<p class="gist">${withCode(doubtSentence(doubt))}</p>`);
+
 function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: string): Markup {
   const { verdict, anomaly, explanation } = record.judgement;
   const meaning =
@@ -234,16 +244,18 @@ function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: 
       ({ kind, atMs, detail }) =>
         html`<p class="explanation">Also, ${kind} at ${atMs} ms: ${asSentence(detail)}</p>`,
     );
-  return html`<p class="badge ${verdict}">
-      <span aria-hidden="true">${VERDICT_SYMBOLS[verdict]}</span>
-      ${verdictLabel(verdict, record.property)}${name}
+  const { sign, tone, suffix } = markOf(verdict, record.doubts);
+  const doubts = verdict === 'violation' ? [] : (record.doubts ?? []);
+  return html`<p class="badge ${tone}">
+      <span aria-hidden="true">${sign}</span>
+      ${verdictLabel(verdict, record.property)}${suffix}${name}
     </p>
     ${headingLevel === 'h1' ? html`<h1>${sentence}</h1>` : html`<h3>${sentence}</h3>`} ${meaning}
     <p class="gist">${withCode(gist)}</p>
     ${faults === '' ? NOTHING : html`<p class="faults">${withCode(faults)}</p>`}
     ${renderCause(record)}
     ${details.length === 0 ? NOTHING : html`<pre class="script">${details.join('\n')}</pre>`}
-    ${otherFailures}`;
+    ${otherFailures}${renderDoubts(doubts)}`;
 }
 
 /**
@@ -359,7 +371,7 @@ function renderBaselineRun(
     <summary>
       The same scenario on <code>${escapeInvisible(baseline.system)}</code>:
       <span class="badge ${baseline.judgement.verdict}"
-        ><span aria-hidden="true">${VERDICT_SYMBOLS[baseline.judgement.verdict]}</span>
+        ><span aria-hidden="true">${markOf(baseline.judgement.verdict).sign}</span>
         ${baseline.judgement.verdict}</span
       >
     </summary>
@@ -429,7 +441,8 @@ export function runSection(
     </div>
     <div class="known">${ruleMarkup(record, extra, views, run)}</div>
   </div>`;
-  const markup = html`<header class="verdict ${record.judgement.verdict}">
+  const { tone } = markOf(record.judgement.verdict, record.doubts);
+  const markup = html`<header class="verdict ${tone}">
       ${verdictMarkup(record, headingLevel, record.cause ? '' : faults)}
       ${renderBudgetAdvice(record, extra.command)}
     </header>

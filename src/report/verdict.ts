@@ -6,14 +6,33 @@ import type { RunRecord } from '../lab/run/record.ts';
 import { escapeInvisible } from './view/format.ts';
 import { ISOLATION_PREFIX } from '../lab/narrative/transactions.ts';
 import { startsWithName } from '../lab/narrative/names.ts';
+import type { Doubt } from '../lab/run/doubts.ts';
+import { describeDoubt } from '../lab/run/doubts.ts';
+import { pluralize } from '../base/numbers.ts';
 
 /** Symbols that distinguish the verdicts without relying on color. */
-export const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
+const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
   linearizable: '✓',
   holds: '✓',
   violation: '✗',
   unknown: '?',
 };
+
+interface VerdictMark {
+  readonly sign: string;
+  /** The verdict whose color applies. */
+  readonly tone: Verdict;
+  /** Ends the headline, as in `, but 2 doubts`. */
+  readonly suffix: string;
+}
+
+/** A pass with a doubt gets a warning in place of its check mark. */
+export const markOf = (verdict: Verdict, doubts: readonly Doubt[] = []): VerdictMark =>
+  doubts.length === 0 || verdict === 'violation' || verdict === 'unknown'
+    ? { sign: VERDICT_SYMBOLS[verdict], tone: verdict, suffix: '' }
+    : { sign: '!', tone: 'unknown', suffix: `, but ${pluralize(doubts.length, 'doubt')}` };
+
+export const doubtSentence = (doubt: Doubt): string => asSentence(`doubt: ${describeDoubt(doubt)}`);
 
 const ANOMALY_EXPLANATIONS: Readonly<Record<string, string>> = {
   'stale-read':
@@ -38,7 +57,7 @@ const ANOMALY_EXPLANATIONS: Readonly<Record<string, string>> = {
   lost: 'An acknowledged item or update was still missing after all faults had ended.',
   duplicated: 'An item was delivered or applied more often than it was sent.',
   reordered: 'Two items of one client were delivered in the opposite order.',
-  crash: 'The system threw an exception.',
+  crash: 'The system threw an exception, or one of its processes ended by itself.',
   liveness: 'The system made no progress after all faults were healed.',
   'invariant:chosen-once': 'Two different commands were chosen for the same log slot.',
 };
@@ -56,7 +75,7 @@ const ANOMALY_PHRASES: Readonly<Record<string, string>> = {
   'duplicated-append': 'executed an append twice',
   'two-successful-cas': 'let two conflicting compare-and-set operations succeed',
   'non-linearizable': 'returned inconsistent results',
-  crash: 'threw an unhandled error',
+  crash: 'had a fatal error',
   liveness: 'stopped making progress',
   diverged: 'did not converge',
   lost: 'lost an acknowledged item',

@@ -4,6 +4,7 @@
 import * as z from 'zod';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { planCoverageSchema } from './plan.ts';
+import { doubtsSchema } from './doubts.ts';
 
 const counts = z.record(z.string(), count('Count.'));
 const messages = z.record(z.string(), z.string());
@@ -38,6 +39,7 @@ export const evidenceSchema = z
       .optional()
       .describe('The crash points and timers of servers.'),
     plan: planCoverageSchema.optional(),
+    doubts: doubtsSchema,
     uncaughtError: z.string().nullable().describe('An error that the adapter left uncaught.'),
   })
   .optional()

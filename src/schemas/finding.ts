@@ -39,6 +39,12 @@ export const findingSchema = z.strictObject({
   signature: z
     .string()
     .describe('Failure signature. Runs with the same signature count as one finding.'),
+  originalSignature: z
+    .string()
+    .optional()
+    .describe(
+      'The signature before shrinking, if it differs. Those runs count as this finding too.',
+    ),
   anomaly: z
     .string()
     .describe(

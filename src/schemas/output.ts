@@ -18,6 +18,7 @@ import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
+import { doubtsSchema } from './doubts.ts';
 
 const host = z.enum(['sim', 'zeromq', 'live']);
 
@@ -218,6 +219,7 @@ export const replaySchema = z
     rate: rateSchema.optional(),
     signature: z.string().optional().describe('Failure signature, if it differs from `anomaly`.'),
     unapplied: unappliedSchema.optional(),
+    doubts: doubtsSchema,
     nearby: nearbySchema.optional(),
   })
   .meta({ title: 'linlab replay' });

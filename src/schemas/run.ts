@@ -13,6 +13,7 @@ import { assertSameType, traceHashSchema, verdictSchema } from '../lab/scenario/
 import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
 import { causeSchema } from './cause.ts';
+import { doubtsSchema } from './doubts.ts';
 
 const locationFields = {
   replica: z
@@ -29,6 +30,10 @@ const invariantId = z
   .string()
   .describe('ID of the violated invariant.') as unknown as z.ZodType<InvariantId>;
 
+const origin = z
+  .exactOptional(z.strictObject({ error: z.string(), site: z.exactOptional(z.string()) }))
+  .describe('The error and the file:line that tell one crash from another.');
+
 const failureSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('invariant'),
@@ -40,11 +45,14 @@ const failureSchema = z.discriminatedUnion('kind', [
     ...locationFields,
     isRestarted: z.exactOptional(z.literal(true)).describe('The server was restarted.'),
     isEndless: z.exactOptional(z.literal(true)).describe('The server was in an endless loop.'),
+    isExit: z.exactOptional(z.literal(true)).describe('The failure is the exit of a server.'),
+    origin,
   }),
   z.strictObject({
     kind: z.literal('liveness'),
     atMs: locationFields.atMs,
     detail: locationFields.detail,
+    origin,
   }),
 ]);
 
@@ -138,6 +146,7 @@ const stateChangeSchema = z.strictObject({
 });
 
 const observationFields = {
+  doubts: doubtsSchema,
   nodeNames: z
     .exactOptional(z.array(z.string()))
     .describe('Name of each node, by its index in the scenario.'),

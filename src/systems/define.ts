@@ -130,8 +130,9 @@ function createObjectAdapter<A extends OperationGenerators, T extends object>({
   state,
   invariants,
   sometimes,
+  strict,
 }: ObjectDefinition<A, T>): AnyObject {
-  const common = { faults, invariants, sometimes, state: state as AnyObject['state'] };
+  const common = { faults, invariants, sometimes, strict, state: state as AnyObject['state'] };
   if (perform !== undefined) return { ...common, open, perform: perform as AnyObject['perform'] };
   return {
     ...common,
@@ -192,6 +193,7 @@ function isProgram(
  * const key = fc.constantFrom('x', 'y');
  * export const system = defineSystem({
  *   name: 'cache',
+ *   strict: true,
  *   model: kvModel,
  *   operations: { get: { key }, put: { key, value: fresh() } },
  *   open: ({ slow }) => new CachedStore(slow(new Database())),

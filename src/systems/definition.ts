@@ -60,6 +60,11 @@ export interface Definition<A extends OperationGenerators> {
    * Default: no liveness check.
    */
   readonly progressWithinMs?: number;
+  /**
+   * Turns each doubt into a finding or an error. Servers must then keep their data when all of them
+   * restart, keep running during faults, and answer again afterward. Default: `false`.
+   */
+  readonly strict?: boolean;
 }
 
 /**

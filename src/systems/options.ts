@@ -15,6 +15,7 @@ const COMMON: Names<Definition<OperationGenerators>> = {
   model: true,
   operations: true,
   progressWithinMs: true,
+  strict: true,
 };
 
 export const OBJECT_OPTIONS: readonly string[] = Object.keys({
@@ -44,6 +45,7 @@ export const PROCESS_OPTIONS: readonly string[] = Object.keys({
   failoverMs: true,
   failover: true,
   nodesDownMax: true,
+  exitsOnPurpose: true,
   customFaults: true,
   reset: true,
   guarantees: true,

@@ -139,6 +139,24 @@ describe('table export', () => {
     },
   );
 
+  it(
+    'a comparison tells a crash that an edit has moved from a new one',
+    { tags: 'slow' },
+    async () => {
+      const base = withAllSections(await getPassingCampaign(20, 2));
+      const withCrashes = (...lines: number[]) => ({
+        ...base,
+        findings: lines.map(
+          (line) => ({ signature: `crash: Error @ a.js:${line}`, firstCase: 0 }) as never,
+        ),
+      });
+      expect(compareCampaigns(withCrashes(1, 5), withCrashes(6, 1, 9)).findings).toMatchObject({
+        onlyFirst: [],
+        onlySecond: ['crash: Error @ a.js:9'],
+      });
+    },
+  );
+
   it('exports steps and state changes when replica states are available', () => {
     const tables = runTables(
       simulateRecord(STALE_READ, 'local-reads'),

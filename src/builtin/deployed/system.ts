@@ -127,6 +127,7 @@ export function deployedStore(): SystemUnderTest {
   return defineSystem({
     name: DEPLOYED.name,
     description: DEPLOYED.description,
+    strict: true,
     model: kvModel,
     operations: OPERATIONS,
     nodes: 3,

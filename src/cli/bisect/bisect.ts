@@ -7,6 +7,7 @@ import type { ProgramResult } from '../../runner/run-program.ts';
 import type { ProbeResult } from './probe.ts';
 import type { Worktree } from './worktree.ts';
 import { throwIfInterrupted } from './worktree.ts';
+import { isSameSignature } from '../../lab/run/signature.ts';
 
 type Commit = BisectOutput['candidates'][number];
 
@@ -100,11 +101,11 @@ class Bisection {
     }
     const signature = this.#options.signature ?? bad.signature;
     const expectation = `but the failure being bisected is ${signature}`;
-    if (bad.signature !== signature) {
+    if (!isSameSignature(bad.signature, signature)) {
       return reject(`the bad commit fails with ${bad.signature}, ${expectation}`, '--bad');
     }
     if (good.kind !== 'fails') return signature;
-    return good.signature === signature
+    return isSameSignature(good.signature, signature)
       ? reject('the scenario fails on both commits. Set --good to an older commit', '--good')
       : reject(
           `the good commit fails with ${good.signature}, ${expectation}. Set --good to a commit that passes`,
@@ -124,7 +125,7 @@ class Bisection {
     };
     if (result.kind === 'unclear') return skip(result.reason);
     // Skip the commit, because a different failure may mask the failure being bisected.
-    if (result.kind === 'fails' && result.signature !== signature) {
+    if (result.kind === 'fails' && !isSameSignature(result.signature, signature)) {
       return skip(`the scenario fails with a different signature: ${result.signature}`);
     }
     this.#tried.push({ commit, outcome: result.kind, reason: null });

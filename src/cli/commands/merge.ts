@@ -39,6 +39,7 @@ import { loadOtherFailure } from '../../runner/campaign/other-failures.ts';
 import { loadUnknownCase } from '../../runner/campaign/unknown-cases.ts';
 import { assessEvidence } from '../../lab/campaign/inconclusive.ts';
 import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
+import { isReported, signaturesOf } from '../../lab/campaign/finding.ts';
 
 export interface MergeFlags {
   readonly out: string;
@@ -156,21 +157,15 @@ async function loadTotals(io: Io, part: ShardResult): Promise<CaseStatistics> {
 
 /** Loads the earliest finding for each failure signature, in case order. */
 async function mergeFindings(io: Io, parts: readonly ShardResult[]): Promise<Finding[]> {
-  const earliest = new Map<
-    string,
-    { folder: string; summary: CampaignOutput['findings'][number] }
-  >();
-  for (const { folder, campaign } of parts) {
-    for (const summary of campaign.findings) {
-      const known = earliest.get(summary.signature);
-      if (known !== undefined && known.summary.firstCase <= summary.firstCase) continue;
-      earliest.set(summary.signature, { folder, summary });
-    }
+  const sorted = parts
+    .flatMap(({ folder, campaign }) => campaign.findings.map((summary) => ({ folder, summary })))
+    .sort((left, right) => left.summary.firstCase - right.summary.firstCase);
+  const distinct: typeof sorted = [];
+  for (const entry of sorted) {
+    const earlier = distinct.map(({ summary }) => summary);
+    if (!isReported(earlier, entry.summary.signature)) distinct.push(entry);
   }
-  const sorted = [...earliest.values()].sort(
-    (left, right) => left.summary.firstCase - right.summary.firstCase,
-  );
-  return Promise.all(sorted.map(({ folder, summary }) => loadFinding(io, folder, summary)));
+  return Promise.all(distinct.map(({ folder, summary }) => loadFinding(io, folder, summary)));
 }
 
 /**
@@ -182,7 +177,7 @@ async function mergeOtherFailures(
   parts: readonly ShardResult[],
   findings: readonly Finding[],
 ): Promise<OtherFailure[]> {
-  const known = new Set(findings.map(({ signature }) => signature));
+  const known = new Set(findings.flatMap(signaturesOf));
   const others: OtherFailure[] = [];
   for (const { folder, campaign } of parts) {
     for (const summary of campaign.others ?? []) {

@@ -45,7 +45,7 @@ import { detectFileKind, loadScenario, loadScenarioSystem } from '../../runner/l
 import { describeNearby } from '../output/nearby.ts';
 import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts';
 import { withExpected, withSchedule, expectationOf } from '../scenario/update-expected.ts';
-import { formatGuaranteeResults, colorVerdict } from '../output/format.ts';
+import { formatGuaranteeResults, colorVerdict, doubtLines } from '../output/format.ts';
 import { verdictLabel } from '../../lab/run/check-run.ts';
 import { stopPointOf } from '../../lab/faults/fault.ts';
 
@@ -80,7 +80,7 @@ interface Replay {
 function replayOutput(
   record: RunRecord,
   { expected }: Scenario,
-  { nearby, unapplied }: ReplayResult,
+  { nearby, unapplied, doubts }: ReplayResult,
 ): ReplayOutput {
   const { verdict, anomaly, signature } = record.judgement;
   const matches = expected === undefined ? null : describeMismatches(expected, record).length === 0;
@@ -103,6 +103,7 @@ function replayOutput(
     ...(isHashSkipped ? { hashCompared: false } : {}),
     ...(unapplied.length === 0 ? {} : { unapplied: [...unapplied] }),
     ...(nearby === null ? {} : { nearby }),
+    ...(doubts && { doubts }),
   };
 }
 
@@ -141,8 +142,10 @@ function printReplay(
   const anomalySuffix = anomaly === null ? '' : `: ${anomaly}`;
   print(
     io,
-    `\n${colorVerdict(colors, verdict, verdictLabel(verdict, record.property) + anomalySuffix)}`,
+    `\n${colorVerdict(colors, verdict, verdictLabel(verdict, record.property) + anomalySuffix, record.doubts)}`,
   );
+  if (verdict !== 'violation')
+    for (const line of doubtLines(colors, record.doubts)) print(io, line);
   print(io, `  ${formatSummarySentence(summarizeVerdict(record))}`);
   for (const line of splitExplanation(record.judgement).slice(1)) print(io, `  ${line}`);
   for (const line of record.cause ? causeLines(record) : []) print(io, `  ${line}`);
@@ -325,7 +328,12 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
     (flags.json === true ? printStderr : print)(io, line);
   if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });
   else {
-    printReplay(io, system, displayedRun, updated ?? displayedRun.scenario);
+    printReplay(
+      io,
+      system,
+      { ...displayedRun, doubts: result.doubts },
+      updated ?? displayedRun.scenario,
+    );
     if (flags.times !== undefined) {
       print(io, `reproduced in ${describeRate(rate)}`);
       const { signature: shown, anomaly } = displayedRun.judgement;
@@ -396,7 +404,14 @@ export async function replayCommand(
     },
   });
   if (flags.report !== undefined)
-    await writeReport(io, flags.report, file, result.record, system, flags);
+    await writeReport(
+      io,
+      flags.report,
+      file,
+      { ...result.record, doubts: result.doubts },
+      system,
+      flags,
+    );
   const output = await finishReplay(replay, result);
   if (flags.emitTest !== undefined) writeTest(replay, flags.emitTest, result.record);
   const code =

@@ -17,6 +17,8 @@ import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { Colors } from '../io/io.ts';
 import { formatDecimal, formatPercent, formatShare, pluralize } from '../../base/numbers.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
+import type { Doubt } from '../../lab/run/doubts.ts';
+import { doubtSentence, markOf } from '../../report/verdict.ts';
 
 export function describeSize(scenario: Scenario): string {
   const { operations, faults, overrides, replicas, clients } = shrunkSize(scenario);
@@ -53,16 +55,18 @@ export function verdictCounts({
   return `${passed}, ${pluralize(violation, 'violation')}, ${unknown.toLocaleString('en')} unknown`;
 }
 
-const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
-  linearizable: '✓',
-  holds: '✓',
-  violation: '✗',
-  unknown: '?',
-};
+export const doubtLines = (colors: Colors, doubts: readonly Doubt[] = []): string[] =>
+  doubts.map((doubt) => colors.yellow(`  ${doubtSentence(doubt)}`));
 
-export function colorVerdict(colors: Colors, verdict: Verdict, text: string): string {
-  const line = `${VERDICT_SYMBOLS[verdict]} ${text}`;
-  switch (verdict) {
+export function colorVerdict(
+  colors: Colors,
+  verdict: Verdict,
+  text: string,
+  doubts?: readonly Doubt[],
+): string {
+  const { sign, tone, suffix } = markOf(verdict, doubts);
+  const line = `${sign} ${text}${suffix}`;
+  switch (tone) {
     case 'linearizable':
     case 'holds':
       return colors.green(line);

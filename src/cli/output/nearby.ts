@@ -3,6 +3,7 @@
 
 import { pluralize } from '../../base/numbers.ts';
 import type { NearbyOutput } from '../../schemas/output.ts';
+import { isSameSignature } from '../../lab/run/signature.ts';
 
 /**
  * Describes a search result in one line. `expectedSignature` is the signature of the saved failure,
@@ -28,9 +29,8 @@ export function describeNearby(
   }
   const mismatch =
     expectedSignature === null ? '' : `, although the file expects ${expectedSignature}`;
-  const how =
-    signature === expectedSignature
-      ? 'in the same way'
-      : `with the signature ${signature}${mismatch}`;
+  const how = isSameSignature(signature, expectedSignature)
+    ? 'in the same way'
+    : `with the signature ${signature}${mismatch}`;
   return `still failing: the saved schedule ${lacksFault ? 'no longer applies' : 'passes'}, but a nearby one fails ${how} (${variationCount} tried)`;
 }

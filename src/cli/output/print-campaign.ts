@@ -6,6 +6,7 @@ import {
   corpusResultsWith,
   campaignVerdict,
   describePartialPass,
+  doubtsOf,
 } from '../../lab/campaign/verdict.ts';
 import {
   describeAnomaly,
@@ -37,12 +38,15 @@ import {
   colorVerdict,
   strategyLines,
   verdictCounts,
+  doubtLines,
 } from './format.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
 import { RULE_PREFIX } from '../../lab/run/custom-violation.ts';
+import { withoutOrigin } from '../../lab/run/signature.ts';
+import { markOf } from '../../report/verdict.ts';
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -56,7 +60,8 @@ function printFinding(io: Io, finished: FinishedCampaign, index: number, positio
   if (finding === undefined) return;
   const colors = colorsFor(io, io.stdout);
   const { anomaly, signature, scenario, record } = finding;
-  const name = signature === anomaly || anomaly === 'lost-write' ? '' : ` (${signature})`;
+  const name =
+    withoutOrigin(signature) === anomaly || anomaly === 'lost-write' ? '' : ` (${signature})`;
   // The summary of a rule already starts with its name.
   const title = anomaly.startsWith(RULE_PREFIX)
     ? ''
@@ -193,12 +198,15 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const counts = `${system} on ${host}: ${verdictCounts(result)}; ${pluralize(findingCount, 'finding')}`;
   const headline = findingCount === 0 ? counts : failureLine(finished);
   const partial = describePartialPass(finished.output);
+  const doubts = doubtsOf(finished.output);
+  const { sign, suffix } = markOf(verdict, doubts);
   print(
     io,
     partial === null
-      ? colorVerdict(colors, verdict, headline)
-      : colors.yellow(`✓ ${headline}; ${partial}`),
+      ? colorVerdict(colors, verdict, headline, doubts)
+      : colors.yellow(`${sign} ${headline}${suffix}; ${partial}`),
   );
+  for (const line of doubtLines(colors, doubts)) print(io, line);
   const rule = findingCount === 0 ? null : describeMutantBug(system);
   if (rule !== null) print(io, colors.red(`  ${rule}`));
   sortFindings(finished.output.findings).forEach(({ index }, position) => {

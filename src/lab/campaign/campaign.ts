@@ -25,7 +25,7 @@ import {
   INITIAL_EXPLORER_STATE,
 } from './explorer.ts';
 import type { ExaminationResult, Finding, OtherFailure } from './finding.ts';
-import { examineFailure } from './finding.ts';
+import { examineFailure, isReported } from './finding.ts';
 import type { BatchQueue, Shard, PendingBatch } from './batch-queue.ts';
 import { shouldStopCampaign, newBatchQueue, withdrawAtEnd } from './batch-queue.ts';
 import { addEvidence, emptyEvidence } from './evidence.ts';
@@ -246,7 +246,7 @@ async function handleCases(
   const regenerate = (index: number): GeneratedCase =>
     generateCase(generator, seed, index, (used ?? requested)?.[cases.indexOf(index)]);
   for (const failingCase of failing) {
-    if (!tally.findings.has(failingCase.signature))
+    if (!isReported(tally.findings.values(), failingCase.signature))
       await handlers.failing(failingCase, regenerate(failingCase.case));
   }
   for (const undecidedCase of undecided) {
@@ -485,7 +485,9 @@ function resultOf(request: CampaignRequest, tally: Tally): CampaignResult {
     casesPerSecond: ratePerSecond(tally),
     ...(system.property === undefined ? {} : { property: system.property }),
     findings: [...tally.findings.values()],
-    others: [...tally.others.values()].filter(({ signature }) => !tally.findings.has(signature)),
+    others: [...tally.others.values()].filter(
+      ({ signature }) => !isReported(tally.findings.values(), signature),
+    ),
     unknowns: [...tally.unknowns.values()],
     interrupted,
     ended: interrupted ? { kind: 'interrupt' } : endReasonOf(request, tally),

@@ -12,6 +12,7 @@ import { formatDuration } from '../../base/numbers.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { FaultPeriod } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { withoutOrigin } from '../run/signature.ts';
 
 /** The runs alternate between the scenario's delays, longer outages and the simulator's order of events. */
 const LIVE_RUNS = 4;
@@ -81,6 +82,7 @@ export async function confirmLive(
       liveError: `a run takes ${formatDuration(liveMs)}`,
       liveSkipped: 'too-slow',
     };
+  const wanted = withoutOrigin(signature);
   let running: RunningSystem | null = null;
   try {
     for (let nth = 0; nth < runs; nth++) {
@@ -90,10 +92,12 @@ export async function confirmLive(
       running = await system.start('live');
       const outcome = await running.execute(variants[nth % variants.length] ?? scenario, options);
       const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
-      if (mayBeSameFailure(judgement.signature, signature)) return { live: true };
-      if (signature === 'liveness' && outcome.mayBeDamaged) return { live: true };
-      // Real processes that exit have no verdict, because linlab cannot tell why they did.
-      if (signature === 'crash' && outcome.undecided !== undefined && outcome.hasExited)
+      // Real processes may word an error differently.
+      if (mayBeSameFailure(judgement.signature && withoutOrigin(judgement.signature), wanted))
+        return { live: true };
+      if (wanted === 'liveness' && outcome.mayBeDamaged) return { live: true };
+      // A real process that throws in its first start may get no verdict.
+      if (wanted === 'crash' && outcome.undecided !== undefined && outcome.hasExited)
         return { live: true };
     }
     return { live: false };

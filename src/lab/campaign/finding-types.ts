@@ -12,6 +12,8 @@ import type { StartedHosts } from './hosts.ts';
 /** A distinct failure that a campaign found, with a scenario that reproduces it. */
 export interface Finding {
   readonly signature: string;
+  /** The signature of `original`, if shrinking has changed it. The finding also stands for those runs. */
+  readonly originalSignature?: string | undefined;
   readonly anomaly: string;
   readonly firstCase: number;
   /**
@@ -97,8 +99,8 @@ export interface Examination extends Omit<StartedHosts, 'stop'> {
   readonly repeats?: Repeats & { readonly isForced: boolean };
   /** If false, the finding holds the scenario as it was generated. */
   readonly shrink: boolean;
-  /** The signatures that have already been examined. */
-  readonly known: ReadonlyMap<string, unknown>;
+  /** The earlier findings, by signature. */
+  readonly known: ReadonlyMap<string, Finding>;
   /** The host errors of the campaign's cases so far. */
   readonly hostErrors?: readonly { readonly message: string }[];
   readonly onPhase: (phase: 'shrinking' | 'repeating' | 'confirming') => void;

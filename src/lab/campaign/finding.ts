@@ -29,6 +29,15 @@ async function confirmTraceHash(
   }
 }
 
+type Signed = Pick<Finding, 'signature' | 'originalSignature'>;
+
+export const signaturesOf = ({ signature, originalSignature }: Signed): string[] =>
+  originalSignature === undefined ? [signature] : [signature, originalSignature];
+
+/** Returns whether one of the findings stands for the failures with this signature. */
+export const isReported = (findings: Iterable<Signed>, signature: string): boolean =>
+  [...findings].flatMap(signaturesOf).includes(signature);
+
 export interface ExaminationResult {
   readonly findings: readonly Finding[];
   /** Failures that exceeded the limit on findings or could not be reproduced. */
@@ -96,7 +105,8 @@ export async function examineFailure(examination: Examination): Promise<Examinat
   const others = new Map<string, OtherFailure>();
   const queue: PendingFailure[] = [examination];
   const { provenance } = examination.scenario;
-  const isFound = (candidate: string): boolean => findings.has(candidate) || known.has(candidate);
+  const isFound = (candidate: string): boolean =>
+    isReported([...findings.values(), ...known.values()], candidate);
   for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
     const { signature } = next;
     if (isFound(signature) || others.has(signature)) continue;
@@ -114,8 +124,10 @@ export async function examineFailure(examination: Examination): Promise<Examinat
     else if (isFlaky) findings.set(finding.signature, finding);
     else {
       const explained = await withExplanation(examination, finding);
-      findings.set(finding.signature, await withConfirmation(examination, explained));
-      if (finding.signature !== signature) queue.push(next);
+      findings.set(finding.signature, {
+        ...(await withConfirmation(examination, explained)),
+        ...(finding.signature !== signature && { originalSignature: signature }),
+      });
     }
     for (const [other, failing] of slipped)
       queue.push({ signature: other, scenario: failing, drawn: null, judged: null });

@@ -2,13 +2,13 @@
 // promises, instead of the CLI's printed warnings and exit codes.
 
 import { DEFAULT_LIMITS } from '../generate/generate.ts';
-import { warnIgnoredOption, warnUnknownOptions } from '../run/warnings.ts';
+import { warnIgnoredOption, warnUnknownOptions, warnOfDoubts } from '../run/warnings.ts';
 import type { CampaignResult } from './campaign.ts';
 import { runCampaign } from './campaign.ts';
 import { describeGaps } from './inconclusive.ts';
 import type { CampaignOptions } from './options.ts';
 import { resolveOptions } from './options.ts';
-import { campaignVerdict } from './verdict.ts';
+import { campaignVerdict, doubtsOf } from './verdict.ts';
 
 /**
  * Thrown when a campaign finds no violation, but exercised the system too little to count as a
@@ -64,6 +64,7 @@ export async function runLibraryCampaign(options: CampaignOptions): Promise<Camp
   });
   warnUnknownOptions('runCampaign limits', request.limits, LIMITS);
   const result = await runCampaign(request);
+  warnOfDoubts(`runCampaign: ${result.system}`, doubtsOf(result));
   if (request.allowInconclusive === true || result.interrupted) return result;
   if (campaignVerdict(result, { isLenient: true }) === 'unknown')
     throw new InconclusiveError(result);

@@ -11,15 +11,18 @@ import type { Backend } from './backend.ts';
 import type { BatchResult } from './batch.ts';
 import type { Evidence } from './evidence.ts';
 import { zeros } from './evidence.ts';
+import { mergeDoubts } from '../run/doubts.ts';
 
 /** Real servers have no plan that could be finished, so they report only its gaps. */
-export const planEvidence = (planner: Planner): Pick<Evidence, 'faults' | 'plan' | 'reach'> => {
+export const planEvidence = (
+  planner: Planner,
+): Pick<Evidence, 'faults' | 'plan' | 'reach' | 'doubts'> => {
   const { hasProbes, gaps, stage } = planner.settings;
-  const faults = zeros(stage.faults);
-  if (hasProbes) return { faults, plan: planner.coverage() };
+  const common = { faults: zeros(stage.faults), ...mergeDoubts(planner.settings) };
+  if (hasProbes) return { ...common, plan: planner.coverage() };
   return gaps.length === 0
-    ? { faults }
-    : { faults, reach: { crashPoints: {}, timers: {}, idleMs: 0, unobserved: gaps } };
+    ? common
+    : { ...common, reach: { crashPoints: {}, timers: {}, idleMs: 0, unobserved: gaps } };
 };
 
 interface Settings {

@@ -18,6 +18,7 @@ import { shrink } from '../shrink/shrink.ts';
 import { loadShrinkOptions } from '../shrink/system-options.ts';
 import type { CheckedRun } from './batch.ts';
 import type { Examination, Finding, Repeats } from './finding-types.ts';
+import { withoutOrigin } from '../run/signature.ts';
 
 export interface Failure extends Examination {
   /** Whether runs are known to differ. */
@@ -170,11 +171,13 @@ async function shrinkByRepeatedRuns(
 ): Promise<FlakyShrinkResult | null> {
   const { system, host, running, signature, guarantees, statesMax, judged, signal } = failure;
   const shrinking = await system.shrinking?.();
-  // A node that cannot restart has one of these signatures. The traced run has the full wait.
+  // A node that cannot restart or never answers has one of these signatures. The traced run has the full wait.
   const isImpatient =
     host === 'live' &&
-    ['liveness', 'crash'].includes(signature) &&
-    (judged === null || judged.outcome.activity?.exits !== undefined);
+    ['liveness', 'crash'].includes(withoutOrigin(signature)) &&
+    (judged === null ||
+      judged.outcome.activity?.exits !== undefined ||
+      judged.outcome.mayBeDamaged === true);
   const startedAt = performance.now();
   for (const [nth, scenario] of scenarios.entries()) {
     const shrunk = await shrinkFlaky({

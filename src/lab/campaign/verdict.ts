@@ -5,13 +5,15 @@ import type { Verdict } from '../run/check-run.ts';
 import type { Assessment } from './inconclusive.ts';
 import { missingIn } from './reach.ts';
 import { describePlanShare, describeTimeLeft, isPlanFinished } from '../plan/coverage.ts';
+import type { Doubt, Doubts } from '../run/doubts.ts';
+import { mergeDoubts } from '../run/doubts.ts';
 
 interface ScenarioVerdict {
   readonly verdict: Verdict;
   readonly signature: string | null;
 }
 
-interface CorpusVerdict extends ScenarioVerdict {
+interface CorpusVerdict extends ScenarioVerdict, Doubts {
   readonly nearby?: ScenarioVerdict | undefined;
 }
 
@@ -70,6 +72,12 @@ export function campaignVerdict(
     : vacuous.length > 0;
   return hasGap && campaign.allowInconclusive !== true ? 'unknown' : 'linearizable';
 }
+
+/** Lists the doubts of a campaign. It has none after a violation, which may have caused them. */
+export const doubtsOf = (campaign: CampaignFacts): Doubt[] =>
+  campaignVerdict(campaign) === 'violation'
+    ? []
+    : (mergeDoubts(campaign.evidence, ...(campaign.corpus ?? [])).doubts ?? []);
 
 /**
  * Returns a phrase such as `partial pass: 40 of 95 planned cases ran, about 20 s to finish`, or null

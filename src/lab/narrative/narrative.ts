@@ -21,6 +21,7 @@ import { verdictLabel } from '../run/check-run.ts';
 import { formatTime, pluralize } from '../../base/numbers.ts';
 import { causeLines, stepEvents } from './cause.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
+import { isSameSignature } from '../run/signature.ts';
 
 /** The default limit on the number of event lines in a narrative. */
 const NARRATIVE_LINES_MAX = 60;
@@ -160,7 +161,8 @@ function scenarioDescription({ scenario, judgement }: NarratedRun): string | nul
   const description = toSentence(about);
   if (expected === undefined) return description;
   const { system, verdict, signature } = expected;
-  if (verdict === judgement.verdict && signature === judgement.signature) return description;
+  if (verdict === judgement.verdict && isSameSignature(signature, judgement.signature))
+    return description;
   const expectedResult = signature === null ? verdict : `${verdict}, ${signature}`;
   return `This description is from a run on ${system} with a different result (${expectedResult}): ${description}`;
 }

@@ -21,6 +21,7 @@ import { allowsLongFaults, firstProbe } from './probes.ts';
 import type { CaseKind } from './shares.ts';
 import { CASE_KINDS, sharesOf, WorkLedger } from './shares.ts';
 import { PlanWorkload } from './workload.ts';
+import type { Doubts } from '../run/doubts.ts';
 
 /** An observation takes effect this many cases after its own, so that other workers need not wait. */
 const LAG = 3;
@@ -40,7 +41,7 @@ export interface PlannedCase {
   readonly scenario?: () => Scenario;
 }
 
-export interface PlannerSettings extends CaseSettings, Pick<PlanSettings, 'settles'> {
+export interface PlannerSettings extends CaseSettings, Doubts, Pick<PlanSettings, 'settles'> {
   readonly seed: number;
   /** The number of the plan's first case. */
   readonly start: number;
@@ -48,6 +49,8 @@ export interface PlannerSettings extends CaseSettings, Pick<PlanSettings, 'settl
   readonly hasProbes: boolean;
   /** The storms of a finished plan, if the nodes talk to each other. */
   readonly storms: readonly Entry[];
+  /** Further cases that follow the opening table's outage of all nodes. Default: none. */
+  readonly outages?: readonly Entry[];
   /** The faults that the cluster is spared, each with a remedy. */
   readonly gaps: readonly string[];
 }
@@ -108,6 +111,7 @@ export class Planner {
       }),
     };
     this.#queues.opening = openingTable(settings);
+    this.#queues.opening.splice(2, 0, ...(settings.outages ?? []));
     if (settings.hasProbes) this.#queues.point = [firstProbe(this.#pointSettings)];
     else if (asked.hasServerFaults) this.#queues.point = guessedPoints(settings);
     // Servers that have a supporting role may talk only to that role.

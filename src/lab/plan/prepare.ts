@@ -10,7 +10,7 @@ import { withWriteOnceKeys } from '../generate/write-once.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { hasPlan, waitsToSettle } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
-import { survivesOutage } from './durability.ts';
+import { minorityOf, outageEntries, tryOutage } from './durability.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 import { Planner } from './planner.ts';
@@ -81,8 +81,9 @@ export async function plannerFor(
   const gaps: string[] = [];
   const needsTrial =
     asked.nodesDownMax === undefined && stage.servers > 1 && faults.some(takesDown);
-  if (needsTrial && !(await survivesOutage(running, settings, guarantees))) {
-    settings = { ...settings, stage: { ...stage, downMax: Math.max(1, (stage.servers - 1) >> 1) } };
+  const trial = needsTrial ? await tryOutage(running, settings, guarantees) : null;
+  if (trial?.isDurable === false) {
+    settings = { ...settings, stage: { ...stage, downMax: minorityOf(stage) } };
     gaps.push(
       `crashes of most nodes at once, because the cluster failed a trial restart of all nodes (set \`nodesDownMax\` to ${String(stage.servers)} if it must survive one, or to fewer if it keeps its data in memory)`,
     );
@@ -90,13 +91,18 @@ export async function plannerFor(
   const planSeed = randomSeed(newDice(seed, 0x91a));
   // Storms exceed the default size of a case, but respect any smaller limits.
   const hasRoom = allowsDenseCases(generator.settings) && faultsMax >= DEFAULT_LIMITS.faultsMax;
+  const settles = waitsToSettle(system, guarantees);
+  // If only the final state counts, the later writes of other cases can hide a loss.
+  const needsOutage = trial === null ? settles : trial.doubts !== undefined;
   return new Planner({
     ...settings,
     seed: planSeed,
     start,
-    settles: waitsToSettle(system, guarantees),
+    settles,
+    outages: needsOutage ? outageEntries(settings) : [],
     hasProbes: hasPlan(system, host, faults),
     storms: hasRoom && asked.hasServerFaults ? stormsOf(settings, planSeed) : [],
     gaps,
+    doubts: trial?.doubts,
   });
 }

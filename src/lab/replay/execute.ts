@@ -11,6 +11,7 @@ import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Expectation, Scenario } from '../scenario/scenario.ts';
 import { guaranteesField } from '../run/system.ts';
+import { isSameSignature } from '../run/signature.ts';
 
 /** Starts the system, calls `work`, and stops the system even if `work` throws. */
 export async function withSystem<T>(
@@ -98,7 +99,9 @@ export function describeMismatches(expected: Expectation, record: RunRecord): st
   const { verdict, signature } = record.judgement;
   const pairs = [
     ['verdict', expected.verdict, verdict],
-    ['signature', expected.signature ?? 'none', signature ?? 'none'],
+    ...(isSameSignature(expected.signature, signature)
+      ? []
+      : [['signature', expected.signature ?? 'none', signature ?? 'none'] as const]),
     ...(whyHashNotCompared(expected, record) === null
       ? [['trace hash', expected.traceHash, record.traceHash] as const]
       : []),

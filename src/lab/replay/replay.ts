@@ -17,6 +17,8 @@ import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { canExplain, withCause } from '../cause/explain.ts';
+import type { Doubts } from '../run/doubts.ts';
+import { mergeDoubts } from '../run/doubts.ts';
 
 export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly host: HostName;
@@ -34,12 +36,12 @@ export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
 }
 
 /** The result of searching the schedules near a saved failure. */
-export interface NearbyResult extends Omit<VariationResult, 'failure'> {
+export interface NearbyResult extends Omit<VariationResult, 'failure' | 'doubts'> {
   readonly verdict: Exclude<Verdict, 'linearizable'>;
   readonly signature: string | null;
 }
 
-export interface ReplayResult {
+export interface ReplayResult extends Doubts {
   readonly verdict: Verdict;
   /** The run to show: a failing variation if there is one, and otherwise `exact`. */
   readonly record: RunRecord;
@@ -91,6 +93,7 @@ export async function replayExactly(
     Pick<ReplayResult, 'exact' | 'output' | 'unapplied'>
   >();
   const errors: HostError[] = [];
+  let seen: Doubts = {};
   const runOnce = async (): Promise<boolean | null> => {
     try {
       const outcome = await running.execute(scenario, options);
@@ -102,6 +105,7 @@ export async function replayExactly(
       if (unapplied.length < (firstRuns.get(kind)?.unapplied.length ?? Infinity))
         firstRuns.set(kind, { exact: record, output: outcome, unapplied });
       if (signature !== null) signatures.set(signature, (signatures.get(signature) ?? 0) + 1);
+      seen = mergeDoubts(seen, outcome);
       return reproduced;
     } catch (error) {
       if (!(error instanceof HostError) || error.code === 'unsupported') throw error;
@@ -122,7 +126,17 @@ export async function replayExactly(
   const broken = errors.length;
   const verdict =
     broken > 0 && isPass(exact.judgement.verdict) ? 'unknown' : exact.judgement.verdict;
-  return { ...first, verdict, exact, record: exact, nearby: null, rate, signatures, broken };
+  return {
+    ...first,
+    ...seen,
+    verdict,
+    exact,
+    record: exact,
+    nearby: null,
+    rate,
+    signatures,
+    broken,
+  };
 }
 
 /** An unrelated change can move the schedule away from a bug, so a pass of a saved failure proves little. */
@@ -206,7 +220,7 @@ export async function searchNearby(
     ...(undecided !== undefined && { undecided }),
     ...(verdict === 'holds' && warning !== undefined && { warning }),
   };
-  if (verdict === 'holds') return { ...replay, nearby };
+  if (verdict === 'holds') return { ...replay, nearby, ...mergeDoubts(replay, found) };
   const result = { ...requireFaults({ ...replay, nearby }), verdict } as const;
   return failure === null ? result : { ...result, record: failure, output: failure };
 }

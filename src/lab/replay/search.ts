@@ -25,6 +25,9 @@ import { mayStrikeElsewhere, substitutesFor } from './substitutes.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
+import { isSameSignature } from '../run/signature.ts';
+import type { Doubts } from '../run/doubts.ts';
+import { mergeDoubts } from '../run/doubts.ts';
 
 /** The options of `searchVariations`. */
 export interface VariationSearch {
@@ -68,7 +71,7 @@ export interface VariationSearch {
 }
 
 /** The result of `searchVariations`. */
-export interface VariationResult {
+export interface VariationResult extends Doubts {
   /** The number of variations that ran, including those without a verdict. */
   readonly variations: number;
   /** The number of variations that passed. None counts if the search is `undecided`. */
@@ -206,6 +209,7 @@ function whyUndecided(attempt: Attempt): string | null {
 }
 
 class Search {
+  seen: Doubts = {};
   readonly #request: VariationSearch;
   readonly #host: HostName;
   #running: RunningSystem | null = null;
@@ -296,12 +300,14 @@ class Search {
     if (attempt instanceof HostError) return;
     const { verdict, signature } = attempt.record.judgement;
     if (isPass(verdict) && hasEvidence(attempt.record)) this.#passed++;
+    this.seen = mergeDoubts(this.seen, attempt.record);
     if (signature === null) return;
     const { signature: wanted = this.#request.scenario.expected?.signature ?? null } =
       this.#request;
     const isWanted =
       wanted === null ||
-      (this.#host === 'live' ? mayBeSameFailure(signature, wanted) : signature === wanted);
+      isSameSignature(signature, wanted) ||
+      (this.#host === 'live' && mayBeSameFailure(signature, wanted));
     if (isWanted || this.#failure === null) this.#failure = attempt.record;
     this.#lastVariation = Math.min(
       this.#lastVariation,
@@ -370,7 +376,7 @@ class Search {
 export async function searchVariations(search: VariationSearch): Promise<VariationResult> {
   const started = new Search(search);
   try {
-    return await started.result();
+    return { ...(await started.result()), ...started.seen };
   } finally {
     await started.stop();
   }

@@ -28,6 +28,8 @@ import type { AnyModel, Operation as OperationInput } from './operations.ts';
 import { NO_REPLICA } from './observations.ts';
 import { isWriteLost, LOST_WRITE_NOTE } from './lost-write.ts';
 import { MESSAGE_STORM } from './storm.ts';
+import { signatureOf } from './signature.ts';
+import type { CustomViolation } from './custom-violation.ts';
 
 /**
  * The verdict of a run. A pass is `linearizable`, or `holds` if other guarantees were requested.
@@ -98,9 +100,20 @@ function describeFailure(failure: RunFailure): string {
   }
 }
 
-function anomalyOf(failure: RunFailure): string {
-  return failure.kind === 'invariant' ? `invariant:${failure.id}` : failure.kind;
+function complaintOf(failure: RunFailure): CustomViolation {
+  const common = { sentence: describeFailure(failure), core: [] };
+  return failure.kind === 'invariant'
+    ? { ...common, anomaly: `invariant:${failure.id}` }
+    : { ...common, anomaly: failure.kind, origin: failure.origin };
 }
+
+const resultOf = (
+  { anomaly, sentence, core, origin }: CustomViolation,
+  { history }: CheckableOutcome,
+): RunCheckResult => ({
+  ...violation(anomaly, sentence, core),
+  signature: signatureOf(anomaly, origin, history),
+});
 
 /**
  * Matches the failure signatures that stay the same when client timing changes: `crash`,
@@ -313,12 +326,13 @@ const SEVERITY_ORDER: readonly RunFailure['kind'][] = ['crash', 'invariant', 'li
 
 /** Returns whether the results of the run are still meaningful after a failure. */
 const isOutlived = (failure: RunFailure): boolean =>
-  failure.kind === 'liveness' || 'isRestarted' in failure;
+  failure.kind === 'liveness' || 'isRestarted' in failure || 'isExit' in failure;
 
 function mostSevereFailure(failures: readonly RunFailure[]): RunFailure | undefined {
   return [...failures].sort(
     (left, right) =>
       Number(isOutlived(left)) - Number(isOutlived(right)) ||
+      Number('isExit' in left) - Number('isExit' in right) ||
       SEVERITY_ORDER.indexOf(left.kind) - SEVERITY_ORDER.indexOf(right.kind),
   )[0];
 }
@@ -373,15 +387,11 @@ export function checkRun(
   statesMax: number | null = null,
 ): RunCheckResult {
   const failure = mostSevereFailure(outcome.failures);
-  if (failure !== undefined && !isOutlived(failure)) {
-    return violation(anomalyOf(failure), describeFailure(failure), []);
-  }
-  const { complaint } = outcome;
-  const reported = complaint && violation(complaint.anomaly, complaint.sentence, complaint.core);
+  if (failure !== undefined && !isOutlived(failure)) return resultOf(complaintOf(failure), outcome);
+  const reported = outcome.complaint && resultOf(outcome.complaint, outcome);
   if (reported !== undefined && reported.anomaly !== MESSAGE_STORM) return reported;
   // A storm, a stall or a restarted server must not hide a wrong result.
-  const stall =
-    reported ?? (failure && violation(anomalyOf(failure), describeFailure(failure), []));
+  const stall = reported ?? (failure && resultOf(complaintOf(failure), outcome));
   const checkResult = isLinearizabilityOnly(guarantees)
     ? nameLostWrite(outcome, checkRunHistory(outcome, statesMax ?? STATES_MAX))
     : checkRunGuarantees(outcome, guarantees, sessionOf, statesMax);

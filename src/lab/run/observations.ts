@@ -1,5 +1,7 @@
 // Facts about a run's nodes that a host can observe without knowing their protocol.
 
+import type { Doubts } from './doubts.ts';
+
 /** The fields of a node's state that changed, formatted for display. Null marks a removed field. */
 export interface StateChange {
   readonly atMs: number;
@@ -14,7 +16,7 @@ export interface LeaderChange {
   readonly replica: number | null;
 }
 
-export interface Observations {
+export interface Observations extends Doubts {
   /** The name of each node, by its index in the scenario. Default: `r0`, `r1` and so on. */
   readonly nodeNames?: readonly string[];
   /** The node that responded to each operation, in invocation order. Null if none responded. */
@@ -36,6 +38,7 @@ const FIELDS = [
   'stateChanges',
   'property',
   'waitedMs',
+  'doubts',
 ] as const;
 
 /** Copies the observations that an outcome has. */

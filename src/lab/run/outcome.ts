@@ -11,6 +11,7 @@ import type { AnyModel } from './operations.ts';
 import type { Observations } from './observations.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Recording } from './recording.ts';
+import type { CrashOrigin } from './signature.ts';
 
 /**
  * The names of the coverage points that runs report. A system declares its own names here and in
@@ -32,7 +33,7 @@ export type RunFailure =
       readonly step: number;
       readonly detail: string;
     }
-  /** A replica threw an exception. */
+  /** A replica threw an exception, or a server ended by itself. */
   | {
       readonly kind: 'crash';
       readonly replica: number;
@@ -43,9 +44,17 @@ export type RunFailure =
       readonly isRestarted?: true;
       /** Present if linlab stopped the server in an endless loop. */
       readonly isEndless?: true;
+      /** Present if the failure is the exit of a server. Any other violation of the run comes first. */
+      readonly isExit?: true;
+      readonly origin?: CrashOrigin;
     }
   /** The system made no progress after the faults had healed. */
-  | { readonly kind: 'liveness'; readonly atMs: number; readonly detail: string };
+  | {
+      readonly kind: 'liveness';
+      readonly atMs: number;
+      readonly detail: string;
+      readonly origin?: CrashOrigin;
+    };
 
 /** The trace entry types, by kind. A system adds its own kinds through module augmentation. */
 export interface TraceEntries {

@@ -2,6 +2,7 @@
 
 import { formatPercent } from '../../base/numbers.ts';
 import type { RunCheckResult } from './check-run.ts';
+import { isSameSignature } from './signature.ts';
 
 /** A measured failure rate with its 95% confidence interval. */
 export interface Rate {
@@ -53,7 +54,10 @@ export function isReproduced(
   { signature }: RunCheckResult,
   expectedSignature: string | null,
 ): boolean {
-  return signature !== null && (expectedSignature === null || signature === expectedSignature);
+  return (
+    signature !== null &&
+    (expectedSignature === null || isSameSignature(signature, expectedSignature))
+  );
 }
 
 /**

@@ -5,9 +5,9 @@ import { summarizeVerdict } from '../../lab/narrative/summary.ts';
 import type { CampaignFinding, CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { sortFindings } from '../campaign/findings.ts';
 import { describeCorpusResults } from '../campaign-section.ts';
-import { formatSummarySentence } from '../verdict.ts';
+import { formatSummarySentence, markOf } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
-import { describePartialPass } from '../../lab/campaign/verdict.ts';
+import { describePartialPass, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
 
 /** A finding paired with its saved run. */
 export interface FindingWithReport {
@@ -31,7 +31,8 @@ export function formatCampaignHeadline(campaign: CampaignSummary): string {
   const corpus = campaign.corpus === undefined ? '' : `; ${describeCorpusResults(campaign)}`;
   const subject = `${escapeInvisible(system)} over ${host}, seed ${String(seed)}`;
   const partial = describePartialPass(campaign);
-  return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
+  const { suffix } = markOf(campaignVerdict(campaign), doubtsOf(campaign));
+  return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${suffix}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
 }
 
 export function formatFindingSize({ shrunk }: CampaignFinding): string {

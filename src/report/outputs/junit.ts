@@ -2,7 +2,12 @@
 // reason why the campaign is inconclusive becomes a test case. All passing cases share one test
 // case.
 
-import { campaignVerdict, describePartialPass, overallResult } from '../../lab/campaign/verdict.ts';
+import {
+  campaignVerdict,
+  describePartialPass,
+  overallResult,
+  doubtsOf,
+} from '../../lab/campaign/verdict.ts';
 import { narrateRun } from '../../lab/narrative/narrative.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { countPassedCases } from '../campaign-section.ts';
@@ -15,6 +20,7 @@ import {
   formatCampaignHeadline,
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
+import { doubtSentence } from '../verdict.ts';
 
 const escapeLines = (lines: readonly string[]): string => lines.map(xmlText).join('\n');
 
@@ -70,6 +76,10 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
   return [
     ...details,
     { name: passedTestName, outcome: lacksFailure ? failure : '' },
+    ...doubtsOf(campaign).map((doubt) => ({
+      name: `no doubt about ${doubt.id}`,
+      outcome: `<skipped message="${xmlText(doubtSentence(doubt))}"/>`,
+    })),
     ...(partial === null
       ? []
       : [{ name: 'every planned case ran', outcome: `<skipped message="${partial}"/>` }]),

@@ -2,7 +2,7 @@
 
 import { printable } from 'linlab/porcupine';
 import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
-import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
+import { corpusResultsWith, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { narrateRun } from '../../lab/narrative/narrative.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
@@ -17,6 +17,7 @@ import {
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
+import { doubtSentence, markOf } from '../verdict.ts';
 
 /**
  * Escapes Markdown and HTML syntax and collapses whitespace, so the text is safe in a sentence or a
@@ -107,10 +108,12 @@ export function formatCampaignMarkdown(
   const { evidence, others = [] } = campaign;
   const corpusFailures = corpusResultsWith('violation', campaign);
   const corpusUnknowns = corpusResultsWith('unknown', campaign);
-  const sign = { violation: '✗', unknown: '?', linearizable: '✓' }[campaignVerdict(campaign)];
+  const doubts = doubtsOf(campaign);
+  const { sign } = markOf(campaignVerdict(campaign), doubts);
   const lines = [
     `## ${sign} ${escapeMarkdown(formatCampaignHeadline(campaign))}`,
     '',
+    ...doubts.map((doubt) => `> ${escapeMarkdown(doubtSentence(doubt))}\n`),
     ...(sign === '✗' || evidence === undefined
       ? []
       : [

@@ -11,6 +11,7 @@ import { formatStatus, parseStatus } from '../../schemas/status.ts';
 import { readText, writeText } from '../files.ts';
 import { runProgram } from '../run-program.ts';
 import type { Workspace } from '../workspace.ts';
+import { isSameSignature } from '../../lab/run/signature.ts';
 
 export const STATUS_FILE = 'status.jsonl';
 
@@ -59,7 +60,7 @@ function outcomeOf(scenario: Scenario, result: CorpusOutput): StatusLine['outcom
     case 'unknown':
       return 'unknown';
     case 'violation':
-      return result.signature === expectedSignature ? 'reproduces' : 'other';
+      return isSameSignature(result.signature, expectedSignature) ? 'reproduces' : 'other';
   }
 }
 

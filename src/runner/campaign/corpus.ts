@@ -24,6 +24,7 @@ import {
 import { withSystem } from '../../lab/replay/execute.ts';
 import { isFolder } from '../files.ts';
 import { checkScenarioNames, loadScenario } from '../load/load-file.ts';
+import { mergeDoubts } from '../../lab/run/doubts.ts';
 
 const SCENARIO_EXTENSION = /\.(json|ya?ml)$/;
 
@@ -125,13 +126,14 @@ async function replayAll(
       results.push({ verdict: 'unknown', signature: null, broken: { code, message } });
       continue;
     }
-    const { exact, nearby, unapplied } = await searchNearby({ ...request, msMax }, replay);
+    const { exact, nearby, unapplied, doubts } = await searchNearby({ ...request, msMax }, replay);
     const { verdict, signature } = exact.judgement;
     results.push({
       verdict,
       signature,
       ...(unapplied.length > 0 && { unapplied: [...unapplied] }),
       ...(nearby && { nearby }),
+      ...(doubts && { doubts }),
     });
   }
   return results;
@@ -150,7 +152,10 @@ export function mergeCorpusResults(all: readonly CorpusOutput[]): CorpusOutput[]
     )
       joined.set(result.scenario, result);
   }
-  return [...joined.values()];
+  return [...joined.values()].map((result) => ({
+    ...result,
+    ...mergeDoubts(...all.filter(({ scenario }) => scenario === result.scenario)),
+  }));
 }
 
 /** Runs every scenario in a corpus and returns the results. Throws CliError or InputError. */

@@ -254,6 +254,7 @@ export function findingOutputs(io: Workspace, folder: CampaignFolder): FindingOu
   return folder.findings.map((finding, index) => {
     return {
       signature: finding.signature,
+      ...(finding.originalSignature && { originalSignature: finding.originalSignature }),
       anomaly: finding.anomaly,
       firstCase: finding.firstCase,
       scenario: displayPath(io, resolve(io.cwd, scenarioPath(folder, index))),
@@ -303,7 +304,8 @@ function withCaseCounts(
   if (totalOf(signatures) !== verdicts.violation) return [...findings];
   return findings.map((finding) => {
     const { signature, anomaly, firstCase, ...rest } = finding;
-    return { signature, anomaly, firstCase, cases: signatures[signature] ?? 0, ...rest };
+    const cases = (signatures[signature] ?? 0) + (signatures[finding.originalSignature ?? ''] ?? 0);
+    return { signature, anomaly, firstCase, cases, ...rest };
   });
 }
 

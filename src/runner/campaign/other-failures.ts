@@ -8,13 +8,14 @@ import type { OtherFailureOutput } from '../../schemas/output.ts';
 import { numberedName, readText, displayPath } from '../files.ts';
 import { quoteArgument } from '../replay-command.ts';
 import type { Workspace } from '../workspace.ts';
+import { withoutOrigin } from '../../lab/run/signature.ts';
 
 export function otherFailurePath(folder: string, scenario: string): string {
   return join(folder, 'others', basename(scenario));
 }
 
 const pathOf = (folder: string, { signature }: OtherFailure, index: number): string =>
-  otherFailurePath(folder, `${numberedName(signature, index)}.json`);
+  otherFailurePath(folder, `${numberedName(withoutOrigin(signature), index)}.json`);
 
 /** Converts unshrunk failures to their JSON output form. */
 export function otherFailureOutputs(

@@ -130,10 +130,17 @@ export async function loadFinding(
   const record = parseRun(await readText(io, runPath), runPath);
   const { signature, anomaly, firstCase, shrinkRuns, shrinkMs } = output;
   const confirmed = withSkipReason(output.confirmed);
-  const { rate = null, parting = null } = output;
+  const { rate = null, parting = null, originalSignature } = output;
   const details = { rate, parting, signature, anomaly, firstCase, shrinkRuns, shrinkMs, confirmed };
   const shrunkToTheEnd = output.shrunkToTheEnd ?? true;
-  return { ...details, original: scenario, scenario, shrunkToTheEnd, record };
+  return {
+    ...details,
+    ...(originalSignature && { originalSignature }),
+    original: scenario,
+    scenario,
+    shrunkToTheEnd,
+    record,
+  };
 }
 
 /** The saved state of an interrupted campaign. */

@@ -24,6 +24,7 @@ import {
   isRead,
   samplesOf,
 } from './workload.ts';
+import type { ProbeFailure } from '../shared/probes.ts';
 
 /** Correct results must last this long, because updates may still be in flight. */
 const STABLE_MS = { sim: 5000, live: 300 } as const;
@@ -38,6 +39,8 @@ const isPermanent = (status: Status): boolean =>
   typeof status === 'object' && status?.isPermanent === true;
 
 export class SettlingPhase {
+  /** A read that failed in the latest round, or null. */
+  failedRead: ProbeFailure | null = null;
   #results: readonly EventualOutcome[] = [];
   readonly #workload: Workload;
   readonly #finalWait: FinalWait;
@@ -164,6 +167,7 @@ export class SettlingPhase {
       reads.map((read) => () => read),
       { nodes, afterMs, shouldRetry: () => false },
     );
+    this.failedRead = failed;
     const calls = pairEvents(driver.history)
       .flatMap(({ operation }, index) =>
         operation === null

@@ -9,6 +9,8 @@ import { describeLog, readLog } from './node-log.ts';
 import type { Program } from './program.ts';
 import { BusyError, yieldToEventLoop } from './program.ts';
 import type { Sandbox } from './process-pool.ts';
+import { originOfOutput } from '../shared/crash-origin.ts';
+import type { CrashOrigin } from '../../lab/run/signature.ts';
 
 /** A node in real time is checked for having no timer left, at an interval that doubles in this range. */
 const INSPECTION_MS = { min: 5, max: 500 } as const;
@@ -20,10 +22,12 @@ const STEP_LOG_BYTES = 2 ** 14;
 export class NodeError extends Error {
   override readonly name = 'NodeError';
   readonly anomaly: 'node-crash' | 'protocol-error';
+  readonly origin: CrashOrigin | undefined;
 
-  constructor(anomaly: NodeError['anomaly'], message: string) {
+  constructor(anomaly: NodeError['anomaly'], message: string, origin?: CrashOrigin) {
     super(message);
     this.anomaly = anomaly;
+    this.origin = origin;
   }
 }
 
@@ -112,7 +116,8 @@ export class Node {
   }
 
   error(anomaly: NodeError['anomaly'], predicate: string): NodeError {
-    return new NodeError(anomaly, this.describe(predicate));
+    const log = anomaly === 'node-crash' ? readLog(this.program.logPath, STEP_LOG_BYTES).text : '';
+    return new NodeError(anomaly, this.describe(predicate), originOfOutput(log));
   }
 
   /** Returns the lines that the node has logged since the previous call. */

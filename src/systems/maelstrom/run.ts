@@ -73,7 +73,12 @@ export class Run {
       return this.#outcome((await this.#runLoad()) ?? (await this.#checkFinalState()));
     } catch (error) {
       if (error instanceof NodeError)
-        return this.#outcome({ anomaly: error.anomaly, sentence: error.message, core: [] });
+        return this.#outcome({
+          anomaly: error.anomaly,
+          sentence: error.message,
+          core: [],
+          origin: error.origin,
+        });
       if (!(error instanceof StepLimitError || error instanceof FloodError)) throw error;
       const outcome = this.#outcome(this.#findViolation() ?? this.#cluster.storm.violation);
       if (error instanceof FloodError) return { ...outcome, undecided: error.message };

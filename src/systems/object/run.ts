@@ -22,6 +22,7 @@ import { Endless, runWithWatchdog } from './watchdog.ts';
 import { ProgressCheck, StateObserver } from './observer.ts';
 import { Triggers } from '../shared/triggers.ts';
 import { countPlannedOperations } from '../../lab/scenario/size.ts';
+import { originOfStack } from '../shared/crash-origin.ts';
 
 /** The default step limit of a run is a base amount plus an amount per operation. */
 const BASE_STEPS = 1_000;
@@ -166,7 +167,8 @@ function failuresOf(execution: Execution, model: AnyModel, scenario: Scenario): 
     ];
   if (loose.length > 0) {
     const detail = `${messageOf(loose[0])} (uncaught)`;
-    return [{ kind: 'crash', replica: 0, atMs, step: trace.length, detail }];
+    const origin = originOfStack(String(Object(loose[0]).stack ?? messageOf(loose[0])));
+    return [{ kind: 'crash', replica: 0, atMs, step: trace.length, detail, origin }];
   }
   if (violation !== null) return [violation];
   const hungOperation =

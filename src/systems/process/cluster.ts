@@ -21,6 +21,7 @@ import type { NodeProgram, Platform, RunningNode } from './platform.ts';
 import { pauseBetweenPolls, whyNotReady } from './readiness.ts';
 import { openRealPlatform } from './real-platform.ts';
 import { nodeRolesOf } from './roles.ts';
+import { ExitLog } from './exits.ts';
 
 export const READY_WITHIN_MS = 20_000;
 
@@ -42,6 +43,7 @@ export class Cluster {
   readonly network: Network;
   /** The nodes' private disks. Null unless the cluster was prepared for disk faults. */
   readonly disks: Disks | null;
+  readonly exits: ExitLog;
   /** Whether the `failover` callback has been called. */
   hasFailedOver = false;
   /** The number of nodes that serve clients. They have the lowest IDs and scenario indexes. */
@@ -59,6 +61,7 @@ export class Cluster {
     this.#definition = definition;
     this.#platform = platform;
     this.disks = platform.disks;
+    this.exits = new ExitLog(definition.strict === true);
     const { nodes = 1, ports: names = ['port'] } = definition;
     const roles = nodeRolesOf(definition);
     this.mainCount = nodes;
@@ -192,12 +195,15 @@ export class Cluster {
     if (this.nodes[id]?.program.group === null) this.network.ended?.(id);
     else this.network.started?.(id);
     this.#platform.track(this.#runningNodes().map(({ group }) => group));
+    if (this.nodes[id]) this.exits.onChange(this.nodes[id]);
     const { exitReason = null, isStarting } = this.nodes[id]?.program ?? {};
     if (exitReason !== null && !isStarting) this.onExit?.(this.#scenarioIndexOf(id));
   }
 
   /** Creates a node's data directory if necessary and starts its process. */
-  launch({ address, dir, program }: RunningNode): void {
+  launch(node: RunningNode): void {
+    const { address, dir, program } = node;
+    this.exits.onLaunch(node);
     mkdirSync(this.disks?.folderOf(address.id) ?? dir, { recursive: true });
     program.start();
   }
@@ -236,6 +242,7 @@ export class Cluster {
         // If the server runs as a daemon, it has detached by now. Find its PID, which the proxies
         // need to tell which node opened a connection.
         program.tree?.scan();
+        this.exits.onReady(node);
         return;
       }
     } while (performance.now() < deadline);

@@ -17,6 +17,15 @@ export interface CustomTarget {
   readonly settings: Pick<SupervisorSettings, 'readyWithinMs' | 'hasActiveFaults' | 'nowMs'>;
 }
 
+/** `fetch` does not throw for an HTTP error. The response may come from any implementation of it. */
+function describeFailedResponse(result: unknown): string | null {
+  const failed = [result]
+    .flat()
+    .map((each) => Object(each) as Partial<Response>)
+    .find(({ ok, status }) => ok === false && typeof status === 'number');
+  return failed ? `it returned a response with HTTP status ${String(failed.status)}` : null;
+}
+
 /**
  * Starts the action, which other events do not wait for. The returned function undoes it, and resolves
  * to the error of the action, or null. It rejects if the cluster may not have been restored.
@@ -51,7 +60,7 @@ export function beginCustomFault(
     return withCallbackTimeout(
       limitMs,
       `the custom fault "${name}"`,
-      result.then(() => null, formatError),
+      result.then(describeFailedResponse, formatError),
     );
   };
   const applied = call(apply);
@@ -69,7 +78,9 @@ export function beginCustomFault(
   return async () => {
     const error = await applied;
     // An action that has failed may still have had an effect.
-    if (undo !== undefined) await undoUntilDone(undo);
+    // If it had none, the server may reject the request to undo it.
+    if (undo !== undefined)
+      await undoUntilDone(error === null ? undo : async (tools) => void (await undo(tools)));
     await start();
     return error;
   };

@@ -10,12 +10,15 @@ import { MS_MAX } from '../../lab/scenario/schema-parts.ts';
 import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
 import type { Supervisor } from './supervisor.ts';
 import { ENDLESS_LOOP } from './supervisor.ts';
+import { originOfOutput, originOfStack } from '../shared/crash-origin.ts';
 
 const FRAMES_MAX = 6;
 
 export interface ServerOutcome extends RunOutcome {
   /** A node that its supervisor has given up on, by its index in the scenario. */
   readonly deadNode?: { readonly replica: number; readonly failure: RunFailure };
+  /** In a strict run, a read that kept failing for the whole wait. */
+  readonly unanswered?: { readonly failure: RunFailure; readonly hasTimedOut: boolean };
 }
 
 /** Lists the program's innermost stack frames on one line. The node's log has the whole stack. */
@@ -44,7 +47,8 @@ export function crashFailure(
     atMs: Math.round(atMs),
     step: 0,
     detail,
-    ...(isEndless && { isEndless }),
+    // The watchdog may stop a loop at any of its lines.
+    ...(isEndless ? { isEndless } : { origin: originOfStack(stack) }),
   };
 }
 
@@ -67,9 +71,10 @@ export function exitFailures(
   const { atMs, stack, reason, error } = death;
   const quote = error === '' ? 'It printed nothing' : `Its error is "${error}"`;
   const detail = `${String(names[replica])} cannot restart: ${reason}. ${quote}`;
+  const origin = originOfOutput(error);
   const failure: RunFailure =
     stack === null
-      ? { kind: 'liveness', atMs: Math.round(atMs), detail }
+      ? { kind: 'liveness', atMs: Math.round(atMs), detail, ...(origin && { origin }) }
       : { ...crashFailure('', stack, atMs), detail };
   return { failures, deadNode: { replica, failure } };
 }
@@ -102,7 +107,9 @@ export class RestartControl {
   async judge(scenario: Scenario, { deadNode, ...outcome }: ServerOutcome): Promise<RunOutcome> {
     if (
       deadNode === undefined ||
-      outcome.failures.some((failure) => failure.kind === 'crash' && !failure.isRestarted)
+      outcome.failures.some(
+        (failure) => failure.kind === 'crash' && !failure.isRestarted && !failure.isExit,
+      )
     )
       return outcome;
     const { replica, failure } = deadNode;

@@ -134,7 +134,10 @@ export interface NodeProgramOptions {
 export type DatabaseKind = 'postgres' | 'redis';
 
 /** Supporting nodes, such as the database of a service. Clients do not contact them. */
-export interface Role extends Pick<ProcessDefinition, 'command' | 'node' | 'ready'> {
+export interface Role extends Pick<
+  ProcessDefinition,
+  'command' | 'node' | 'ready' | 'exitsOnPurpose'
+> {
   /**
    * Starts a private server from the installed programs, in place of `command` or `node`. It also runs
    * with the simulator. The `url` of such a node is its connection string. Default: none.
@@ -183,7 +186,7 @@ export interface FaultTools<Context = unknown> {
 
 /** A fault of your own, such as compacting a log or replacing a member. */
 export interface CustomFault<Context = unknown> {
-  /** Starts the fault. If it throws, for example because a node is down, the fault is not counted as applied. */
+  /** Starts the fault. If it throws or returns a failed `Response`, the fault is not counted as applied. */
   readonly apply: (tools: FaultTools<Context>) => unknown;
   /**
    * Ends the fault, even if `apply` has thrown. It is called again until it succeeds, for up to
@@ -288,10 +291,16 @@ export interface ProcessDefinition<
   readonly nodes?: number;
   /**
    * The number of nodes of one role that may be down at once. A node that has crashed counts for the
-   * rest of its case, because it may still be recovering. Default: all nodes, if the cluster survives a
-   * trial restart of all of them. Otherwise, only an occasional random case crashes more than a minority.
+   * rest of its case, because it may still be recovering. Default: all nodes. Without `strict`, a
+   * cluster that fails a trial restart of all nodes gets a doubt, and most cases crash only a minority.
    */
   readonly nodesDownMax?: number;
+  /**
+   * States that these nodes exit on purpose and rely on a supervisor. `true` permits every exit that a
+   * fault may explain. A list, such as `['disk-full']`, permits exits at any time after those faults.
+   * Default: `false`.
+   */
+  readonly exitsOnPurpose?: boolean | readonly (ProcessFault | 'custom')[];
   /** The name of those nodes in reports, which append each node's ID. Default: `n`. */
   readonly role?: string;
   /**
@@ -404,6 +413,11 @@ export interface ProcessDefinition<
    * Default: no liveness check.
    */
   readonly progressWithinMs?: number;
+  /**
+   * Turns each doubt into a finding or an error. Servers must then keep their data when all of them
+   * restart, keep running during faults, and answer again afterward. Default: `false`.
+   */
+  readonly strict?: boolean;
   /**
    * The faults that the system should tolerate. Default: `crash`, `pause`, `client-link`, `slow-reader`
    * and `idle` and, where the host has them, `power-loss`, `tear`, `partition`, `drop`, `delay` and `silent-crash`.

@@ -10,6 +10,7 @@ import { exitFailures } from './dead-nodes.ts';
 import type { FaultInjector } from './faults.ts';
 import type { ClusterObserver } from './observer.ts';
 import type { Supervisor } from './supervisor.ts';
+import { mergeDoubts } from '../../lab/run/doubts.ts';
 
 export function describeNodes(
   cluster: Cluster,
@@ -55,12 +56,18 @@ export function describeRun(
 ): ServerOutcome {
   const names = cluster.nodes.map((_, index) => cluster.nodeAt(index).name);
   const exits = exitFailures(names, effects.supervisors);
-  const { failure } = observer.monitor;
+  const dead = effects.supervisors.flatMap(({ death }, index) =>
+    death ? cluster.nodeAt(index) : [],
+  );
+  const judged = cluster.exits.judge((ms) => clock.msAt(ms), dead);
+  const [crash] = [...exits.failures, ...judged.failures];
+  const observed = observer.outcome();
   return {
     ...exits,
     history: driver.history as unknown as RunOutcome['history'],
-    failures: [...exits.failures, ...(failure === null ? [] : [failure])],
-    ...observer.outcome(),
+    failures: [crash ?? [], observer.monitor.failure ?? []].flat(),
+    ...observed,
+    ...mergeDoubts(observed, judged),
     ...describeNodes(cluster, effects.supervisors),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
     traceHash: null,

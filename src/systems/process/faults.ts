@@ -99,7 +99,7 @@ export class FaultInjector {
   readonly #awaitsElections: boolean;
   /** The number of faults that have started and not yet begun to heal. */
   #activeCount = 0;
-  #hasBegun = false;
+  readonly #isStrict: boolean;
   /** The number of faults that have not ended, except those that wait for a crash point. */
   #unfinishedCount = 0;
   /** Aborts when neither a client nor a restart can reach a crash point anymore. */
@@ -117,6 +117,7 @@ export class FaultInjector {
   ) {
     this.#triggers = triggers;
     this.#backgroundMs = backgroundMs;
+    this.#isStrict = definition.strict === true;
     this.#awaitsElections = pollMs === undefined;
     this.#sequencer = sequencer;
     this.#cluster = cluster;
@@ -128,7 +129,7 @@ export class FaultInjector {
       readyWithinMs: definition.readyWithinMs ?? READY_WITHIN_MS,
       nowMs,
       hasActiveFaults: () => this.#activeCount > 0,
-      hasFaultBegun: () => this.#hasBegun,
+      hasFaultBegun: () => cluster.exits.hasFaultBegun,
     });
     cluster.onExit = (index) =>
       this.effects.recover(index, (restart) => this.#recordError(restart));
@@ -267,9 +268,15 @@ export class FaultInjector {
     const target = targetOf(fault);
     const targetIndex = await this.#resolveTarget(target ?? 0);
     if (target !== null && isExempt(this.#cluster.nodeAt(targetIndex), fault)) return null;
-    this.#hasBegun = true;
+    const logged = this.#cluster.exits.addFault(
+      fault.kind,
+      target === null ? null : this.#cluster.nodeAt(targetIndex),
+    );
     const end = await this.effects.begin(fault, index, targetIndex);
-    if (end === null) return null;
+    if (end === null) {
+      logged.skip();
+      return null;
+    }
     const losses = this.effects.losses.get(index) ?? [];
     const endPeriod = beginPeriod(
       this.periods,
@@ -285,6 +292,7 @@ export class FaultInjector {
     const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster);
     const cancelFailover = isLeaderLost ? this.#cluster.scheduleFailover() : null;
     return async () => {
+      logged.end();
       const recoveries = [cancelFailover?.(), end()];
       // Wait for a restarting node even if the failover failed.
       await Promise.allSettled(recoveries);
@@ -323,8 +331,9 @@ export class FaultInjector {
   #findLeader(): Promise<number | null> {
     if (!this.#awaitsElections) return this.#cluster.probeLeader().catch(() => null);
     // Another fault may prevent an election, so do not wait long for one.
-    return this.#activeCount === 0
-      ? this.#cluster.leader()
-      : this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => null);
+    if (this.#activeCount > 0)
+      return this.#cluster.leader(LEADER_DURING_FAULT_MS).catch(() => null);
+    // A strict run continues without a leader, so that its final checks can judge the cluster.
+    return this.#isStrict ? this.#cluster.leader().catch(() => null) : this.#cluster.leader();
   }
 }

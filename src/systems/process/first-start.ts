@@ -19,6 +19,7 @@ export class FirstStart {
     readonly name: string;
     readonly period: FaultPeriod & { readonly replica: number };
   }[] = [];
+  #cluster: Cluster | null = null;
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
@@ -39,6 +40,8 @@ export class FirstStart {
       );
       const point = await stopped;
       if (point === null) continue;
+      this.#cluster = cluster;
+      cluster.exits.addFault(fault.kind, node).end();
       await node.program.kill();
       const losses = (await loseUnsyncedWrites(cluster, fault, id, seed)) ?? [];
       this.#crashes.push({
@@ -57,12 +60,13 @@ export class FirstStart {
     await cluster.untilReady(node);
   };
 
-  /** Adds the crashes to the outcome of `run`. A cluster that cannot start after one gets no verdict. */
+  /** Adds the crashes to the outcome of `run`. A cluster that cannot start after one never passes. */
   async record(run: Promise<RunOutcome>): Promise<RunOutcome> {
     const outcome = await run.catch((error: unknown): RunOutcome => {
       if (this.#crashes.length === 0 || !(error instanceof HostError)) throw error;
       return {
         ...EMPTY_OUTCOME,
+        ...this.#cluster?.exits.judge(() => 0),
         undecided: `after a crash in the first start: ${error.message}`,
         ...(error.code === 'process-died' && { hasExited: true }),
       };

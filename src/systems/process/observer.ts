@@ -9,14 +9,31 @@ import type { Cluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
 import { formatError } from './connections.ts';
 import type { NodeState, ProcessDefinition } from './definition.ts';
-import { OPERATION_TIMEOUT_MS, sleep } from './timeouts.ts';
+import { OPERATION_TIMEOUT_MS, sleep, withCallbackTimeout } from './timeouts.ts';
 
 const STATE_INTERVAL_MS = 50;
+/** A round that takes longer than this shortens the pause after it. */
+const PROMPT_MS = 20;
 const LEADER_INTERVAL_MS = 150;
 /** Identifies the connections that fetch the state. Clients have non-negative numbers. */
 const OBSERVER = -1;
 
+type FetchState = NonNullable<ProcessDefinition['state']>;
+
+interface Sample extends NodeState<unknown> {
+  readonly name: string;
+  readonly receivedMs: number;
+}
+
+interface StateRequest {
+  readonly sentMs: number;
+  readonly ended: Promise<void>;
+  hasEnded: boolean;
+}
+
 export class ClusterObserver {
+  /** Whether a round of sampling has had a slow node. */
+  hasSlowNodes = false;
   readonly monitor: Monitor<[nodes: readonly NodeState<unknown>[]]>;
   readonly #definition: ProcessDefinition;
   readonly #cluster: Cluster;
@@ -27,6 +44,10 @@ export class ClusterObserver {
   #lastLeader = 0;
   #reigns = 1;
   readonly #previous = new Map<number, unknown>();
+  /** The latest sample of each node whose latest request has not failed. */
+  readonly #samples = new Map<number, Sample>();
+  /** Each node has at most one request whose result the conditions have not seen. */
+  readonly #requests = new Map<number, StateRequest>();
   /** The last error of `state` by node name. Null once the node has returned its state. */
   readonly #stateErrors = new Map<string, string | null>();
   #isStopped = false;
@@ -47,12 +68,13 @@ export class ClusterObserver {
     this.#clock = clock;
   }
 
-  start(pollMs = LEADER_INTERVAL_MS): void {
+  /** With `awaitsSlowNodes`, each round waits for every node, as in the traces of releases up to 0.6.0. */
+  start(awaitsSlowNodes: boolean, pollMs = LEADER_INTERVAL_MS): void {
     const { leader, state } = this.#definition;
     this.#cluster.onLine = (index, line) =>
       this.monitor.checkLine(this.#clock.nowMs(), index, line);
     if (leader !== undefined) void this.#watchLeader(pollMs);
-    if (state !== undefined) this.#sampling = this.#watchState(state);
+    if (state !== undefined) this.#sampling = this.#watchState(state, awaitsSlowNodes);
   }
 
   /** Takes a last sample of the state, and stops. */
@@ -65,6 +87,7 @@ export class ClusterObserver {
   /** Forgets the state of a node that has lost its data. */
   forget(index: number): void {
     this.#previous.delete(index);
+    this.#samples.delete(index);
   }
 
   async #watchLeader(pollMs: number): Promise<void> {
@@ -82,41 +105,86 @@ export class ClusterObserver {
     }
   }
 
-  async #watchState(state: NonNullable<ProcessDefinition['state']>): Promise<void> {
+  async #watchState(fetchState: FetchState, awaitsSlowNodes: boolean): Promise<void> {
+    const { nowMs } = this.#clock;
     while (!this.#isStopped) {
-      await this.#sample(state);
-      await sleep(STATE_INTERVAL_MS);
+      const [startMs, ended] = [nowMs(), this.#request(fetchState)];
+      await (awaitsSlowNodes
+        ? ended
+        : withCallbackTimeout(STATE_INTERVAL_MS, '`state`', ended).catch(() => undefined));
+      this.#check();
+      const tookMs = nowMs() - startMs;
+      const isSlow = !awaitsSlowNodes && tookMs > PROMPT_MS;
+      this.hasSlowNodes ||= isSlow;
+      await sleep(Math.max(0, STATE_INTERVAL_MS - (isSlow ? tookMs : 0)));
     }
-    await this.#sample(state);
+    // The last sample of each node must be requested after the final reads.
+    if (this.#requests.size > 0)
+      await Promise.all([...this.#requests.values()].map(({ ended }) => ended));
+    this.#check();
+    await this.#request(fetchState);
+    this.#check();
   }
 
-  async #sample(fetchState: NonNullable<ProcessDefinition['state']>): Promise<void> {
+  /** Asks each node that has no open request. Resolves when those requests have ended. */
+  #request(fetchState: FetchState): Promise<unknown> {
+    const sent: Promise<void>[] = [];
+    for (let index = 0; index < this.#cluster.mainCount; index++) {
+      if (this.#requests.has(index)) continue;
+      const ended = this.#sample(index, fetchState).then(() => void (request.hasEnded = true));
+      const request: StateRequest = { sentMs: this.#clock.nowMs(), ended, hasEnded: false };
+      this.#requests.set(index, request);
+      sent.push(ended);
+    }
+    return Promise.all(sent);
+  }
+
+  async #sample(index: number, fetchState: FetchState): Promise<void> {
     const { timeoutMs = OPERATION_TIMEOUT_MS } = this.#definition;
-    const samples = Array.from({ length: this.#cluster.mainCount }, async (_, index) => {
-      const node = this.#cluster.nodeAt(index);
-      const { group } = node.program;
-      try {
-        const state = await this.#connections.use(
-          OBSERVER,
-          node,
-          AbortSignal.timeout(timeoutMs),
-          fetchState,
-        );
-        // The node was killed in the meantime, and may since have lost this state.
-        if (node.program.group !== group) return [];
-        const previous = this.#previous.get(index);
-        this.#previous.set(index, state);
-        this.#stateErrors.set(node.name, null);
-        this.monitor.recordState(this.#clock.nowMs(), index, state);
-        return [{ name: node.name, id: node.address.id, state, previous }];
-      } catch (error) {
-        if (this.#stateErrors.get(node.name) !== null)
-          this.#stateErrors.set(node.name, formatError(error));
-        this.monitor.recordState(this.#clock.nowMs(), index, { status: 'no response' });
-        return [];
-      }
-    });
-    const nodes = (await Promise.all(samples)).flat().sort((left, right) => left.id - right.id);
+    const node = this.#cluster.nodeAt(index);
+    const { group } = node.program;
+    try {
+      const state = await this.#connections.use(
+        OBSERVER,
+        node,
+        AbortSignal.timeout(timeoutMs),
+        fetchState,
+      );
+      // The node was killed in the meantime, and may since have lost this state.
+      if (node.program.group !== group) return void this.#samples.delete(index);
+      const [previous, receivedMs] = [this.#previous.get(index), this.#clock.nowMs()];
+      this.#previous.set(index, state);
+      this.#stateErrors.set(node.name, null);
+      this.monitor.recordState(receivedMs, index, state);
+      this.#samples.set(index, {
+        name: node.name,
+        id: node.address.id,
+        state,
+        previous,
+        receivedMs,
+      });
+    } catch (error) {
+      this.#samples.delete(index);
+      if (this.#stateErrors.get(node.name) !== null)
+        this.#stateErrors.set(node.name, formatError(error));
+      this.monitor.recordState(this.#clock.nowMs(), index, { status: 'no response' });
+    }
+  }
+
+  /**
+   * Checks the new samples together with those that arrived while they were awaited. Two slow nodes
+   * might otherwise never be compared.
+   */
+  #check(): void {
+    let sinceMs = Infinity;
+    for (const [index, { sentMs, hasEnded }] of this.#requests) {
+      if (!hasEnded) continue;
+      this.#requests.delete(index);
+      if (this.#samples.has(index)) sinceMs = Math.min(sinceMs, sentMs);
+    }
+    const nodes = [...this.#samples.values()]
+      .flatMap(({ receivedMs, ...node }) => (receivedMs >= sinceMs ? [node] : []))
+      .sort((left, right) => left.id - right.id);
     if (nodes.length === 0) return;
     this.monitor.check(this.#clock.nowMs(), [nodes], (show) => {
       const texts = nodes.map(({ name, state, previous }) => {
@@ -129,7 +197,7 @@ export class ClusterObserver {
 
   outcome(): Pick<
     RunOutcome,
-    'marks' | 'states' | 'stateChanges' | 'undecided' | 'reigns' | 'leaders'
+    'marks' | 'states' | 'stateChanges' | 'undecided' | 'reigns' | 'leaders' | 'doubts'
   > {
     const { leader } = this.#definition;
     const [name, error] = [...this.#stateErrors].find(([, text]) => text !== null) ?? [];

@@ -68,6 +68,12 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
   ],
   database: ["'postgres' or 'redis'", isOneOf(['postgres', 'redis'])],
   listens: ['true or false', isOneOf([true, false])],
+  exitsOnPurpose: [
+    "true, false or a list of faults, such as ['disk-full']",
+    (value) =>
+      typeof value === 'boolean' ||
+      (Array.isArray(value) && value.every(isOneOf([...PROCESS_FAULTS, 'custom']))),
+  ],
   leader: FUNCTION,
   failoverMs: DURATION,
   failover: FUNCTION,
@@ -160,6 +166,7 @@ export function validateOptions(definition: ProcessDefinition): void {
         'ready',
         'nodes',
         'listens',
+        'exitsOnPurpose',
         'faults',
       ]);
     else validateDatabase(owner, options, definition);

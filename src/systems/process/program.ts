@@ -8,6 +8,8 @@ import { createTag } from '../../platform/process-tree.ts';
 import type { Segment } from './shared-memory.ts';
 import { removeSegments, segmentsCreatedBy } from './shared-memory.ts';
 import { Child, shellCommand } from '../../platform/child.ts';
+import type { Ending } from './ending.ts';
+import { decodeStatus } from './ending.ts';
 
 export interface ProgramOptions {
   /** Returns a shell command or an argument array. Called at every start. */
@@ -28,8 +30,8 @@ export interface ProgramOptions {
   readonly onLine?: (line: string) => void;
 }
 
-/** SIGILL, SIGABRT, SIGBUS, SIGFPE, SIGKILL and SIGSEGV on Linux. */
-const SIGNAL_EXIT_CODES = [4, 6, 7, 8, 9, 11].map((signal) => 128 + signal);
+/** SIGKILL, directly or through a shell, and a shell's codes for a command that it cannot run. */
+const EXTERNAL_STATUSES: readonly unknown[] = ['SIGKILL', 137, 126, 127];
 
 export class Program {
   readonly #options: ProgramOptions;
@@ -48,7 +50,9 @@ export class Program {
   exitReason: string | null = null;
   /** The stack of the uncaught exception that ended the last start, or null. */
   crashStack: string | null = null;
-  hasExitedBySignal = false;
+  /** Null unless the last start has ended by itself. */
+  ending: Ending | null = null;
+  #isTerminating = false;
   /** Whether the program is currently allowed to exit, for example because its disk is full. */
   mayExit = false;
   /** Whether an exit is no surprise, because a restart is in progress or the data is damaged. */
@@ -90,6 +94,8 @@ export class Program {
     this.#startedAtMs = Date.now();
     this.exitReason = null;
     this.crashStack = null;
+    this.ending = null;
+    this.#isTerminating = false;
     this.#options.takeCrashStack?.();
     this.#isRunning = true;
     const child: Child = new Child(file, args, {
@@ -107,16 +113,22 @@ export class Program {
   }
 
   #onExit(child: Child): void {
+    const status = child.process.signalCode ?? child.process.exitCode ?? 0;
+    const { reason, signal } = decodeStatus(status);
+    // A process may have crashed just before linlab killed it.
+    if (child !== this.#child || (child.isKilled && !this.#isTerminating && signal === null))
+      return;
+    const stack = this.#options.takeCrashStack?.() ?? null;
+    const isExternal = child.startError !== null || EXTERNAL_STATUSES.includes(status);
+    const output = (): string => child.output;
+    this.ending = { reason, signal, stack, output, isRequested: child.isKilled, isExternal };
     if (child.isKilled) return;
     this.#killTree();
     // `ProcessTree` stops signaling the process group once its leader has exited, in case the ID is
     // reused. The leader has only just exited, so killing the group here is safe.
     signalGroup(child.process.pid ?? null, 'SIGKILL');
     if (!this.mayExit) this.exitReason = child.exit;
-    const { signalCode, exitCode } = child.process;
-    // A shell reports the signal that has ended its command as an exit code above 128.
-    this.hasExitedBySignal = signalCode !== null || SIGNAL_EXIT_CODES.includes(exitCode ?? 0);
-    this.crashStack = this.#options.takeCrashStack?.() ?? null;
+    this.crashStack = stack;
     this.#options.onChange();
   }
 
@@ -143,7 +155,7 @@ export class Program {
     const [{ tree }, child] = [this, this.#child];
     if (tree === null || child === null) return;
     // A shell exits at once, which must not end the server that it started.
-    child.isKilled = true;
+    child.isKilled = this.#isTerminating = true;
     await tree.terminate(withinMs);
   }
 

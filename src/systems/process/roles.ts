@@ -19,14 +19,24 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
   const { role: mainName = 'n', roles = {} } = definition;
   const expand = (
     role: string | null,
-    { nodes = 1, command, node, ready, listens, database, faults }: Omit<Role, 'setup'>,
+    {
+      nodes = 1,
+      command,
+      node,
+      ready,
+      listens,
+      database,
+      faults,
+      exitsOnPurpose = false,
+    }: Omit<Role, 'setup'>,
   ): NodeRole[] =>
     Array.from({ length: nodes }, (_, nth) => ({
       role,
       name: `${role ?? mainName}${String(nth)}`,
+      exitsOnPurpose,
       ...(command === undefined ? {} : { command }),
       ...(node === undefined ? {} : { node }),
-      ...(role !== null && database && { database, ready: DATABASE_READY }),
+      ...(role !== null && database && { database, ready: DATABASE_READY, exitsOnPurpose: true }),
       ...(ready === undefined ? {} : { ready }),
       ...(role !== null && faults && { faults }),
       ...(role !== null && listens === false ? { listens } : {}),

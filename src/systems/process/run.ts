@@ -30,6 +30,8 @@ import { hasRules, propertyField } from './options.ts';
 import type { FollowUp } from './rules/follow-up.ts';
 import type { RuleTarget } from './rules/evaluate.ts';
 import { RulePhase } from './rules/phase.ts';
+import { mergeDoubts } from '../../lab/run/doubts.ts';
+import { AnswerWait } from './unanswered.ts';
 
 /** Failed final reads are retried, because some systems briefly return errors after a leader change. */
 const FINAL_READ_RETRY_MS = 3000;
@@ -80,6 +82,7 @@ const backoffMsOf = ({ faults, backgroundMs }: Scenario): number =>
 interface FinalPhases {
   readonly settling: SettlingPhase | null;
   readonly rules: RulePhase | null;
+  readonly answers: AnswerWait | null;
   /** The writes of the liveness check, whose values stay unique if the checks are repeated. */
   readonly writes: readonly Probe[];
 }
@@ -112,6 +115,10 @@ function finalPhasesFor(
     rules:
       hasRules(definition) && guarantees.length > 0
         ? new RulePhase(target, host, scenario.control)
+        : null,
+    answers:
+      definition.strict && scenario.progressWithinMs === null
+        ? new AnswerWait(definition, host)
         : null,
     writes: scenario.progressWithinMs === null ? [] : progressWritesFor(definition.operations),
   };
@@ -158,6 +165,36 @@ async function checkRecovery(
   return runProbes(driver, writes, options);
 }
 
+/** The checks start again if a node exits during them, or if a strict test gets a late answer. */
+async function checkUntilStable(
+  cluster: Cluster,
+  faults: FaultInjector,
+  { settling, answers }: FinalPhases,
+  isImpatient: boolean,
+  check: () => Promise<ProbeFailure | null>,
+): Promise<ProbeFailure | null> {
+  for (;;) {
+    if (answers) answers.outcome = {};
+    if (faults.effects.isRecovering) await faults.effects.untilRecovered();
+    const failed = faults.firstError === null ? await check() : null;
+    const unread = faults.firstError === null && (failed ?? settling?.failedRead);
+    const mustAnswer = unread && answers && !cluster.nodeAt(unread.node).isDamaged;
+    if (mustAnswer && (await answers.recovers(unread, isImpatient))) continue;
+    if (!faults.effects.isRecovering) return failed;
+  }
+}
+
+const withPhases = (
+  run: ServerOutcome,
+  { settling, rules, answers }: FinalPhases,
+): ServerOutcome => ({
+  ...run,
+  ...settling?.outcome,
+  ...rules?.outcome,
+  ...answers?.outcome,
+  ...mergeDoubts(run, rules?.outcome),
+});
+
 type Problem = Pick<RunOutcome, 'undecided' | 'mayBeDamaged'>;
 
 function explainRead(
@@ -190,6 +227,7 @@ export interface StartedRun {
   readonly driver: ClientDriver;
   readonly outcomeSoFar: () => RunOutcome;
   readonly supervisors: readonly Supervisor[];
+  readonly observer: ClusterObserver;
 }
 
 /** Decides whether a failed probe is a liveness failure, or leaves the run without a verdict. */
@@ -206,6 +244,7 @@ async function judgeRecovery(
   // A process's exit is reported slightly after its connections close, so wait before checking for exits.
   if (failed !== null)
     await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
+  for (const { program } of cluster.nodes) if (program.untilDrained) await program.untilDrained();
   const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
   if (hostProblem !== null) return { stall: [], undecided: hostProblem };
   if (failed === null) return { stall: [] };
@@ -221,6 +260,8 @@ interface ScenarioOptions extends Pick<RunOptions, 'waitMsMax' | 'isImpatient'> 
   readonly onStart?: (run: StartedRun) => void;
   /** Whether a program that exits by itself is restarted. Default: `true`. */
   readonly isSupervised?: boolean;
+  /** See `ClusterObserver.start`. Default: `false`. */
+  readonly awaitsSlowNodes?: boolean;
 }
 
 /** `prefix` is prepended to every key. */
@@ -229,7 +270,13 @@ export async function runScenario(
   cluster: Cluster,
   scenario: Scenario,
   prefix: string,
-  { onStart, waitMsMax = Infinity, isSupervised = true, isImpatient = false }: ScenarioOptions = {},
+  {
+    onStart,
+    waitMsMax = Infinity,
+    isSupervised = true,
+    isImpatient = false,
+    awaitsSlowNodes = false,
+  }: ScenarioOptions = {},
 ): Promise<ServerOutcome> {
   const plannedFaults = requireSupportedFaults(scenario.faults, definition);
   if (plannedFaults.length > 0) await cluster.network.prepareForFaults?.();
@@ -262,13 +309,11 @@ export async function runScenario(
   const waiting = { driver, nowMs: clock.nowMs, leftMs, isImpatient };
   const phases = finalPhasesFor(target, scenario, waiting, faults);
   const outcomeSoFar = (): ServerOutcome => ({
-    ...describeRun(cluster, driver, observer, faults, clock),
-    ...phases.settling?.outcome,
-    ...phases.rules?.outcome,
+    ...withPhases(describeRun(cluster, driver, observer, faults, clock), phases),
     ...propertyField(definition),
   });
-  onStart?.({ driver, outcomeSoFar, supervisors: faults.effects.supervisors });
-  observer.start(scenario.pollMs);
+  onStart?.({ driver, outcomeSoFar, observer, supervisors: faults.effects.supervisors });
+  observer.start(awaitsSlowNodes, scenario.pollMs);
   const injection = faults.injectAll(plannedFaults);
   await driver.run({ ...scenario, replicas: cluster.nodes.length });
   await faults.idleEnded;
@@ -276,15 +321,9 @@ export async function runScenario(
   faults.windDown();
   await injection;
   healedMs = clock.nowMs();
-  let failed: ProbeFailure | null;
-  // A node that exits during the checks is restarted, and the checks then start again.
-  do {
-    if (faults.effects.isRecovering) await faults.effects.untilRecovered();
-    failed =
-      faults.firstError === null
-        ? await checkRecovery(definition, scenario, cluster, [clients, driver], phases)
-        : null;
-  } while (faults.effects.isRecovering);
+  const failed = await checkUntilStable(cluster, faults, phases, isImpatient, () =>
+    checkRecovery(definition, scenario, cluster, [clients, driver], phases),
+  );
   cluster.onExit = null;
   const failedAtMs = clock.nowMs();
   await observer.stop();
@@ -292,6 +331,7 @@ export async function runScenario(
   const parts = { scenario, cluster, faults, driver };
   const { stall, ...problem } = await judgeRecovery(failed, parts, failedAtMs);
   const outcome = outcomeSoFar();
+  cluster.exits.clear();
   const wait = (phases.settling ?? phases.rules) && { waitedMs: Math.round(failedAtMs - healedMs) };
   return { ...outcome, failures: [...outcome.failures, ...stall], virtualMs, ...wait, ...problem };
 }

@@ -3,6 +3,7 @@
 
 import { formatDuration } from '../../base/numbers.ts';
 import type { RunningNode } from './platform.ts';
+import { quoteError } from '../shared/crash-origin.ts';
 
 const FIRST_DELAY_MS = 200;
 
@@ -14,8 +15,6 @@ const LOOP_EXITS = 5;
 
 /** A program may exit until the lock or the lease of its previous process has expired. */
 const SIMULATED_LOOP_MS = 600_000;
-
-const QUOTE_MAX = 300;
 
 /** The first line of the stack of a program that the watchdog stopped. */
 export const ENDLESS_LOOP = 'linlab stopped an endless loop';
@@ -42,17 +41,6 @@ export interface Exit {
   readonly stack: string | null;
 }
 
-/** Many programs print their reason before a long stack trace, so the last line is a last resort. */
-export function quoteError(output: string): string {
-  const lines = output.split('\n').filter((line) => line.trim() !== '');
-  const line =
-    lines.find((text) => /\b(?:fatal|panic)\b/i.test(text)) ??
-    lines.findLast((text) => /^\S.*(?:rror|xception|ERROR)|^(?:Error|ERROR)/.test(text)) ??
-    lines.findLast((text) => /^\S/.test(text)) ??
-    '';
-  return line.length > QUOTE_MAX ? `${line.slice(0, QUOTE_MAX)}…` : line.trim();
-}
-
 export class Supervisor {
   readonly exits: Exit[] = [];
   /** The first uncaught exception that no fault excuses. */
@@ -72,12 +60,12 @@ export class Supervisor {
     this.#startedMs = program.outputLog.now() - settings.nowMs();
   }
 
-  /** An exit before the first fault, or by a signal, is left alone, so that the run reports it. */
+  /** An exit before the first fault, or by SIGKILL, is left alone, so that the run reports it. */
   restartsRunning(): boolean {
     const { isEnabled, hasFaultBegun } = this.#settings;
     const { crashStack, exitReason } = this.#program;
     if (!isEnabled || crashStack?.startsWith(ENDLESS_LOOP)) return false;
-    const isExplained = hasFaultBegun() && !this.#program.hasExitedBySignal;
+    const isExplained = hasFaultBegun() && this.#program.ending?.isExternal !== true;
     if (exitReason === null || (crashStack === null && !isExplained)) return false;
     return this.#record(this.#settings.hasActiveFaults(), false);
   }

@@ -29,6 +29,7 @@ import { triggersFor } from '../shared/triggers.ts';
 import { nodeRolesOf, databaseRolesOf } from './roles.ts';
 import { assertSupported, runScenario } from './run.ts';
 import { findGuaranteeProblem } from '../eventual/workload.ts';
+import { judgeUnanswered } from './unanswered.ts';
 
 /**
  * The processes are replaced after this many runs, so that a verdict does not depend on
@@ -90,6 +91,10 @@ class RunningProcesses implements RunningSystem {
     const outcome = await this.#runOnCluster(scenario, options);
     if (options.isTrial) await this.#discard();
     if (options.isTrial) return outcome;
+    if (outcome.unanswered !== undefined)
+      return judgeUnanswered(scenario, outcome, this.#definition.operations, (...control) =>
+        this.#runOnCluster(...control),
+      );
     if (outcome.undecided !== undefined) return this.#restarts.judge(scenario, outcome);
     if (this.#checkKindsSucceeded(outcome) !== null && scenario.faults.length > 0) {
       // On a busy machine, a fault may start before the first response. Rerun without faults to see
@@ -111,6 +116,7 @@ class RunningProcesses implements RunningSystem {
     const hasKeys =
       allowsPrefixes(this.#definition) &&
       [...operationsIn(scenario), ...writes.map((write) => write())].every(hasKey);
+    const earlier = this.#cluster;
     try {
       const needed = [
         ...faultsNeedingPreparation(scenario.faults.map(({ kind }) => kind)),
@@ -127,6 +133,7 @@ class RunningProcesses implements RunningSystem {
       const firstStart = new FirstStart(scenario);
       const outcome = await firstStart.record(
         this.#clusterFor(hasKeys, firstStart).then((cluster) => {
+          if (earlier !== null && earlier !== cluster) cluster.exits.inherit(earlier.exits);
           const prefix = reset === undefined && hasKeys ? `run${String(this.#runs)}-` : '';
           return runScenario(this.#definition, cluster, scenario, prefix, options);
         }),
@@ -137,7 +144,9 @@ class RunningProcesses implements RunningSystem {
         ({ type, note }) => type === 'info' || (type === 'ok' && note !== undefined),
       );
       const isUnusable =
-        outcome.undecided !== undefined || outcome.failures.length > 0 || hasFailedOver;
+        (outcome.undecided ?? outcome.mayBeDamaged) !== undefined ||
+        outcome.failures.length > 0 ||
+        hasFailedOver;
       const mayBeHalfOpen = nodes.length > 1 && scenario.faults.some(isSilent);
       const isDamaged = nodes.some((node) => node.isDamaged);
       const result = { ...(await this.#withBypassGap(outcome)), model: this.#definition.model };
@@ -352,7 +361,7 @@ export function processSystem(definition: ProcessDefinition): SystemUnderTest {
     },
     nodes: roles.length,
     nodeFaults: roles.map(({ faults }) => faults),
-    nodesDownMax: definition.nodesDownMax,
+    nodesDownMax: definition.nodesDownMax ?? (definition.strict ? roles.length : undefined),
     roleNodes: Object.keys(definition.roles ?? {}).map((name) =>
       roles.findIndex(({ role }) => role === name),
     ),

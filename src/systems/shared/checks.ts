@@ -13,6 +13,7 @@ interface CheckOptions {
   readonly rules?: object;
   readonly sometimes?: object;
   readonly progressWithinMs?: number;
+  readonly strict?: unknown;
 }
 
 /**
@@ -20,13 +21,23 @@ interface CheckOptions {
  * invalid. `hasLogs` is true if a coverage point may be a pattern for log lines.
  */
 export function declareChecks(
-  { name, state, invariants = {}, sometimes = {}, rules = {}, progressWithinMs }: CheckOptions,
+  {
+    name,
+    state,
+    invariants = {},
+    sometimes = {},
+    rules = {},
+    progressWithinMs,
+    strict = false,
+  }: CheckOptions,
   operations: Operations,
   hasLogs: boolean,
 ): Pick<SystemUnderTest, 'marks' | 'vocabulary' | 'progressWithinMs'> {
   const fail = (text: string): never => {
     throw new TypeError(`${name}: ${text}`);
   };
+  if (typeof strict !== 'boolean')
+    fail(`\`strict\` must be true or false, but is ${inspect(strict)}`);
   if (state !== undefined && typeof state !== 'function')
     fail(`\`state\` must be a function, but is ${inspect(state)}`);
   for (const [option, conditions] of Object.entries({ invariants, sometimes, rules })) {

@@ -6,6 +6,7 @@ import type { StateChange } from '../../lab/run/observations.ts';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
 import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import type { Triggers } from './triggers.ts';
+import { doubtsOfUndefined, judgeUndefined } from './missing-verdict.ts';
 
 /** A condition on the state. It can return a boolean, or use assertions and return nothing. */
 export type Condition<Args extends unknown[]> = (...args: Args) => boolean | void;
@@ -13,6 +14,7 @@ export type Condition<Args extends unknown[]> = (...args: Args) => boolean | voi
 export interface StateChecks<Args extends unknown[]> {
   readonly invariants?: Readonly<Record<string, Condition<Args>>> | undefined;
   readonly sometimes?: Readonly<Record<string, RegExp | Condition<Args>>> | undefined;
+  readonly strict?: boolean | undefined;
 }
 
 const TEXT_MAX = 300;
@@ -67,6 +69,8 @@ export class Monitor<Args extends unknown[]> {
   readonly #marks = new Map<string, number>();
   /** The coverage points whose conditions held at the last check. */
   readonly #holding = new Set<string>();
+  /** The invariants that have returned `undefined`. */
+  readonly #silent = new Map<string, Condition<Args>>();
   readonly #combinations = new Set<string>();
   readonly #fields = new Map<number, Map<string, string>>();
   readonly #changes: StateChange[] = [];
@@ -100,6 +104,7 @@ export class Monitor<Args extends unknown[]> {
     for (const [id, invariant] of Object.entries(invariants)) {
       const problem =
         this.failure === null ? this.#evaluate(`invariants["${id}"]`, invariant, args) : null;
+      if (problem === undefined) this.#silent.set(id, invariant);
       if (typeof problem !== 'string') continue;
       const detail = `the invariant "${id}" is violated${problem === '' ? '' : ` (${problem})`}: ${describe(show)}`;
       this.failure = {
@@ -113,7 +118,7 @@ export class Monitor<Args extends unknown[]> {
     }
     for (const [mark, condition] of Object.entries(sometimes)) {
       if (typeof condition !== 'function') continue;
-      if (this.#evaluate(`sometimes["${mark}"]`, condition, args) !== null)
+      if (this.#evaluate(`sometimes["${mark}"]`, condition, args) !== true)
         this.#holding.delete(mark);
       else if (!this.#holding.has(mark)) {
         this.#holding.add(mark);
@@ -139,12 +144,20 @@ export class Monitor<Args extends unknown[]> {
     );
   }
 
-  /** Returns null if a condition holds, a message if it does not, and undefined if it is broken. */
-  #evaluate(name: string, condition: Condition<Args>, args: Args): string | null | undefined {
+  /**
+   * Returns true if a condition holds, a message if it does not, undefined if it returns nothing, and
+   * null if it is broken.
+   */
+  #evaluate(
+    name: string,
+    condition: Condition<Args>,
+    args: Args,
+  ): true | string | null | undefined {
     try {
       const result: unknown = condition(...args);
       if (result === false) return '';
-      if (isPassingResult(result)) return null;
+      if (result === undefined) return undefined;
+      if (isPassingResult(result)) return true;
       if (types.isPromise(result)) result.catch(() => undefined);
       this.error ??= `${name} must return a boolean or nothing, but returned ${show(result)}`;
     } catch (error) {
@@ -152,11 +165,14 @@ export class Monitor<Args extends unknown[]> {
       if (message !== null) return message;
       this.error ??= `${name} threw ${String(error)}. A condition must return a boolean or fail an assertion`;
     }
-    return undefined;
+    return null;
   }
 
   /** Returns the parts of a run's outcome that come from this monitor. */
-  outcome(): Pick<RunOutcome, 'marks' | 'states' | 'stateChanges' | 'undecided'> {
+  outcome(): Pick<RunOutcome, 'marks' | 'states' | 'stateChanges' | 'undecided' | 'doubts'> {
+    const doubts = [...this.#silent].flatMap(([id, check]) =>
+      doubtsOfUndefined('invariant', id, check),
+    );
     const hasConditions = Object.values(this.#checks.sometimes ?? {}).some(
       (point) => typeof point === 'function',
     );
@@ -164,6 +180,7 @@ export class Monitor<Args extends unknown[]> {
       marks: this.#marks as RunOutcome['marks'],
       states: hasConditions ? this.#combinations : null,
       ...(this.#changes.length === 0 ? {} : { stateChanges: this.#changes }),
+      ...judgeUndefined(doubts, this.#checks.strict),
       ...(this.error === null ? {} : { undecided: this.error }),
     };
   }

@@ -31,7 +31,7 @@ export class SimulatedDatabase implements NodeProgram {
   output = '';
   exitReason: string | null = null;
   mayExit = false;
-  readonly hasExitedBySignal = false;
+  readonly ending = null;
   isStarting = false;
   readonly #environment: Environment;
   readonly #machine: Machine;

@@ -16,6 +16,8 @@ import { SimulatedProcess } from './process.ts';
 import { ENDLESS_LOOP } from '../process/supervisor.ts';
 import { sleep } from '../process/timeouts.ts';
 import { networkOf } from './net/network.ts';
+import type { Ending } from '../process/ending.ts';
+import { decodeStatus } from '../process/ending.ts';
 
 /** A process takes up to this long to start, so that the nodes' timers are not in step. */
 const STARTUP_MS = 20;
@@ -40,7 +42,7 @@ export class SimulatedProgram implements NodeProgram {
   exitReason: string | null = null;
   mayExit = false;
   isStarting = false;
-  readonly hasExitedBySignal = false;
+  ending: Ending | null = null;
   crashStack: string | null = null;
   readonly #environment: Environment;
   readonly #machine: Machine;
@@ -70,13 +72,14 @@ export class SimulatedProgram implements NodeProgram {
     );
     this.commandLine = ['node', entry, ...args].map(shellQuote).join(' ');
     [this.output, this.exitReason, this.crashStack] = ['', null, null];
+    this.ending = null;
     const streams = [{}, {}, {}];
     owner.print = (descriptor, text) => {
       if (owner.isDead) return;
       this.output = (this.output + text).slice(-OUTPUT_MAX);
       this.outputLog.append(streams[descriptor] ?? this, text);
     };
-    const onExit = (code: number): void => this.#onExit(owner, `with exit code ${String(code)}`);
+    const onExit = (code: number): void => this.#onExit(owner, code);
     const globals = createGlobals(owner, {
       argv: owner.argv,
       env: { ...this.#environment.variables, ...Object.fromEntries(variables) },
@@ -102,13 +105,21 @@ export class SimulatedProgram implements NodeProgram {
     this.crashStack = mapStack(typeof stack === 'string' ? stack : inspect(error));
     owner.print(2, `${this.crashStack}\n`);
     if (!this.mayExit && !this.isStarting) this.#options.onCrash(this.crashStack);
-    this.#onExit(owner, 'with exit code 1');
+    this.#onExit(owner, 1);
   }
 
-  #onExit(owner: SimulatedProcess, reason: string): void {
+  #onExit(owner: SimulatedProcess, code: number): void {
     if (owner.isDead) return;
     owner.kill();
-    if (!this.mayExit) this.exitReason = reason;
+    const { output, crashStack: stack } = this;
+    this.ending = {
+      ...decodeStatus(code),
+      stack,
+      output: () => output,
+      isRequested: owner.isTerminating,
+      isExternal: false,
+    };
+    if (!this.mayExit) this.exitReason = this.ending.reason;
     this.#options.onChange();
   }
 

@@ -5,8 +5,8 @@ import { CRASH_KINDS } from '../../lab/faults/fault.ts';
 import type { Operations } from '../../lab/run/operations.ts';
 import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
-import type { ClientOperation, Scenario } from '../../lab/scenario/scenario.ts';
-import { finalReadsFor, operationsIn } from '../shared/probes.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { passesControls } from '../process/unanswered.ts';
 
 const HOUR_MS = 3_600_000;
 /** A node that needs more steps than this for the wait gets no verdict. */
@@ -23,18 +23,8 @@ export async function checkUnreadable(
   if (!outcome.mayBeDamaged || nodeNames?.length !== 1 || failures.length > 0) return outcome;
   const run = (changes: Partial<Scenario>): Promise<RunOutcome> =>
     execute({ ...scenario, ...changes }, { callSites: false, stepsMax: steps + WAIT_STEPS_MAX });
-  const reads = finalReadsFor(operationsIn(scenario), operations).map((read) => ({
-    afterMs: 0,
-    operation: read() as unknown as ClientOperation,
-  }));
-  const withoutData = { clients: [{ operations: reads }], faults: [] };
-  const withoutCrashes = {
-    faults: scenario.faults.filter(({ kind }) => !CRASH_KINDS.includes(kind)),
-  };
-  for (const control of [withoutData, withoutCrashes]) {
-    const result = await run(control);
-    if (result.undecided !== undefined || result.isCutShort === true) return outcome;
-  }
+  const others = scenario.faults.filter(({ kind }) => !CRASH_KINDS.includes(kind));
+  if (!(await passesControls(scenario, operations, others, run))) return outcome;
   const forMs = Math.max(HOUR_MS, ...(activity?.timers ?? []).map(({ ms }) => 2 * ms));
   const wait = { kind: 'idle', atMs: Math.ceil(virtualMs), forMs } as const;
   const later = await run({ faults: [...scenario.faults, wait] });

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { runCampaign } from '../../../src/index.ts';
 import { describePartialPass } from '../../../src/lab/campaign/verdict.ts';
 import { missing } from '../../setup/prerequisites.ts';
@@ -36,6 +36,55 @@ it.for([
   const { judgement, outcome } = await runOn('live', fragile('safe'), planned);
   expect([judgement.anomaly, outcome.undecided]).toEqual([anomaly, undefined]);
   expect(Object.keys(outcome.activity?.exits ?? {})).toEqual(['n0 exited with exit code 1']);
+});
+
+it.for([
+  ['SIGABRT', 'pause', /on signal SIGABRT: "log.c:7: append: Assertion/],
+  ['exit', 'crash', /"fatal: the database is gone". No fault can explain/],
+] as const)(
+  'a real process that ends by %s after a %s is a finding',
+  async ([value, kind, text]) => {
+    const system = fragile('safe', { exitsOnPurpose: true });
+    const { judgement } = await runOn('live', system, around([{ kind, ...AT }], value));
+    expect(judgement).toMatchObject({ anomaly: 'crash', explanation: expect.stringMatching(text) });
+  },
+);
+
+it('a real process that crashes in its shutdown is a finding', async () => {
+  const { judgement } = await runOn(
+    'live',
+    fragile('unclean'),
+    around([{ kind: 'restart', ...AT }]),
+  );
+  expect(judgement.explanation).toContain('on signal SIGSEGV');
+});
+
+it('a SIGKILL that linlab has not sent leaves the run without a verdict', async () => {
+  const { judgement } = await runOn(
+    'live',
+    fragile('safe', { strict: true }),
+    around([], 'SIGKILL'),
+  );
+  expect(judgement.verdict).toBe('unknown');
+});
+
+it('a fault of the previous case may explain an exit, which only its own run reports', async () => {
+  const running = await fragile('safe').start('live');
+  onTestFinished(() => running.stop());
+  await running.execute(around([{ kind: 'pause', ...AT }]));
+  expect(await running.execute(around([], 'exit'))).toMatchObject({
+    failures: [],
+    doubts: [{ id: 'exit:n' }],
+  });
+  expect((await running.execute(around([]))).doubts).toBeUndefined();
+});
+
+it('a strict test reports real servers that stop answering', async () => {
+  const planned = around([{ kind: 'crash', ...AT }]);
+  const { judgement } = await runOn('live', fragile('deaf', { strict: true }), planned, {
+    isImpatient: true,
+  });
+  expect(judgement.explanation).toContain('never answered again');
 });
 
 it('a campaign that has not applied every enabled fault is a partial pass', async () => {

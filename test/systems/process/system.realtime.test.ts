@@ -111,7 +111,7 @@ describe('unknown outcomes', () => {
     expect(judgement.explanation).toContain('read-only today');
   });
 
-  it('gives an unknown verdict when a node exits unexpectedly, and restarts it for the next run', async () => {
+  it('reports a crash when a node exits without a fault, and restarts it for the next run', async () => {
     const program = `require('http').createServer(() => {
       console.log('out of luck');
       process.exit(4);
@@ -121,10 +121,8 @@ describe('unknown outcomes', () => {
     });
     for (let run = 0; run < 2; run++) {
       const { judgement } = await executeAndCheck(running, scenario([[put('1')]]));
-      expect(judgement.verdict).toBe('unknown');
-      expect(judgement.explanation).toMatch(
-        /node 0 exited unexpectedly with exit code 4.*out of luck/s,
-      );
+      expect(judgement.anomaly).toBe('crash');
+      expect(judgement.explanation).toMatch(/n0 exited with exit code 4.*out of luck/s);
     }
   });
 });

@@ -57,11 +57,6 @@ describe('a process that exits by itself', () => {
     expect(outcome.failures[0]?.atMs).toBeGreaterThan(1000);
   });
 
-  it('gets no verdict if no fault has begun', async () => {
-    const { judgement } = await runOn('sim', fragile('safe'), around([], 'exit'));
-    expect(judgement.explanation).toContain('exited unexpectedly');
-  });
-
   it('makes the rules start again if it exits while they are checked', async () => {
     let isFirst = true;
     const system = fragile('safe', {
@@ -176,6 +171,24 @@ describe('a custom fault', () => {
       undo: () => Promise.reject(new Error('no')),
     });
     expect(judgement.explanation).toBe('`undo` of the custom fault "mine" kept failing: Error: no');
+  });
+
+  it.for([
+    [404, 1],
+    [204, 0],
+  ] as const)('that returns HTTP %i lacks %i effects', async ([status, count]) => {
+    const respond = () => new Response(null, { status });
+    const { judgement, outcome } = await run({ apply: respond, undo: respond });
+    expect(judgement.verdict).toBe('linearizable');
+    expect(outcome.ineffectiveFaults).toHaveLength(count);
+  });
+
+  it('is not undone by a failed response', async () => {
+    const { judgement } = await run({
+      apply: () => {},
+      undo: () => new Response(null, { status: 503 }),
+    });
+    expect(judgement.explanation).toMatch(/kept failing.*HTTP status 503/);
   });
 
   it('does not overlap another one', async () => {

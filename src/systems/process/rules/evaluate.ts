@@ -26,6 +26,8 @@ export interface RuleResult {
   /** An `error` may come from the system or from the rule. A `mistake` is always the rule's. */
   readonly status: 'holds' | 'violated' | 'error' | 'mistake';
   readonly message: string;
+  /** Whether the rule holds only because `undefined` counts as a pass. */
+  readonly isUndefined?: boolean;
   /** The `file:line` at which the rule threw an error. */
   readonly place?: string | undefined;
 }
@@ -86,7 +88,8 @@ function judgeResult(result: unknown): RuleResult {
       status: 'mistake',
       message: 'it returned a list with both true and undefined. Return a boolean for every item',
     };
-  if (results.every(isPassingResult)) return { status: 'holds', message: '' };
+  if (results.every(isPassingResult))
+    return { status: 'holds', message: '', isUndefined: results.includes(undefined) };
   if (results.every((each) => each === false || isPassingResult(each)))
     return { status: 'violated', message: 'it returned false' };
   const text = inspect(result, { depth: 0, breakLength: Infinity, maxArrayLength: 3 });

@@ -17,6 +17,7 @@ import type { Rule, RuleTarget } from './evaluate.ts';
 import { completedOperations, evaluateRule } from './evaluate.ts';
 import type { NamedResult, RulesOutcome } from './verdict.ts';
 import { describeError, describeFailure, judgeFailures } from './verdict.ts';
+import { doubtsOfUndefined, judgeUndefined } from '../../shared/missing-verdict.ts';
 
 /** Numbers the `fresh()` values of added operations, apart from those of scenarios and other probes. */
 const FIRST_VALUE = 85_000;
@@ -43,6 +44,8 @@ export class RulePhase {
   readonly #rules: readonly Rule[];
   /** The rules that failed in the latest round, each with the start of its unbroken failure. */
   readonly #failing = new Map<string, { readonly status: string; readonly sinceMs: number }>();
+  /** The rules that returned `undefined` at the end of a wait. Earlier, the system may have been behind. */
+  readonly #silent = new Set<Rule>();
   /** The time at which a rule last began to hold after an error. */
   #recoveredMs = -Infinity;
 
@@ -54,8 +57,15 @@ export class RulePhase {
       .map(([name, check]) => ({ name, check, awaits: new AwaitCheck(host) }));
   }
 
-  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp'> {
-    return { ...this.#outcome, ...this.#wait.outcome };
+  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp' | 'doubts'> {
+    const doubts = [...this.#silent].flatMap(({ name, check }) =>
+      doubtsOfUndefined('rule', name, check),
+    );
+    return {
+      ...judgeUndefined(doubts, this.#target.definition.strict),
+      ...this.#outcome,
+      ...this.#wait.outcome,
+    };
   }
 
   async run(): Promise<void> {
@@ -185,7 +195,8 @@ export class RulePhase {
       } else if (isOver) {
         // An error may have meant that the system was still behind.
         const restMs = Math.ceil(this.#recoveredMs + neededMs - startMs);
-        if (restMs <= 0 && !this.#rules.some(({ awaits }) => awaits.isOpen)) return null;
+        if (restMs <= 0 && !this.#rules.some(({ awaits }) => awaits.isOpen))
+          return this.#pass(results);
         await sleep(Math.min(Math.max(RECHECK_MS, restMs), leftMs()));
       }
       await sleep(wait.pauseMs(neededMs));
@@ -194,6 +205,12 @@ export class RulePhase {
     return {
       undecided: `the rules kept changing between holding and failing. The suspicion: ${suspicion}`,
     };
+  }
+
+  #pass(results: readonly NamedResult[]): null {
+    for (const [index, rule] of this.#rules.entries())
+      if (results[index]?.isUndefined && !this.#control) this.#silent.add(rule);
+    return null;
   }
 
   /** A message shows no progress while a worker processes the other operations one at a time. */

@@ -7,15 +7,13 @@ import { inspect } from 'node:util';
 import { noticeEssentialAddons } from '../loader/addons.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { codedError, socketError } from './errors.ts';
+import { SIGNAL_BASE } from '../../process/ending.ts';
 
 /** Thrown by `process.exit`, to stop the code that called it. */
 export const EXIT = Symbol('exit');
 
 /** The exit code if the main module still waits in a top-level `await`. */
 const UNSETTLED_AWAIT = 13;
-
-/** Shells report a signal as this number plus the signal's. */
-const SIGNAL_BASE = 128;
 
 const HARMLESS_SIGNAL = /^SIG(?:CHLD|CONT|PIPE|URG|USR1|WINCH|XFSZ)$/;
 

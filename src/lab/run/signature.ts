@@ -1,0 +1,55 @@
+// Gives different crashes different signatures, such as `crash: TypeError cannot read @ store.js:35`.
+// These text patterns only group failures, and never decide a verdict.
+
+/** Tells one crash from another. */
+export interface CrashOrigin {
+  /** The error or assertion as the program has printed it, or else the signal or exit code. */
+  readonly error: string;
+  /** The `file:line` that raised the error, without its directory. */
+  readonly site?: string;
+}
+
+const WORDS_MAX = 8;
+const QUOTED = /(?<!\p{L})(?:"[^"]*"|['`][^'`]*['`])/gu;
+const WITH_ORIGIN = /^(crash|node-crash|liveness): /;
+
+const wordsOf = (text: string): string[] => text.split(/[\s,:;=()[\]{}<>"']+/);
+
+const stringsIn = (value: unknown): string[] =>
+  typeof value === 'string' ? [value] : Object.values(value ?? {}).flatMap(stringsIn);
+
+/** Omits the data that differs between the runs of one bug: numbers, paths, quotes and arguments. */
+export function signatureOf(
+  anomaly: string,
+  origin: CrashOrigin | undefined,
+  history: readonly { readonly input?: object | undefined }[],
+): string {
+  if (origin === undefined) return anomaly;
+  const data = new Set(
+    history.flatMap(({ input }) => stringsIn({ ...input, kind: null })).flatMap(wordsOf),
+  );
+  // A parser describes its input in many ways.
+  const text = origin.error.replace(/(?<=^SyntaxError).*/, '').replace(QUOTED, '');
+  const words = wordsOf(text).filter((word) => /^\p{L}[\p{L}_.-]+$/u.test(word) && !data.has(word));
+  const site = origin.site === undefined ? '' : ` @ ${origin.site}`;
+  return `${anomaly}: ${words.slice(0, WORDS_MAX).join(' ') || 'error'}${site}`;
+}
+
+export const withoutOrigin = (signature: string): string =>
+  WITH_ORIGIN.exec(signature)?.[1] ?? signature;
+
+const withoutSite = (signature: string): string =>
+  WITH_ORIGIN.test(signature) ? signature.replace(/ @ .*/, '') : signature;
+
+/**
+ * Compares signatures from different versions of a program. An edit can move the site of a crash, and
+ * releases up to 0.6.0 saved no origin.
+ */
+export function isSameSignature(left: string | null, right: string | null): boolean {
+  if (left === null || right === null) return left === right;
+  return (
+    withoutSite(left) === withoutSite(right) ||
+    withoutOrigin(left) === right ||
+    left === withoutOrigin(right)
+  );
+}

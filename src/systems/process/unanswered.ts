@@ -1,0 +1,121 @@
+// Decides whether the servers of a strict test have stopped answering for good. A failed final read alone
+// proves nothing: the adapter may reject a valid response, or the servers may still be recovering.
+
+import { formatDuration } from '../../base/numbers.ts';
+import type { Fault } from '../../lab/faults/fault.ts';
+import type { Operations } from '../../lab/run/operations.ts';
+import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
+import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
+import type { ClientOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import { formatOperationCall } from '../definition.ts';
+import type { SettlingHost } from '../eventual/final-wait.ts';
+import type { ProbeFailure } from '../shared/probes.ts';
+import { finalReadsFor, operationsIn, runProbes } from '../shared/probes.ts';
+import type { ServerOutcome } from './dead-nodes.ts';
+import type { ProcessDefinition } from './definition.ts';
+import { FinalWait } from '../eventual/final-wait.ts';
+
+/** Every cluster gets at least this long. A simulated one gets the default final wait, within its step limit. */
+const WAIT_MS = 60_000;
+
+const FIRST_PAUSE_MS = 500;
+
+/** A cluster that answers but then fails its checks again is not waited for endlessly. */
+const RECOVERIES_MAX = 3;
+
+export class AnswerWait {
+  /** The result if the run ends now. */
+  outcome: Pick<ServerOutcome, 'unanswered' | 'mayCatchUp' | 'mayBeDamaged'> = {};
+  readonly #host: SettlingHost;
+  readonly #leastMs: number;
+  #recoveries = 0;
+
+  constructor(
+    { readyWithinMs = 0, failoverMs = 0, settleMs = 0 }: ProcessDefinition,
+    host: SettlingHost,
+  ) {
+    this.#host = host;
+    this.#leastMs = Math.max(WAIT_MS, 2 * readyWithinMs, 10 * failoverMs, settleMs);
+  }
+
+  /** Repeats a failed read. Resolves to true if it succeeds, so that the final checks must start again. */
+  async recovers(first: ProbeFailure, isImpatient: boolean): Promise<boolean> {
+    const { driver, nowMs, leftMs, findObstacle } = this.#host;
+    const [startMs, limitMs] = [
+      nowMs(),
+      Math.max(this.#leastMs, new FinalWait(this.#host, undefined).settleMs),
+    ];
+    this.outcome = { mayBeDamaged: true };
+    for (let failed: ProbeFailure | null = first, waitedMs = 0; failed !== null;) {
+      if (findObstacle() !== null) return false;
+      if (isImpatient || waitedMs >= this.#leastMs) this.#giveUp(failed, waitedMs);
+      if (isImpatient || waitedMs >= limitMs) return false;
+      const elapsedMs = nowMs() - startMs;
+      const dueMs = elapsedMs < this.#leastMs ? this.#leastMs : limitMs;
+      const afterMs = Math.ceil(
+        Math.max(0, Math.min(FIRST_PAUSE_MS + elapsedMs, dueMs - elapsedMs, leftMs())),
+      );
+      waitedMs = elapsedMs + afterMs;
+      failed = await runProbes(driver, [() => first.operation], {
+        nodes: this.#host.nodeNames.length,
+        afterMs,
+        shouldRetry: () => false,
+        mayFail: (node) => node !== first.node,
+      });
+    }
+    this.outcome = {};
+    return ++this.#recoveries <= RECOVERIES_MAX;
+  }
+
+  #giveUp({ node, operation, note }: ProbeFailure, waitedMs: number): void {
+    const { nodeNames, nowMs } = this.#host;
+    const call = `${formatOperationCall(operation)} at ${String(nodeNames[node])}`;
+    const detail = `the system never answered again: ${call} kept failing for ${formatDuration(1000 * Math.round(waitedMs / 1000))} without a fault: ${note}. If it needs longer, set \`progressWithinMs\``;
+    const failure = { kind: 'liveness', atMs: nowMs(), detail } as const;
+    this.outcome = {
+      mayBeDamaged: true,
+      unanswered: { failure, hasTimedOut: note.startsWith('TimeoutError') },
+      ...(waitedMs < this.#leastMs && { mayCatchUp: true }),
+    };
+  }
+}
+
+/** Returns whether the final reads succeed on empty servers, and in a run with only `faults`, if given. */
+export async function passesControls(
+  scenario: Scenario,
+  operations: Operations,
+  faults: readonly Fault[] | null,
+  execute: (control: Scenario) => Promise<ServerOutcome>,
+): Promise<boolean> {
+  const reads = finalReadsFor(operationsIn(scenario), operations).map((read) => ({
+    afterMs: 0,
+    operation: read() as unknown as ClientOperation,
+  }));
+  const withoutData = { clients: [{ operations: reads }], faults: [] };
+  for (const control of [withoutData, ...(faults ? [{ faults }] : [])]) {
+    const { undecided, unanswered, isCutShort } = await execute({ ...scenario, ...control });
+    if ((undecided ?? unanswered ?? isCutShort) !== undefined) return false;
+  }
+  return true;
+}
+
+/** Turns an unanswered read into a failure, unless a control run shows that the adapter may be wrong. */
+export async function judgeUnanswered(
+  scenario: Scenario,
+  { unanswered, ...outcome }: ServerOutcome,
+  operations: Operations,
+  execute: (control: Scenario, options: RunOptions) => Promise<ServerOutcome>,
+): Promise<RunOutcome> {
+  if (unanswered === undefined || outcome.failures.length > 0) return outcome;
+  // A deadlock needs no fault, and an adapter that rejects a response causes no timeout.
+  const faults = unanswered.hasTimedOut ? null : [];
+  const run = (control: Scenario): Promise<ServerOutcome> =>
+    execute(control, { isImpatient: true, callSites: false });
+  if (await passesControls(scenario, operations, faults, run))
+    return { ...outcome, failures: [unanswered.failure] };
+  const reason = outcome.undecided?.replace(DAMAGE_ADVICE, '') ?? unanswered.failure.detail;
+  return {
+    ...outcome,
+    undecided: `${reason}. It also fails without faults, so check how \`perform\` reads the response`,
+  };
+}

@@ -1,0 +1,63 @@
+// Finds the error and the throw site of a crash in a stack trace or in a program's output.
+
+import { stripVTControlCharacters } from 'node:util';
+import type { CrashOrigin } from '../../lab/run/signature.ts';
+
+const QUOTE_MAX = 300;
+
+/** The runtimes of Go, Rust, C and C++ print these lines just before they end a program. */
+const LAST_WORDS =
+  /^(?:panic: |fatal error: |terminate called )|panicked at |Assertion .*failed|Check failed: /;
+const FATAL = /\b(?:fatal|panic)\b/i;
+const EXCEPTION = /^[\w.$]*(?:Error|Exception)\b/;
+
+const SITE = /([\w.-]+\.(?:[cm]?[jt]sx?|go|rs|[ch](?:c|pp)?|java|kt|scala|rb|zig)):(\d+)/;
+const PYTHON_SITE = /([\w.-]+\.py)", line (\d+)/;
+const RUNTIME_FRAME = /\bnode:|\/src\/runtime\/\w+\.go/;
+
+const linesOf = (text: string): string[] =>
+  stripVTControlCharacters(text)
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .map((line) => (line.length > QUOTE_MAX ? `${line.slice(0, QUOTE_MAX)}…` : line.trimEnd()));
+
+function siteIn(lines: readonly string[], pattern = SITE): Pick<CrashOrigin, 'site'> {
+  const frame = lines.find((line) => pattern.test(line) && !RUNTIME_FRAME.test(line));
+  const [, file, line] = pattern.exec(frame ?? '') ?? [];
+  return file === undefined ? {} : { site: `${file}:${String(line)}` };
+}
+
+export function originOfStack(stack: string): CrashOrigin {
+  const [error = '', ...rest] = linesOf(stack);
+  return { error, ...siteIn(rest.filter((line) => /^\s+at /.test(line))) };
+}
+
+/** Returns undefined unless the output names a fatal error. */
+export function originOfOutput(output: string): CrashOrigin | undefined {
+  const lines = linesOf(output);
+  const index = [LAST_WORDS, FATAL, EXCEPTION]
+    .map((pattern) => lines.findLastIndex((line) => /^\S/.test(line) && pattern.test(line)))
+    .find((found) => found >= 0);
+  if (index === undefined) return undefined;
+  const [line = '', next = ''] = lines.slice(index);
+  // Rust and C++ put the message on a second line.
+  const error = /panicked at .*:$|^terminate called after/.test(line)
+    ? `${line} ${next.trim()}`
+    : line;
+  return {
+    error,
+    ...siteIn(lines.slice(0, index).reverse(), PYTHON_SITE),
+    ...siteIn(lines.slice(index)),
+  };
+}
+
+/** Many programs print their reason before a long stack trace, so the last line is a last resort. */
+export function quoteError(output: string): string {
+  const lines = linesOf(output).filter((line) => /^\S/.test(line));
+  return (
+    originOfOutput(output)?.error ??
+    lines.findLast((line) => /rror|xception|ERROR/.test(line)) ??
+    lines.at(-1) ??
+    ''
+  );
+}

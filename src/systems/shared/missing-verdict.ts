@@ -1,0 +1,91 @@
+// Examines a rule or invariant that has returned `undefined`. That is a pass after assertions, but it is
+// also the value of `order?.isPaid` for a missing order, and of a function that lacks its `return`.
+
+import type { AnyNode } from 'acorn';
+import { parseExpressionAt } from 'acorn';
+import type { Doubt } from '../../lab/run/doubts.ts';
+import { describeDoubt, mergeDoubts } from '../../lab/run/doubts.ts';
+import type { RunOutcome } from '../../lab/run/outcome.ts';
+
+type Check = (...args: never) => unknown;
+
+/** Compilers rename an imported `assert` to `_assert` or to the `default` of a module. */
+const ASSERTION =
+  /(?<!console\.)(?<![a-z])(?:assert|expect(?!ed)|invariant)|(?:^|\.)(?:ok|fail|throws|rejects|ifError|default|(?:not|deep|strict)*equal)$/i;
+
+const isNode = (value: unknown): value is AnyNode => typeof Object(value).type === 'string';
+
+const isFunction = ({ type }: AnyNode): boolean => type.includes('Function');
+
+function* descendantsOf(node: AnyNode, entersFunctions: boolean): Generator<AnyNode> {
+  for (const child of (Object.values(node).flat() as unknown[]).filter(isNode)) {
+    yield child;
+    if (entersFunctions || !isFunction(child)) yield* descendantsOf(child, entersFunctions);
+  }
+}
+
+/** Returns the dotted names in an expression such as `expect(a).to.equal`, without its arguments. */
+function pathOf(node: AnyNode | undefined): string {
+  if (node?.type === 'MemberExpression') return `${pathOf(node.object)}.${pathOf(node.property)}`;
+  if (node?.type === 'CallExpression') return pathOf(node.callee);
+  if (node?.type === 'SequenceExpression') return pathOf(node.expressions.at(-1));
+  return node?.type === 'Identifier' ? node.name : '';
+}
+
+const isAssertion = (node: AnyNode): boolean =>
+  node.type === 'ThrowStatement' ||
+  (node.type === 'CallExpression' && ASSERTION.test(pathOf(node))) ||
+  (node.type === 'MemberExpression' && pathOf(node.property) === 'should');
+
+const hasAssertion = (node: AnyNode): boolean => [...descendantsOf(node, true)].some(isAssertion);
+
+/** Returns undefined if the source is not available, as for a bound function. */
+function parseFunction(check: Check): AnyNode | undefined {
+  const options = {
+    ecmaVersion: 'latest',
+    allowImportExportEverywhere: true,
+    checkPrivateFields: false,
+  } as const;
+  // The source of a method is valid only inside an object.
+  for (const source of [`[${String(check)}]`, `{${String(check)}}`]) {
+    try {
+      return [...descendantsOf(parseExpressionAt(source, 0, options), false)].find(isFunction);
+    } catch {
+      continue;
+    }
+  }
+  return undefined;
+}
+
+/** A function that returns a computed value means it as the verdict, even if it has assertions too. */
+function reliesOnAssertions(check: Check): boolean {
+  const root = parseFunction(check);
+  if (root === undefined || !hasAssertion(root)) return false;
+  return [...descendantsOf(root, false)].every(
+    (node) =>
+      node.type !== 'ReturnStatement' ||
+      !node.argument ||
+      node.argument.type === 'Literal' ||
+      pathOf(node.argument) === 'undefined' ||
+      (node.argument.type === 'UnaryExpression' && node.argument.operator === 'void') ||
+      hasAssertion(node),
+  );
+}
+
+const examined = new WeakMap<Check, boolean>();
+
+/** Call this if `check` has returned `undefined`. Returns no doubt if its assertions explain that. */
+export function doubtsOfUndefined(kind: 'rule' | 'invariant', name: string, check: Check): Doubt[] {
+  if (!examined.has(check)) examined.set(check, reliesOnAssertions(check));
+  if (examined.get(check)) return [];
+  const observation = `the ${kind} "${name}" returned undefined, so it may have checked nothing`;
+  const remedy = `Make \`${kind}s["${name}"]\` return a boolean, as in \`return order?.isPaid === true\`. If a helper makes its assertions, end it with \`return true\``;
+  return [{ id: `${kind}:${name}`, observation, remedy }];
+}
+
+/** In a strict test, such a doubt is a mistake, which leaves the run without a verdict. */
+export const judgeUndefined = (
+  doubts: readonly Doubt[],
+  isStrict = false,
+): Pick<RunOutcome, 'doubts' | 'undecided'> =>
+  isStrict && doubts[0] ? { undecided: describeDoubt(doubts[0]) } : mergeDoubts({ doubts });

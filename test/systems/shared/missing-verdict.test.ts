@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { doubtsOfUndefined } from '../../../src/systems/shared/missing-verdict.ts';
+
+const doubtsOf = (source: string) =>
+  doubtsOfUndefined(
+    'rule',
+    'paid',
+    Object.assign(() => {}, { toString: () => source }),
+  );
+
+it.each([
+  '({ order }) => order?.isPaid',
+  '(nodes) => { nodes.every(isValid); }',
+  '() => { /* assert(x) */ log("expect(x)"); }',
+  '() => { console.assert(x); }',
+  '() => { expectedTotal() === total; }',
+  '() => { _.isEqual(a, b); }',
+  'async () => { assert(response.ok); return order?.isPaid; }',
+  'async () => { if (!response.ok) throw new Error(); return paid.get(id); }',
+  'function () { [native code] }',
+])('`undefined` from %s is a doubt', (source) => {
+  expect(doubtsOf(source)).toMatchObject([{ id: 'rule:paid' }]);
+});
+
+it.each([
+  '() => assert(x)',
+  'async "a name"({ ids }) { for (const id of ids) assert.equal(await f(id), 1); }',
+  'function check() { if (!x) return; deepStrictEqual(a, b); }',
+  '() => { if (!x) return true; expect(x).to.be.true; }',
+  '() => { return Promise.all(ids.map(async (id) => { expect(id).toBe(1); })); }',
+  '() => { x.should.be.true; }',
+  '() => { if (x) throw new Error(import.meta.url); }',
+  '() => { (0, __vite_ssr_import_0__.default)(x); }',
+  '() => { strict_1.default.ok(list.map((x) => { return x.id; })); }',
+])('`undefined` from %s is a pass', (source) => {
+  expect(doubtsOf(source)).toEqual([]);
+});
