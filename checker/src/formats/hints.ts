@@ -62,8 +62,7 @@ function suggestOutcome(history: HistoryFile): Note[] {
 }
 
 export function collectHints(history: HistoryFile, anomaly: string | null): Note[] {
-  const { operations, initial } = history;
-  if (operations.length === 0) return [{ count: 0, text: 'operations: was anything recorded?' }];
+  const { initial } = history;
   if (anomaly === null) return [];
   const example = initial === undefined ? suggestInitialValue(history, anomaly) : undefined;
   if (example === undefined) return suggestOutcome(history);

@@ -85,9 +85,11 @@ export function reviewVerdict(
   }
   const hasSkipped =
     format !== 'linlab' && notes.some(({ text }) => !text.startsWith('assumption:'));
-  if (isUnchecked && (operations.length + failed.length > 0 || hasSkipped)) {
+  if (isUnchecked) {
     const explanation =
-      'No operation was checked, because each one failed, has an unknown outcome or was skipped. Check how the file records clients and outcomes.';
+      operations.length + failed.length > 0 || hasSkipped
+        ? 'No operation was checked, because each one failed, has an unknown outcome or was skipped. Check how the file records clients and outcomes.'
+        : 'The history has no operations. Check that the test ran and wrote its history to this file.';
     return { cause: 'inconclusive', explanation };
   }
   const assumesNil = history.nil === 'anything' && readOptions.nil === undefined;

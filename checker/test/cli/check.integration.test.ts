@@ -249,11 +249,11 @@ describe('porcupine-ts check', () => {
     );
   });
 
-  it('warns about an empty history', async () => {
+  it('gives no verdict for an empty history', async () => {
     const name = writeFixture('empty.edn', '');
     const { code, stdout, stderr } = await run(['check', name, '--model', 'register']);
-    expect([code, stderr]).toEqual([0, expect.stringContaining('nothing to check')]);
-    expect(stdout).toContain('was anything recorded?');
+    expect([code, stderr]).toEqual([2, expect.stringContaining('nothing to check')]);
+    expect(stdout).toContain('Check that the test ran');
   });
 
   it('suggests --initial when a missing initial value may explain the violation', async () => {

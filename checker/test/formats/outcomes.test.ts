@@ -88,7 +88,7 @@ it.each([
     'inconclusive',
   ],
   ['only skipped processes', call(':a', 'store', '1'), 'inconclusive'],
-  ['no operations', '[]', 'linearizable'],
+  ['no operations', '[]', 'inconclusive'],
   ['a named reader', call(0, 'write', '1') + call('"db user"', 'read', 'nil', '2'), 'violation'],
   [
     'a nemesis that writes',

@@ -296,7 +296,12 @@ function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags)
   const inconclusive = gaps.length > 0 || doubt !== undefined;
   const pass = { ...output, evidence, inconclusive, warnings: [...warnings, ...gaps] };
   if (doubt) return withdraw(pass, doubt.explanation);
-  if (evidence.calls > 0 && evidence.completed === 0)
+  if (evidence.calls === 0)
+    return withdraw(
+      pass,
+      'the history has no operations. Check that the test ran and wrote its history to this file.',
+    );
+  if (evidence.completed === 0)
     return withdraw(pass, 'no operation completed, so nothing was checked');
   if (!inconclusive || !strict) return pass;
   return {
