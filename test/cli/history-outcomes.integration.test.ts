@@ -15,6 +15,7 @@ const write = (name: string, text: string): string => join(cli.folder, cli.write
 
 const HEADER = 'op,value,start,end,error\n';
 const AMBIGUOUS = `${HEADER}write,1,0,1,\nread,,2,3,E42`;
+const PATHS = 'op,path,value,start,end\nwrite,a,1,0,1\nwrite,b,2,2,3\nread,a,2,4,5';
 const LOST = `0 :invoke :write 1\n0 :ok :write 1\n${['1', 'nil'].map((value) => `0 :invoke :read nil\n0 :ok :read ${value}\n`).join('')}`;
 
 describe.each([
@@ -31,6 +32,8 @@ describe.each([
     [2, 'has no operations. Check that', '[]', ['--json']],
     [2, 'has no operations. Check that', '{"format":"lin-hist/1","model":"register"}', []],
     [2, 'has no operations. Check that', '{"format":"linlab/history@1","events":[]}', []],
+    [2, 'depends on whether the column "path"', PATHS, []],
+    [0, 'linearizable', PATHS, ['--no-independent']],
     [2, '--initial 0', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, []],
     [0, 'linearizable', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', '0']],
     [1, 'value-never-written', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', 'null']],
@@ -47,6 +50,17 @@ describe.each([
     const result = await run(['check', write('history', text), ...flags]);
     expect(result).toMatchObject({ code, stdout: expect.stringContaining(message) });
   });
+});
+
+it('linlab gives no verdict on a weaker guarantee while a column could be the key', async () => {
+  const result = await cli.run('check', write('history', PATHS), '--guarantee', 'sequential');
+  expect(result).toMatchObject({ code: 2, stdout: expect.stringContaining('may depend') });
+});
+
+it('porcupine-ts reports no anomaly for a withdrawn violation of --eventual', async () => {
+  const text = 'op,path,value,start,end\nadd,a,1,0,1\nadd,b,2,2,3\nread,a,1,4,5\nread,b,2,6,7';
+  const { stdout } = await runInProcess(['check', write('history', text), '--eventual', '--json']);
+  expect(JSON.parse(stdout)).toMatchObject({ cause: 'ambiguous', anomaly: null, core: [] });
 });
 
 it('shows a withdrawn verdict on the HTML page', async () => {

@@ -215,7 +215,15 @@ export async function checkSources(
 function withdraw({ output }: CheckReport, { cause, explanation }: VerdictDoubt): CheckReport {
   const inconclusive = output.verdict !== 'violation';
   return {
-    output: { ...output, verdict: 'unknown', cause, explanation, inconclusive },
+    output: {
+      ...output,
+      verdict: 'unknown',
+      cause,
+      anomaly: null,
+      core: [],
+      explanation,
+      inconclusive,
+    },
     sentences: [explanation],
     page: null,
   };

@@ -28,7 +28,8 @@ Input
                      format, as in Knossos; otherwise absent.
   --independent      Read values as [key value] pairs, as jepsen.independent writes them.
                      Default: detected from the file.
-  --no-independent   Do not read values as [key value] pairs, even if they look like pairs.
+  --no-independent   Do not read values as [key value] pairs, even if they look like pairs,
+                     and do not try an unrecognized column or field as the key.
   --failures observed|ignored
                      With observed, a failed cas proves that its precondition was false, and a
                      failed dequeue proves that the queue was empty.

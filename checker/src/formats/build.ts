@@ -11,6 +11,9 @@ import type { PlainValue } from './edn.ts';
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { FormatName, HistoryFile, HistoryOf, ModelName, Note } from './history-file.ts';
+import type { ReaderOptions } from './outcomes.ts';
+import { joinKey, KeySurvey } from './possible-keys.ts';
+import type { IgnoredFields } from './possible-keys.ts';
 
 /**
  * A parsed operation with its outcome and timestamps. `return` is used only when the outcome is
@@ -30,6 +33,7 @@ export interface ParsedOperation {
    * history.
    */
   readonly objectKey: string | null;
+  readonly ignored?: IgnoredFields | undefined;
 }
 
 export interface HistoryMetadata {
@@ -37,6 +41,7 @@ export interface HistoryMetadata {
   readonly format: FormatName;
   readonly initial: PlainValue | undefined;
   readonly isKeyed: boolean;
+  readonly options?: Pick<ReaderOptions, 'independent' | 'keyFields'>;
   notes(): readonly Note[];
 }
 
@@ -70,9 +75,14 @@ function build(
   const operations: Operation<unknown, unknown>[] = [];
   const failed: PendingOperation<unknown>[] = [];
   const offsets: number[] = [];
+  const { format, initial, isKeyed, options: { independent, keyFields } = {} } = metadata;
+  const isKeyKnown = isKeyed || model === 'kv' || independent === false || keyFields !== undefined;
+  const survey = new KeySurvey();
   for (const operation of parsedOperations) {
-    const { process, call, outcome } = operation;
-    const input = decodeInput(decoder, operation, metadata.source);
+    const { process, call, outcome, ignored } = operation;
+    if (!isKeyKnown) survey.add(ignored, operation.payload.f, outcome === 'ok');
+    const key = keyFields ? joinKey(ignored, keyFields) : operation.objectKey;
+    const input = decodeInput(decoder, operation, key, metadata.source);
     if (outcome === 'fail') {
       failed.push({ process, input, call, return: null });
       continue;
@@ -84,29 +94,29 @@ function build(
       operations.push({ process, input, output, call, return: operation.return });
     }
   }
-  const { format, initial, isKeyed } = metadata;
+  const possibleKeys = survey.possibleKeys();
   return {
     format,
     model,
     operations,
-    isKeyed,
+    isKeyed: isKeyed || keyFields !== undefined,
     initial,
     failed,
     notes: metadata.notes(),
     places: offsets,
+    ...(possibleKeys.length > 0 && { possibleKeys }),
   };
 }
 
 function decodeInput(
   decoder: OperationDecoder<unknown, unknown>,
   operation: ParsedOperation,
+  key: string | null,
   source: Source,
 ): unknown {
   try {
     const input = decoder.input(operation.payload);
-    return operation.objectKey === null
-      ? input
-      : { ...(input as object), key: operation.objectKey };
+    return key === null ? input : { ...(input as object), key };
   } catch (error) {
     throw withLocation(error, source, operation.callOffset);
   }

@@ -152,6 +152,8 @@ export interface HistoryOf<M extends ModelName> {
   readonly failures?: 'ignored';
   /** Describes the first ambiguous outcomes, if there are any. See `reviewVerdict`. */
   readonly ambiguous?: readonly string[];
+  /** The ignored columns or fields that could be the key, if there are any. See `reviewVerdict`. */
+  readonly possibleKeys?: readonly string[];
   /** Warnings about options that had no effect and assumptions that may make the verdict wrong. */
   readonly warnings?: readonly string[];
 }
@@ -178,7 +180,7 @@ export interface ReadOptions {
   readonly nil?: 'absent' | 'anything';
   /**
    * Whether values are `[key value]` pairs, as written by `jepsen.independent`. Default: detected
-   * from the file.
+   * from the file. `false` also states that no ignored column or field is the key.
    */
   readonly independent?: boolean;
   /**

@@ -14,7 +14,7 @@ import type { Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ReadOptions, Tally } from './history-file.ts';
 import { READ_OPERATIONS } from './infer.ts';
-import { parseJepsenEvent } from './jepsen.ts';
+import { FIELDS, parseJepsenEvent } from './jepsen.ts';
 import { buildJepsenHistory } from './jepsen-operations.ts';
 import { endOfValue } from './json-offsets.ts';
 import type { Located } from './json-stream.ts';
@@ -25,6 +25,8 @@ import { newRoleCache, toReports } from './reports.ts';
 import type { Report } from './spellings.ts';
 import { windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
+
+const KNOWN_FIELDS: ReadonlySet<string> = new Set(FIELDS);
 
 /** Whether the start of a file looks like a Jepsen history in JSON. */
 export function looksLikeJepsenJson(head: string): boolean {
@@ -42,13 +44,17 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
       throw errorAt(source, offset, previewValue(value), 'an operation with type and process');
     const { process, type, f, key, error, time, index } = value;
     let reports: Report[] | undefined;
-    for (const name of type === 'invoke' ? [] : Object.keys(value)) {
-      const role = name === 'error' ? null : roleOf(name);
-      if (role !== null) (reports ??= []).push(...toReports(role, jsonToEdn(value[name])));
+    let ignored: Map<string, Edn> | undefined;
+    for (const name of Object.keys(value)) {
+      if (KNOWN_FIELDS.has(name)) continue;
+      const role = roleOf(name);
+      if (role === null) (ignored ??= new Map()).set(name, jsonToEdn(value[name]));
+      else if (type !== 'invoke') (reports ??= []).push(...toReports(role, jsonToEdn(value[name])));
     }
     const isAnswer = type === 'ok' && READ_OPERATIONS.includes(f as string);
     const fields = {
       reports,
+      ignored,
       process: toKeyword(process),
       type: toKeyword(type),
       f: toKeyword(f),

@@ -26,6 +26,7 @@ import { resolveOutcomes } from './jepsen-outcomes.ts';
 import { CONDITIONAL_OPERATIONS } from './outcome-rule.ts';
 import { missingResult, OutcomeReader } from './outcomes.ts';
 import type { RawEvent, RawOperation } from './pairing.ts';
+import type { IgnoredFields } from './possible-keys.ts';
 import { isTransaction, encodeKeyName, parseTransaction } from './transaction.ts';
 import { resolveWriteValues, WRITE_OPERATIONS } from './written-values.ts';
 
@@ -77,6 +78,7 @@ export function buildJepsenHistory(
     options,
     tally,
     nil,
+    nonKeys: isKeyed || model === 'kv' ? null : findNonKeys(rawOperations),
     hasNilRead: false,
     valueKind: '',
     keyKind: '',
@@ -86,11 +88,10 @@ export function buildJepsenHistory(
     format,
     initial: options.initial,
     isKeyed,
+    options,
     notes: () => tally.notes(),
   };
   const history = buildHistory(model, convertOperations(context, operations), metadata);
-  const ignoresKeys = model !== 'kv' && hasSeveralKeys(operations);
-  const warning = `the ${model} model ignores :key, so all keys were checked as one object. Use the kv model, or record [key value] pairs.`;
   const finalCalls = operations
     .filter(({ invocation, completion }) => invocation.isFinal || completion?.isFinal)
     .map(({ call }) => call);
@@ -98,13 +99,37 @@ export function buildJepsenHistory(
     ...history,
     ...(finalCalls.length > 0 && { finalCalls }),
     ...(context.hasNilRead && { nil }),
-    ...(ignoresKeys && { warnings: [warning] }),
   });
 }
 
-function hasSeveralKeys(operations: readonly RawOperation[]): boolean {
-  const first = operations[0]?.invocation.key ?? null;
-  return operations.some(({ invocation }) => !ednEquals(invocation.key ?? null, first));
+/**
+ * Returns the unrecognized fields that are not the key. A key does not change between invocation and
+ * completion. Jepsen binds each process to one server, which is its `:node`.
+ */
+function findNonKeys(operations: readonly RawOperation[]): ReadonlySet<string> {
+  const names = new Set<string>();
+  const nodes = new Map<number, Edn>();
+  let isBound = true;
+  for (const { invocation, completion } of operations) {
+    invocation.ignored?.forEach((value, name) => {
+      if (completion?.type === 'ok' && !ednEquals(completion.ignored?.get(name) ?? value, value))
+        names.add(name);
+      if (name !== 'node') return;
+      isBound &&= ednEquals(nodes.get(invocation.process) ?? value, value);
+      nodes.set(invocation.process, value);
+    });
+  }
+  return isBound ? names.add('node') : names;
+}
+
+/** Returns the fields of an invocation that could be the key. Only the kv model reads `:key`. */
+function ignoredFields(
+  { nonKeys }: ParseContext,
+  { key, ignored }: RawEvent,
+): IgnoredFields | undefined {
+  if (nonKeys === null) return undefined;
+  if (key !== undefined && key !== null) return new Map([['key', key]]);
+  return ignored && new Map([...ignored].filter(([name]) => !nonKeys.has(name)));
 }
 
 interface ParseContext {
@@ -116,6 +141,8 @@ interface ParseContext {
   readonly options: ReadOptions;
   readonly tally: Tally;
   readonly nil: 'absent' | 'anything';
+  /** The result of `findNonKeys`, or null if the history has keys. */
+  readonly nonKeys: ReadonlySet<string> | null;
   hasNilRead: boolean;
   /**
    * Whether the kv values seen so far are strings or other values. Empty before the first value.
@@ -157,6 +184,7 @@ function convertOperation(context: ParseContext, operation: RawOperation): Parse
       callOffset: invocation.at,
       returnOffset: completion?.at ?? invocation.at,
       objectKey: context.isKeyed ? encodeKey(keyOf(context, invocation)) : null,
+      ignored: ignoredFields(context, invocation),
     };
   } catch (error) {
     throw withLocation(error, context.source, invocation.at);

@@ -25,7 +25,7 @@ import type { RoleCache } from './reports.ts';
 import type { Report } from './spellings.ts';
 import { windowOf } from './streamed-source.ts';
 
-const FIELDS = [
+export const FIELDS = [
   'process',
   'type',
   'f',
@@ -62,9 +62,7 @@ export function readJepsen(
   const ordered = orderEvents(source, events, options, tally);
   const operations = pairRawEvents(source, ordered, options.rename);
   const defaults: ReadOptions =
-    format === 'kv-text'
-      ? { model: 'kv', initial: inferInitialValue(operations), independent: false }
-      : {};
+    format === 'kv-text' ? { model: 'kv', initial: inferInitialValue(operations) } : {};
   const history = buildJepsenHistory(
     source,
     format,
@@ -98,6 +96,7 @@ export function hasKeys(text: string): boolean {
 type Fields = Record<Exclude<Field, 'final?'>, Edn | undefined> & {
   'final?'?: Edn | undefined;
   reports?: Report[] | undefined;
+  ignored?: Map<string, Edn> | undefined;
 };
 
 /** Builds an event from its fields. Throws `FormatError` for an invalid one. */
@@ -134,6 +133,7 @@ function parseClientEvent(
     value: fields.value ?? null,
     error: fields.error ?? null,
     reports: fields.reports,
+    ignored: fields.ignored,
     time: parseTimestamp(fields.time, 'time', tally),
     index: parseTimestamp(fields.index, 'index', tally),
     isFinal: fields['final?'] === true,
@@ -153,12 +153,15 @@ function extractFields(source: Source, { entries, at: offset }: EdnMap, roleOf: 
     index: undefined,
     'final?': undefined,
     reports: undefined,
+    ignored: undefined,
   };
   for (let i = 0; i < entries.length; i += 2) {
     const name = FIELD_BY_KEYWORD.get(entries[i]);
     if (name === undefined) {
-      const role = roleOf(nameOf(entries[i]) ?? '');
-      if (role !== null) (fields.reports ??= []).push(...toReports(role, entries[i + 1] ?? null));
+      const other = nameOf(entries[i]) ?? formatEdn(entries[i] ?? null);
+      const [role, value] = [roleOf(other), entries[i + 1] ?? null];
+      if (role === null) (fields.ignored ??= new Map()).set(other, value);
+      else (fields.reports ??= []).push(...toReports(role, value));
       continue;
     }
     if (fields[name] !== undefined)

@@ -34,11 +34,13 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
   const model = options.model ?? header.model;
   const { initial = header.initial } = options;
   const tally = newTally();
+  const independent = options.independent ?? header.isKeyed;
   const metadata = {
     source,
     format: 'lin-hist' as const,
     initial: initial === undefined && model === 'kv' ? '' : initial,
-    isKeyed: options.independent ?? header.isKeyed,
+    isKeyed: independent === true,
+    options: { ...options, ...(independent === false && { independent }) },
     notes: () => tally.notes(),
   };
   const outcomes = newOutcomeLookup(options.outcomes);
@@ -48,7 +50,8 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
     parseRows({
       source,
       isKeyed: metadata.isKeyed,
-      ignoresKeys: !metadata.isKeyed && model !== 'kv' && model !== 'set',
+      ignoresKeys: !metadata.isKeyed && model !== 'kv',
+      isSet: model === 'set',
       clock: newClock(tally),
       tally,
       rename: options.rename,
@@ -65,7 +68,7 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
 interface Header {
   readonly model: ModelName;
   readonly initial: PlainValue | undefined;
-  readonly isKeyed: boolean;
+  readonly isKeyed: boolean | undefined;
 }
 
 function parseHeader(source: Source, value: unknown): Header {
@@ -91,7 +94,11 @@ function parseHeader(source: Source, value: unknown): Header {
     const names = MODEL_NAMES.join(', ');
     throw errorAt(source, 0, `the model ${describeValue(model as PlainValue)}`, `one of ${names}`);
   }
-  return { model: modelName, initial: initial as PlainValue | undefined, isKeyed: keyed === true };
+  return {
+    model: modelName,
+    initial: initial as PlainValue | undefined,
+    isKeyed: typeof keyed === 'boolean' ? keyed : undefined,
+  };
 }
 
 const lineEnd = (text: string, from: number): number => text.indexOf('\n', from);
@@ -115,6 +122,7 @@ interface RowContext {
   readonly source: Source;
   readonly isKeyed: boolean;
   readonly ignoresKeys: boolean;
+  readonly isSet: boolean;
   readonly clock: Clock;
   readonly tally: Tally;
   readonly rename: ReadOptions['rename'];
@@ -139,7 +147,7 @@ function* parseRows(context: RowContext): Generator<ParsedOperation> {
 }
 
 function parseRow(
-  { source, isKeyed, ignoresKeys, clock, tally, rename, outcomes, numberOf }: RowContext,
+  { source, isKeyed, ignoresKeys, isSet, clock, tally, rename, outcomes, numberOf }: RowContext,
   offset: number,
   row: unknown,
 ): ParsedOperation {
@@ -160,7 +168,10 @@ function parseRow(
   const hasResult = to !== null;
   if (!hasResult && result !== null && result !== '')
     tally.count('results of operations without a return time, not checked');
-  if (ignoresKeys && key !== '' && key !== null)
+  // The key of a set's operation is its element, unless it has an argument.
+  const isKeyIgnored =
+    ignoresKeys && key !== '' && key !== null && !(isSet && (argument ?? key) === key);
+  if (isKeyIgnored)
     tally.count('keys that the model ignores (use --independent to check each key separately)');
   const end = hasResult ? clock.toNumber(to) : Infinity;
   if (end === undefined) throw timestampError(source, offset, 'return', to);
@@ -195,6 +206,7 @@ function parseRow(
     callOffset: offset,
     returnOffset: offset,
     objectKey: isKeyed && isScalar(key) ? String(key) : null,
+    ignored: isKeyIgnored && isScalar(key) ? new Map([['key', key]]) : undefined,
   };
 }
 

@@ -13,21 +13,24 @@ import type { PlainValue } from './edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
-import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
+import type { HistoryFile, ModelName, Tally } from './history-file.ts';
 import { offsetOf } from './json-offsets.ts';
 import type { Located } from './json-stream.ts';
+import { jsonToEdn } from './jepsen-json.ts';
 import { BLANK, readItem, streamArray, streamKeys, unexpectedText } from './json-stream.ts';
+import type { ReaderOptions } from './outcomes.ts';
 import { EVENT_KINDS } from './pairing.ts';
 import { windowOf } from './streamed-source.ts';
 import type { TextWindow } from './text-window.ts';
 
 export const LINLAB_FORMAT = 'linlab/history@1';
+const REGISTER_FIELDS: readonly string[] = ['kind', 'value', 'from', 'to'];
 
 type Fields = Readonly<Record<string, PlainValue | undefined>>;
 type Events = readonly HistoryEvent<Fields, PlainValue>[];
 
 /** Parses a linlab history. Throws `FormatError` for invalid input. */
-export function readLinlab(source: Source, options: ReadOptions): HistoryFile {
+export function readLinlab(source: Source, options: ReaderOptions): HistoryFile {
   const tally = newTally();
   const [events, offsets] = [[] as unknown[], [] as number[]];
   const window = windowOf(source);
@@ -43,6 +46,7 @@ export function readLinlab(source: Source, options: ReadOptions): HistoryFile {
     format: 'linlab' as const,
     initial: options.initial,
     isKeyed: false,
+    options: options.keyFields ? { keyFields: options.keyFields } : {},
     notes: () => tally.notes(),
   };
   for (const { outcome } of operations) {
@@ -50,7 +54,7 @@ export function readLinlab(source: Source, options: ReadOptions): HistoryFile {
   }
   return buildHistory(
     model,
-    operations.map((operation) => toParsedOperation(events as Events, operation, offsets)),
+    operations.map((operation) => toParsedOperation(events as Events, operation, offsets, model)),
     metadata,
   );
 }
@@ -150,8 +154,11 @@ function toParsedOperation(
   events: Events,
   { input, outcome, process, invokeIndex, completeIndex }: PairedOperation<Fields, PlainValue>,
   offsets: readonly number[],
+  model: ModelName,
 ): ParsedOperation {
   const { kind, key, value, from, to } = input;
+  const others =
+    model === 'kv' ? [] : Object.keys(input).filter((name) => !REGISTER_FIELDS.includes(name));
   const argument = kind === 'cas' ? [from ?? null, to ?? null] : (value ?? null);
   const hasResult = outcome === 'ok';
   const result = hasResult ? (events[completeIndex ?? -1]?.output ?? null) : null;
@@ -164,5 +171,7 @@ function toParsedOperation(
     callOffset: offsets[invokeIndex] ?? 0,
     returnOffset: offsets[completeIndex ?? invokeIndex] ?? 0,
     objectKey: null,
+    ignored:
+      others.length > 0 ? new Map(others.map((name) => [name, jsonToEdn(input[name])])) : undefined,
   };
 }

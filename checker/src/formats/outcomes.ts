@@ -25,6 +25,8 @@ import type { Report } from './spellings.ts';
 export interface ReaderOptions extends ReadOptions {
   /** `strongest` also observes the failures that Jepsen ignores. */
   readonly reading?: 'strong' | 'strongest';
+  /** The ignored fields to read as the key. */
+  readonly keyFields?: readonly string[];
 }
 
 /** Returns the result of a read that found no value. */

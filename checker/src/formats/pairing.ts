@@ -7,6 +7,7 @@ import type { Edn } from './edn.ts';
 import { errorAt, positionIn } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { ReadOptions } from './history-file.ts';
+import type { IgnoredFields } from './possible-keys.ts';
 import { renameOperation } from './rename.ts';
 import type { Report } from './spellings.ts';
 
@@ -25,6 +26,8 @@ export interface RawEvent {
   readonly error: Edn;
   /** The other fields that report the outcome. */
   readonly reports?: readonly Report[] | undefined;
+  /** The fields with unrecognized names. */
+  readonly ignored?: IgnoredFields | undefined;
   /** Whether an `ok` event stands for a missing value or a false precondition. */
   readonly isNegative?: boolean;
   /** The name that the file has in place of `process`. */

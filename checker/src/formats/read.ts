@@ -15,6 +15,7 @@ import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
 import { unusedOptionWarnings, validateOptions } from './options.ts';
 import type { ReaderOptions } from './outcomes.ts';
 import { resolvePlaceholders } from './placeholders.ts';
+import { describeKeyQuestion } from './possible-keys.ts';
 import { checkSums } from './sums.ts';
 import { looksLikeCsv, looksLikeJsonRows } from './table-rows.ts';
 import { readTable } from './table.ts';
@@ -52,6 +53,9 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
   const warnings = [
     ...unusedOptionWarnings(validOptions, history),
     ...(history.warnings ?? []),
+    ...(history.possibleKeys ?? []).map(
+      (name) => `the file does not state whether ${describeKeyQuestion(history, [name])}`,
+    ),
     ...checkSums(source, history),
   ];
   return warnings.length === 0 ? history : { ...history, warnings };

@@ -6,12 +6,15 @@ import type { HistoryFile, ReadOptions } from './history-file.ts';
 import { NoStrongReading } from './outcomes.ts';
 import type { ReaderOptions } from './outcomes.ts';
 import { possibleInitial } from './placeholders.ts';
+import { describeKeyQuestion, keyReadings } from './possible-keys.ts';
 import { readFormat } from './read.ts';
 
 const IGNORED_FAILURES =
   'a failed operation shows nothing, whatever its error says (choose --failures observed or --failures ignored)';
 /** Limits a search that can only lead to a warning. */
 const WARNING_STATES = 100_000;
+/** Covers every combination of five possible keys. Each reading parses the file again. */
+const KEY_READINGS_MAX = 31;
 
 /** How a history was read and checked. */
 export interface ReviewOptions {
@@ -36,7 +39,7 @@ export interface VerdictDoubt {
 
 /**
  * Returns why `verdict` does not stand, or undefined if it does. It does not stand if no operation was
- * checked, or if another reading of an ambiguous value does not confirm it.
+ * checked, or if another reading of an ambiguous value or a possible key does not confirm it.
  *
  * @example
  * ```ts
@@ -52,9 +55,42 @@ export interface VerdictDoubt {
 export function reviewVerdict(
   history: HistoryFile,
   verdict: string,
-  { sources, readOptions = {}, isStrict = false, check, onWarning }: ReviewOptions,
+  options: ReviewOptions,
 ): VerdictDoubt | undefined {
   if (verdict === 'unknown') return undefined;
+  return reviewValues(history, verdict, options) ?? reviewKeys(history, verdict, options);
+}
+
+/** Splitting a history by a key can remove a violation or reveal one, so no reading is a bound. */
+function reviewKeys(
+  history: HistoryFile,
+  verdict: string,
+  { onWarning: _, ...options }: ReviewOptions,
+): VerdictDoubt | undefined {
+  const { possibleKeys = [] } = history;
+  const doubt = (verb: string, names: readonly string[]): VerdictDoubt => ({
+    cause: 'ambiguous',
+    explanation: `The verdict ${verb} on whether ${describeKeyQuestion(history, names)}`,
+  });
+  let count = 0;
+  for (const keyFields of keyReadings(possibleKeys)) {
+    if (++count > KEY_READINGS_MAX) return doubt('may depend', possibleKeys);
+    const readOptions: ReaderOptions = { ...options.readOptions, keyFields };
+    const other = readFormat(options.sources, readOptions);
+    const result = options.check(other);
+    if (result !== verdict)
+      return doubt(result === 'unknown' ? 'may depend' : 'depends', keyFields);
+    if (reviewValues(other, verdict, { ...options, readOptions }))
+      return doubt('may depend', keyFields);
+  }
+  return undefined;
+}
+
+function reviewValues(
+  history: HistoryFile,
+  verdict: string,
+  { sources, readOptions = {}, isStrict = false, check, onWarning }: ReviewOptions,
+): VerdictDoubt | undefined {
   let verb = 'depends';
   const confirms = (other: HistoryFile, maxStates?: number): boolean => {
     const result = check(other, maxStates);

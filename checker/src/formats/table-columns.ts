@@ -1,5 +1,6 @@
 /** Interprets the columns of a table whose names do not make them a field of an operation. */
 
+import type { Edn } from './edn.ts';
 import type { Tally } from './history-file.ts';
 import { jsonToEdn } from './jepsen-json.ts';
 import { toReports } from './reports.ts';
@@ -18,7 +19,10 @@ const SUBSTITUTES = [
 /** These names are flags in some tables, and positions in a log in others. */
 const FLAG_OR_INDEX = /^(?:applied|committed|acked|acknowledged)$/i;
 
-type Row = { [F in (typeof SUBSTITUTES)[number][0]]?: unknown } & { reports?: Report[] };
+type Row = { [F in (typeof SUBSTITUTES)[number][0]]?: unknown } & {
+  reports?: Report[];
+  ignored?: Map<string, Edn>;
+};
 
 /** The cells of a column, by the index of their row. A JSON row may lack one. */
 export type Column = unknown[];
@@ -26,19 +30,11 @@ export type Column = unknown[];
 export interface ColumnFindings {
   /** Whether the table has a column for errors or statuses, even if it is empty. */
   hasOutcomes: boolean;
-  readonly warnings: string[];
 }
 
 function roleOfColumn(name: string, cells: Column): Role | undefined {
   if (FLAG_OR_INDEX.test(name) && cells.some((cell) => Number(cell) > 1)) return undefined;
   return name.toLowerCase() === 'message' ? 'reason' : roleOf(name);
-}
-
-/** Whether a column divides the rows into groups, as a key does. */
-function formsGroups(cells: Column): boolean {
-  const filled = cells.filter((cell) => !isNull(cell));
-  const { size } = new Set(filled);
-  return size > 1 && size < filled.length;
 }
 
 /** Copies a column into the field that it stands for. Returns false if there is none. */
@@ -59,26 +55,23 @@ export function addColumns(
   isRemark: (text: string) => boolean,
   tally: Tally,
 ): ColumnFindings {
-  const findings: ColumnFindings = { hasOutcomes: false, warnings: [] };
+  const findings: ColumnFindings = { hasOutcomes: false };
   const others: [string, Column][] = [];
   for (const [name, cells] of columns) {
     if (!substitute(rows, name, cells)) others.push([name, cells]);
   }
-  const hasKey = rows.some((row) => 'key' in row);
+  const hasKey = rows.some((row) => !isNull(row.key));
   for (const [name, cells] of others) {
     const role = roleOfColumn(name, cells);
     const quoted = JSON.stringify(name.slice(0, 40));
     findings.hasOutcomes ||= role === 'status' || role === 'flag' || role === 'error';
-    if (role === undefined && !hasKey && formsGroups(cells))
-      findings.warnings.push(
-        `all rows were checked as one object. If the ignored column ${quoted} names separate objects, rename it to key.`,
-      );
     cells.forEach((cell, index) => {
+      const row = rows[index] as Row;
       if (role === undefined) {
+        if (!hasKey && !isNull(cell)) (row.ignored ??= new Map()).set(name, jsonToEdn(cell));
         tally.count(`cells of the ignored column ${quoted}`);
         if (typeof cell !== 'string' || !isRemark(cell)) return;
       } else if (cell === '' || cell === null) return;
-      const row = rows[index] as Row;
       const reports = toReports(role ?? 'remark', jsonToEdn(cell));
       row.reports = row.reports?.concat(reports) ?? reports;
     });

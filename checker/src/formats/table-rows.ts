@@ -4,6 +4,7 @@
  * Source: RFC 4180 for CSV, and Porcupine's `Operation` type for the nested `Input` and `Output`.
  */
 
+import type { Edn } from './edn.ts';
 import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { Tally } from './history-file.ts';
@@ -71,7 +72,11 @@ function rejectMixedUnits(source: Source, columns: Iterable<string>): void {
 }
 
 /** The cells of one operation, and its offset in the text. CSV cells are strings. */
-export type Row = { [F in Field]?: unknown } & { readonly at: number; reports?: Report[] };
+export type Row = { [F in Field]?: unknown } & {
+  readonly at: number;
+  reports?: Report[];
+  ignored?: Map<string, Edn>;
+};
 
 const ETCD_REQUEST = /"type"\s*:\s*"(?:range|txn|lease\w+|defragment|compact)"/i;
 

@@ -100,6 +100,8 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
       callOffset: row.at,
       returnOffset: row.at,
       objectKey: isKeyed ? String(expectScalar(call.key, 'a key in every row')) : null,
+      // A table cannot describe several banks, because its key is an account.
+      ignored: model === 'bank' ? undefined : row.ignored,
     };
   });
   operations.sort((a, b) => a.call - b.call);
@@ -111,10 +113,11 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     format: 'lin-hist',
     initial,
     isKeyed,
+    options,
     notes: () => tally.notes(),
   });
-  const warnings = table.warnings.concat(describeOverlap(source, operations) ?? []);
-  return outcomes.annotate(source, warnings.length > 0 ? { ...history, warnings } : history);
+  const overlap = describeOverlap(source, operations);
+  return outcomes.annotate(source, overlap ? { ...history, warnings: [overlap] } : history);
 }
 
 /** Whether a cell of an ignored column spells a failure, or may match an entry of `outcomes`. */

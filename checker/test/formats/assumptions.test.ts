@@ -142,7 +142,11 @@ describe('reader options', () => {
     ['--nil has no effect: the stack model', edn('push', '1'), { nil: 'anything' }],
     ['--failures has no effect', edn('acquire', '1'), { failures: 'observed' }],
     ['inital has no effect', edn('write', '1'), { inital: 1 } as ReadOptions],
-    ['ignores :key', edn('write', '1 :key 1') + edn('write', '1 :key 2'), { model: 'register' }],
+    [
+      '"key" names separate',
+      edn('write', '1 :key 1') + edn('write', '1 :key 2'),
+      { model: 'register' },
+    ],
   ])('an ignored option or field produces the warning "%s"', (warning, text, options) => {
     expect(check(text, options).warnings).toContain(warning);
   });

@@ -95,7 +95,9 @@ function checkGuarantees(
   const doubt = reviewVerdict(foreign, checked.output.verdict, {
     ...options,
     check: (other, maxStates) =>
-      other.initial === foreign.initial ? check(other, maxStates).output.verdict : 'unknown',
+      other.initial === foreign.initial && !other.isKeyed
+        ? check(other, maxStates).output.verdict
+        : 'unknown',
     onWarning: (warning) => warnings.push(warning),
   });
   if (foreign.nil && !doubt)
