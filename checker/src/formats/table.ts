@@ -1,5 +1,6 @@
 /** Reads a CSV or JSON table that has one row for each operation. */
 
+import { digitsOf } from '../text/json-token.ts';
 import { buildHistory, withLocation } from './build.ts';
 import type { ParsedOperation } from './build.ts';
 import { isFaultRow, numberClients } from './clients.ts';
@@ -281,7 +282,7 @@ function newTimeParser(
   return (cell, field) => {
     if (isPlain && !isNull(cell)) return parseCell(cell) as number;
     const time = parseTime(textOf(cell));
-    const found = `the ${field} time ${previewValue(cell)}`;
+    const found = `the ${field} time ${previewValue(digitsOf(cell) ?? cell)}`;
     if (time === undefined)
       throw new PhraseError(
         found,

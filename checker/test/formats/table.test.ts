@@ -165,6 +165,10 @@ describe('a table', () => {
       /different units, "start_s" and "end_millis"; expected one/,
     ],
     ['{"op":"write","value":1,"callMs":1,"return_µs":2000}', /different units/],
+    [
+      '{"op":"write","value":1,"call":1,"return":9223372036854775807}',
+      /time "9223372036854775807".*empty end time/,
+    ],
     ['op,value,start,end\nfetch,1,1,2', /h:2:1: .*--rename/],
   ])('is rejected with a line and a remedy: %j', (text, message) => {
     expect(() => readHistory(text, 'h')).toThrow(message);
