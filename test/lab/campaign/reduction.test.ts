@@ -9,6 +9,8 @@ import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { crashAt, readAfter, scriptedOutcome } from '../shrink/scripted-system.ts';
 import { clientStep, scenario } from '../../systems/process/store.ts';
+import { examineFailure } from '../../../src/lab/campaign/finding.ts';
+import type { Finding } from '../../../src/lab/campaign/finding.ts';
 
 const GET = { kind: 'get', key: 'x' };
 
@@ -83,4 +85,30 @@ it.each([
     record: { history: { length: shrink ? 2 : 4 } },
   });
   expect(finding?.scenario.expected !== undefined).toBe(rate === null);
+});
+
+it('a failure that shrinks to a related signature is reported once', async () => {
+  const execute = async (candidate: Scenario): Promise<RunOutcome> => ({
+    ...scriptedOutcome(candidate, true),
+    complaint: { anomaly: candidate.faults.length > 0 ? 'large' : 'small', sentence: '', core: [] },
+  });
+  const examine = (known: readonly Finding[]) =>
+    examineFailure({
+      system: { name: 'slow', hosts: [], shrinkRunsMax: 100, operations: { simpler: () => [] } },
+      sim: { execute },
+      scenario: scenario([[readAfter(0)]], [crashAt(1)]),
+      signature: 'large',
+      guarantees: ['linearizable'],
+      known: new Map(known.map((finding) => [finding.signature, finding])),
+      findingsMax: 1,
+      signal: new AbortController().signal,
+      shrink: true,
+      onPhase: () => undefined,
+    } as unknown as Failure);
+  const { findings, others } = await examine([]);
+  expect([findings, others]).toMatchObject([
+    [{ signature: 'small', originalSignature: 'large' }],
+    [],
+  ]);
+  expect(await examine(findings)).toEqual({ findings: [], others: [] });
 });
