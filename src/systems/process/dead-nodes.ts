@@ -17,7 +17,7 @@ const FRAMES_MAX = 6;
 export interface ServerOutcome extends RunOutcome {
   /** A node that its supervisor has given up on, by its index in the scenario. */
   readonly deadNode?: { readonly replica: number; readonly failure: RunFailure };
-  /** In a strict run, a read that kept failing for the whole wait. */
+  /** In a strict run, a probe that kept failing for the whole wait. */
   readonly unanswered?: { readonly failure: RunFailure; readonly hasTimedOut: boolean };
 }
 

@@ -2,7 +2,7 @@
 
 import type { Fault } from '../../lab/faults/fault.ts';
 import { crashPointOf, targetOf } from '../../lab/faults/fault.ts';
-import type { FaultPeriod, RunOutcome } from '../../lab/run/outcome.ts';
+import type { FaultPeriod, RunOutcome, RunFailure } from '../../lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
@@ -10,6 +10,10 @@ import type { Cluster } from './cluster.ts';
 import { loseUnsyncedWrites } from './fault-effects.ts';
 import type { RunningNode } from './platform.ts';
 import { isExempt } from './roles.ts';
+import type { ProcessDefinition } from './definition.ts';
+import { ANSWER_WAIT_MS } from './unanswered.ts';
+import { sleep } from './timeouts.ts';
+import { quoteError } from '../shared/crash-origin.ts';
 
 export const isInFirstStart = (fault: Fault): boolean => crashPointOf(fault)?.firstStart === true;
 
@@ -21,7 +25,11 @@ export class FirstStart {
   }[] = [];
   #cluster: Cluster | null = null;
 
-  constructor(scenario: Scenario) {
+  readonly #isStrict: boolean;
+  #stall: RunFailure | null = null;
+
+  constructor(scenario: Scenario, { strict = false }: ProcessDefinition) {
+    this.#isStrict = strict;
     this.#scenario = scenario;
   }
 
@@ -57,8 +65,34 @@ export class FirstStart {
       });
       cluster.launch(node);
     }
-    await cluster.untilReady(node);
+    const hasCrashed = this.#crashes.some(({ name }) => name === node.name);
+    await (hasCrashed && (this.#isStrict || node.exitsOnPurpose)
+      ? this.#supervise(cluster, node)
+      : cluster.untilReady(node));
   };
+
+  /** Gives a node the time to get past a stale lock, and restarts it if it exits on purpose. */
+  async #supervise(cluster: Cluster, node: RunningNode): Promise<void> {
+    for (const startMs = performance.now(); ;) {
+      try {
+        return await cluster.untilReady(node);
+      } catch (error) {
+        const [{ ending }, waitedMs] = [node.program, performance.now() - startMs];
+        if (ending !== null && (!node.exitsOnPurpose || (ending.stack ?? ending.signal) !== null))
+          throw error;
+        if (waitedMs >= ANSWER_WAIT_MS) {
+          const quote = quoteError(node.program.output);
+          const detail = `${node.name} cannot restart after a crash in its first start${quote && `: "${quote}"`}`;
+          this.#stall ??= { kind: 'liveness', atMs: 0, detail };
+          throw error;
+        }
+        if (ending === null) continue;
+        await sleep(Math.min(waitedMs, ANSWER_WAIT_MS - waitedMs) + 1);
+        await node.program.kill();
+        cluster.launch(node);
+      }
+    }
+  }
 
   /** Adds the crashes to the outcome of `run`. A cluster that cannot start after one never passes. */
   async record(run: Promise<RunOutcome>): Promise<RunOutcome> {
@@ -67,6 +101,7 @@ export class FirstStart {
       return {
         ...EMPTY_OUTCOME,
         ...this.#cluster?.exits.judge(() => 0),
+        ...(this.#stall && { failures: [this.#stall] }),
         undecided: `after a crash in the first start: ${error.message}`,
         ...(error.code === 'process-died' && { hasExited: true }),
       };

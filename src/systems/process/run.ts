@@ -169,7 +169,7 @@ async function checkRecovery(
 async function checkUntilStable(
   cluster: Cluster,
   faults: FaultInjector,
-  { settling, answers }: FinalPhases,
+  { settling, rules, answers }: FinalPhases,
   isImpatient: boolean,
   check: () => Promise<ProbeFailure | null>,
 ): Promise<ProbeFailure | null> {
@@ -177,7 +177,8 @@ async function checkUntilStable(
     if (answers) answers.outcome = {};
     if (faults.effects.isRecovering) await faults.effects.untilRecovered();
     const failed = faults.firstError === null ? await check() : null;
-    const unread = faults.firstError === null && (failed ?? settling?.failedRead);
+    const unread =
+      faults.firstError === null && (failed ?? settling?.failedRead ?? rules?.failedWrite);
     const mustAnswer = unread && answers && !cluster.nodeAt(unread.node).isDamaged;
     if (mustAnswer && (await answers.recovers(unread, isImpatient))) continue;
     if (!faults.effects.isRecovering) return failed;

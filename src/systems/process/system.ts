@@ -130,7 +130,7 @@ class RunningProcesses implements RunningSystem {
         await this.#discard();
         this.#prepared = new Set([...this.#prepared, ...needed]);
       }
-      const firstStart = new FirstStart(scenario);
+      const firstStart = new FirstStart(scenario, this.#definition);
       const outcome = await firstStart.record(
         this.#clusterFor(hasKeys, firstStart).then((cluster) => {
           if (earlier !== null && earlier !== cluster) cluster.exits.inherit(earlier.exits);

@@ -10,13 +10,13 @@ import type { ClientOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { SettlingHost } from '../eventual/final-wait.ts';
 import type { ProbeFailure } from '../shared/probes.ts';
-import { finalReadsFor, operationsIn, runProbes } from '../shared/probes.ts';
+import { finalReadsFor, operationsIn, runProbes, hasTimedOut } from '../shared/probes.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { FinalWait } from '../eventual/final-wait.ts';
 
 /** Every cluster gets at least this long. A simulated one gets the default final wait, within its step limit. */
-const WAIT_MS = 60_000;
+export const ANSWER_WAIT_MS = 60_000;
 
 const FIRST_PAUSE_MS = 500;
 
@@ -35,10 +35,10 @@ export class AnswerWait {
     host: SettlingHost,
   ) {
     this.#host = host;
-    this.#leastMs = Math.max(WAIT_MS, 2 * readyWithinMs, 10 * failoverMs, settleMs);
+    this.#leastMs = Math.max(ANSWER_WAIT_MS, 2 * readyWithinMs, 10 * failoverMs, settleMs);
   }
 
-  /** Repeats a failed read. Resolves to true if it succeeds, so that the final checks must start again. */
+  /** Repeats a failed probe. Resolves to true if it succeeds, so that the final checks must start again. */
   async recovers(first: ProbeFailure, isImpatient: boolean): Promise<boolean> {
     const { driver, nowMs, leftMs, findObstacle } = this.#host;
     const [startMs, limitMs] = [
@@ -56,8 +56,8 @@ export class AnswerWait {
         Math.max(0, Math.min(FIRST_PAUSE_MS + elapsedMs, dueMs - elapsedMs, leftMs())),
       );
       waitedMs = elapsedMs + afterMs;
-      failed = await runProbes(driver, [() => first.operation], {
-        nodes: this.#host.nodeNames.length,
+      failed = await runProbes(driver, [first.retry ?? (() => first.operation)], {
+        nodes: first.node + 1,
         afterMs,
         shouldRetry: () => false,
         mayFail: (node) => node !== first.node,
@@ -74,7 +74,7 @@ export class AnswerWait {
     const failure = { kind: 'liveness', atMs: nowMs(), detail } as const;
     this.outcome = {
       mayBeDamaged: true,
-      unanswered: { failure, hasTimedOut: note.startsWith('TimeoutError') },
+      unanswered: { failure, hasTimedOut: hasTimedOut({ note }) },
       ...(waitedMs < this.#leastMs && { mayCatchUp: true }),
     };
   }

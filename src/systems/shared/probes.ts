@@ -64,7 +64,12 @@ export interface ProbeFailure {
   readonly node: number;
   readonly operation: Operation;
   readonly note: string;
+  /** Creates the next attempt, if `operation` must not be sent twice. */
+  readonly retry?: Probe;
 }
+
+export const hasTimedOut = ({ note }: Pick<ProbeFailure, 'note'>): boolean =>
+  note.startsWith('TimeoutError');
 
 /** Sends probes from new clients. Resolves to the first one that failed every attempt, or to null. */
 export async function runProbes(

@@ -97,6 +97,19 @@ describe('an exit', () => {
   });
 });
 
+it.for<[string, Options, 'open' | 'write', string]>([
+  ['lock', { strict }, 'write', 'crash'],
+  ['lock', { strict, exitsOnPurpose: true }, 'write', 'linearizable'],
+  ['header', { strict, exitsOnPurpose: true }, 'open', 'liveness'],
+  ['hangs', { strict }, 'open', 'liveness'],
+])(
+  'the %s store with %j gets a verdict after a crash in its first start',
+  async ([mode, options, call, expected]) => {
+    const crash: Fault = { kind: 'crash', ...AT, point: { call, firstStart: true } };
+    expect(await resultOf(mode, options, [crash])).toBe(expected);
+  },
+);
+
 describe('servers that stop answering', () => {
   const cluster = {
     nodes: 2,
@@ -115,6 +128,21 @@ describe('servers that stop answering', () => {
     ['pass if they answer minutes later', 'late', { strict }, 'linearizable'],
   ])('%s', async ([, mode, options, expected]) => {
     expect(await resultOf(mode, options, [CRASH])).toBe(expected);
+  });
+
+  it.for([
+    ['deaf', 'liveness'],
+    ['late', null],
+  ] as const)('get a verdict with only rules and the %s store', async ([mode, anomaly]) => {
+    const system = fragile(mode, {
+      strict,
+      model: anything,
+      settleMs: 50,
+      rules: { holds: () => true },
+      setup: ([node]) => fetch(`${node?.url}/seed/1`),
+    });
+    const { judgement } = await runOn('sim', system, { ...around([CRASH]), clients: [] });
+    expect(judgement).toMatchObject({ anomaly, verdict: anomaly ? 'violation' : 'linearizable' });
   });
 
   it.for([null, 'a'])('have no verdict if the adapter rejects the result %s', async (rejected) => {

@@ -6,7 +6,7 @@ import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import { producersOf } from '../../../lab/run/references.ts';
 import type { SettlingHost } from '../../eventual/final-wait.ts';
 import { ADDED_WRITES_MAX, FinalWait } from '../../eventual/final-wait.ts';
-import { runProbes } from '../../shared/probes.ts';
+import { runProbes, hasTimedOut } from '../../shared/probes.ts';
 import { ClientLink } from '../client-link.ts';
 import type { CompletedOperation } from '../definition.ts';
 import { sleep } from '../timeouts.ts';
@@ -18,6 +18,7 @@ import { completedOperations, evaluateRule } from './evaluate.ts';
 import type { NamedResult, RulesOutcome } from './verdict.ts';
 import { describeError, describeFailure, judgeFailures } from './verdict.ts';
 import { doubtsOfUndefined, judgeUndefined } from '../../shared/missing-verdict.ts';
+import type { ProbeFailure } from '../../shared/probes.ts';
 
 /** Numbers the `fresh()` values of added operations, apart from those of scenarios and other probes. */
 const FIRST_VALUE = 85_000;
@@ -35,6 +36,9 @@ const RECHECK_MS = 100;
 type Watched = 'violations' | 'failures' | 'statuses';
 
 export class RulePhase {
+  /** The last added write, if it timed out and no write was acknowledged. */
+  failedWrite: ProbeFailure | null = null;
+  #retries = 0;
   /** The verdict if the run ends now. It is empty if all rules hold. */
   #outcome: RulesOutcome = { undecided: 'the run ended before the rules were checked' };
   readonly #wait: FinalWait;
@@ -69,6 +73,7 @@ export class RulePhase {
   }
 
   async run(): Promise<void> {
+    this.failedWrite = null;
     // Noise could make every retry time out.
     this.#target.cluster.network.endNoise?.();
     if (this.#control) return void (this.#outcome = (await this.#runControl(this.#control)) ?? {});
@@ -107,15 +112,22 @@ export class RulePhase {
       .flat()
       .map((kind, nth) => operations.draw(kind, nth, FIRST_VALUE + nth))
       .filter((write) => !operations.isReadOnly(write) && producersOf(write).length === 0);
-    let note = 'the definition has only reads';
+    let failure: ProbeFailure | null = null;
     for (const write of writes.slice(0, ADDED_WRITES_MAX)) {
-      const failure = await runProbes(driver, [() => write], {
+      failure = await runProbes(driver, [() => write], {
         nodes: 1,
         shouldRetry: () => false,
       });
       if (failure === null) return this.#settle();
-      note = failure.note;
     }
+    if (failure !== null && hasTimedOut(failure)) {
+      const { kind } = failure.operation;
+      this.failedWrite = {
+        ...failure,
+        retry: () => operations.draw(kind, 0, FIRST_VALUE - ++this.#retries),
+      };
+    }
+    const note = failure?.note ?? 'the definition has only reads';
     return { undecided: `the rules saw no acknowledged write: ${note}` };
   }
 
