@@ -95,7 +95,7 @@ describe.each(RELEASES)('command-line compatibility with release %s', (release) 
     },
   );
 
-  const lines = readFileSync(releasePath(release, 'porcupine-ts.txt'), 'utf8').trim().split('\n');
+  const lines = readFileSync(releasePath(release, 'porcupine-ts.txt'), 'utf8').match(/.+/g) ?? [];
   it.each(lines)('still parses %s', (line) => {
     const [, ...argv] = line.split(' ');
     expect(() => readArguments(argv)).not.toThrow();

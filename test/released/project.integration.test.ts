@@ -40,6 +40,12 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
       if (recorded.outputs[0]?.['matchesExpected'] === true) {
         expect(JSON.parse(result.stdout)).toMatchObject({ matchesExpected: true });
       }
+      // A new behavior version must not excuse these findings from replaying exactly.
+      if (args.includes('--expected')) {
+        expect(JSON.parse(result.stdout)).toMatchObject({
+          traceHash: recorded.outputs[0]?.['traceHash'],
+        });
+      }
     });
   }
 

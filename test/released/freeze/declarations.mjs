@@ -42,20 +42,34 @@ function isOverloaded({ name, parent }) {
   return overloads.length > 1;
 }
 
+/** With strict parameter types, no `Arbitrary<string>` would be an `Arbitrary<unknown>`. */
+const staysMethod = (node) => isOverloaded(node) || node.parent.name?.text === 'Arbitrary';
+
 const transformDeclarations = (context) => (file) => {
+  const declared = new Set(file.statements.map(({ name }) => name?.text));
   const visit = (node) => {
+    // Rollup renames a type that an augmentation uses, but not the references in the augmentation.
+    if (ts.isIdentifier(node) && ts.findAncestor(node, ts.isModuleBlock)) {
+      const renamed = `${node.text}$1`;
+      if (declared.has(renamed) && !declared.has(node.text))
+        return ts.factory.createIdentifier(renamed);
+    }
     // The bundle contains the augmented module, so the interfaces merge at the top level.
     if (ts.isModuleDeclaration(node) && node.name.text.startsWith('.')) {
       return node.body.statements.map(visit);
     }
     // A private member would make the class incompatible with every other class.
     if (ts.isPropertyDeclaration(node) && ts.isPrivateIdentifier(node.name)) return undefined;
+    // This unexported type takes a `World`, whose private members rule out a structural comparison.
+    if (ts.isTypeReferenceNode(node) && node.typeName.getText() === 'RealServices') {
+      return ts.factory.createKeywordTypeNode(ts.SyntaxKind.ObjectKeyword);
+    }
     // The value of a numeric constant, such as a version or a default limit, may change.
     if (ts.isVariableDeclaration(node) && node.initializer?.kind === ts.SyntaxKind.NumericLiteral) {
       const number = ts.factory.createKeywordTypeNode(ts.SyntaxKind.NumberKeyword);
       return ts.factory.createVariableDeclaration(node.name, undefined, number);
     }
-    if (ts.isMethodSignature(node) && !isOverloaded(node)) {
+    if (ts.isMethodSignature(node) && !staysMethod(node)) {
       return methodAsProperty(ts.visitEachChild(node, visit, context));
     }
     if (ts.isTypeAliasDeclaration(node) && node.name.text === BRANDED) {

@@ -20,8 +20,8 @@ const checker = program.getTypeChecker();
 const resolveAlias = (symbol) =>
   symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
-/** Maps each type's symbol to whether the API uses the type as an output, an input or both. */
-const uses = new Map();
+/** Maps each type's symbol to whether the API takes the type as an input. */
+const isConstructed = new Map();
 const visited = new Set();
 
 const isProjectSymbol = (symbol) =>
@@ -32,9 +32,7 @@ const isProjectSymbol = (symbol) =>
 function noteUse(type, isMade) {
   for (const symbol of [type.aliasSymbol, type.symbol]) {
     if (!isProjectSymbol(symbol)) continue;
-    const use = uses.get(symbol) ?? { isGiven: false, isMade: false };
-    use[isMade ? 'isMade' : 'isGiven'] = true;
-    uses.set(symbol, use);
+    isConstructed.set(symbol, isConstructed.get(symbol) || isMade);
   }
 }
 
@@ -102,6 +100,8 @@ function isImplementable(type) {
   return [type, ...members.map((member) => checker.getTypeOfSymbol(member))].some(isCallable);
 }
 
+const isLiteralUnion = (type) => type.isUnion() && type.types.every((part) => part.isLiteral());
+
 function formatAssertion({ name, symbol }) {
   const isClass = (symbol.flags & ts.SymbolFlags.Class) !== 0;
   if (isValue(symbol)) {
@@ -112,9 +112,11 @@ function formatAssertion({ name, symbol }) {
   }
   const rest = argumentsOf(symbol);
   const [old, current] = [`then.${name}${rest}`, `now.${name}${rest}`];
-  const { isGiven, isMade } = uses.get(symbol) ?? { isGiven: true, isMade: true };
-  const isBoth = (isGiven && isMade) || isImplementable(checker.getDeclaredTypeOfSymbol(symbol));
-  const check = isBoth ? 'Both' : isGiven ? 'Output' : 'Input';
+  const type = checker.getDeclaredTypeOfSymbol(symbol);
+  // `Input` would let a union grow, which breaks a `Record` or a `switch` over it.
+  const isBoth =
+    (isConstructed.get(symbol) ?? true) || isLiteralUnion(type) || isImplementable(type);
+  const check = isBoth ? 'Both' : 'Output';
   return `export type ${name} = ${check}<${old}, ${current}>;`;
 }
 

@@ -3,9 +3,11 @@
 mkdir -p project/node_modules
 cd project
 ln -s "$checkout" node_modules/linlab
-ln -s "$checkout"/node_modules/{fast-check,porcupine-ts,zeromq,pg,ioredis} node_modules
+ln -s "$checkout"/node_modules/{fast-check,porcupine-ts,zeromq} node_modules
+# The root of a checkout does not install the drivers.
+ln -s "$here"/../../../node_modules/{pg,ioredis} node_modules
 echo '{ "type": "module" }' >package.json
-cp "$here"/../0.{3,4,5}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
+cp "$here"/../0.{3,4,5,6}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
 cp "$checkout/examples/cluster.ts" cluster-system.ts
 cp "$checkout/examples/cluster-server.mjs" .
 cat >write-skew.edn <<'EDN'
@@ -27,7 +29,8 @@ for await (const line of createInterface({ input: process.stdin })) {
 NODE
 chmod +x node.mjs
 
-for kind in object http cluster crash-point notes; do
+journals='compact exception lease lock-exit lock-throw zeros'
+for kind in object http cluster crash-point notes $journals; do
   found linlab run --system ./$kind-system.ts --seed 1 --cases 200 --findings 1 --workers 1 --out $kind >/dev/null
 done
 found linlab maelstrom -w lin-kv --bin ./node.mjs --node-count 1 --seed 1 --cases 3 --workers 1 --out maelstrom >/dev/null
@@ -42,8 +45,12 @@ node -e 'const scenario = require(process.argv[1]);
   delete scenario.expected;
   scenario.faults[0].lost = { sectors: [0, 1] };
   fs.writeFileSync("lost-sector.json", JSON.stringify(scenario));' ./notes/findings/*.json
+node -e 'fs.writeFileSync("slow-poll.json", JSON.stringify({ ...require(process.argv[1]), pollMs: 400 }));' ./lease/findings/*.json
+linlab replay slow-poll.json --system ./lease-system.ts --update >/dev/null || [ $? -eq 1 ]
+# The stack traces in the nodes' logs have absolute paths.
+grep -rlF -e "$work" -e "$checkout" $journals | xargs sed -i "s|$work||g; s|$checkout|/project/node_modules/linlab|g"
 "$checkout/node_modules/.bin/tsx" "$here/services.ts"
-cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json,found/restart-with-other-settings.json} .
+cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json,found/{restart-with-other-settings,disputed-replica-leads}.json} .
 
 transcript=$PWD/transcript.jsonl
 for kind in object http cluster crash-point notes maelstrom; do
@@ -52,10 +59,19 @@ for kind in object http cluster crash-point notes maelstrom; do
   [ $kind = notes ] || record linlab recheck $kind/runs/*.run.json --json
   record linlab report $kind $system
 done
+for kind in $journals; do
+  record linlab replay $kind/findings/*.json --system ./$kind-system.ts --exact --expected --json
+done
+for kind in lease lock-exit; do
+  record linlab recheck $kind/runs/*.run.json --json
+done
+record linlab report exception --system ./exception-system.ts
+record linlab replay slow-poll.json --system ./lease-system.ts --exact --expected --json
 record linlab replay lost-sector.json --system ./notes-system.ts --exact --json
 record linlab replay commits.yaml --host sim --json
 record linlab replay commit-in-parts.json --host sim --json
 record linlab replay restart-with-other-settings.json --host sim --json
+record linlab replay disputed-replica-leads.json --host sim --json
 for format in lin-hist jepsen-edn linlab; do
   node "$(program porcupine-ts)" convert stale-read.edn --to $format --out history.$format
   record porcupine-ts check history.$format --json
