@@ -33,8 +33,7 @@ interface Member {
   readonly replica: ReplicaId;
   readonly life: number;
 }
-// A list that was meant to grow.
-type Format = import('linlab').Format;
+type Format = 1 | 2;
 interface Configuration {
   readonly number: number;
   readonly voters: readonly Member[];

@@ -93,7 +93,7 @@ type Membership =
       readonly phase1: number;
       readonly phase2: number;
     };
-type OldFault =
+type Fault =
   | ({
       readonly kind: 'partition';
       readonly shape: PartitionShape;
@@ -152,8 +152,6 @@ type OldFault =
       readonly kind: 'reorder';
       readonly maxMs: number;
     } & OnLinks);
-// Kinds of faults are a list that was meant to grow.
-type Fault = import('linlab').Fault;
 type FaultKind = Fault['kind'];
 declare const FAULT_KINDS: readonly [
   'partition',
@@ -207,8 +205,7 @@ interface Member {
   readonly replica: ReplicaId;
   readonly life: number;
 }
-// A list that was meant to grow.
-type Format = import('linlab').Format;
+type Format = 1 | 2;
 interface Configuration {
   readonly number: number;
   readonly voters: readonly Member[];
@@ -270,8 +267,7 @@ declare const GUARANTEES: readonly [
   'monotonic-reads',
   'read-your-writes',
 ];
-// The list of guarantees grows.
-type Guarantee = import('linlab').Guarantee;
+type Guarantee = (typeof GUARANTEES)[number];
 interface ClusterPlan {
   readonly spares?: number;
   readonly settings?: Partial<Settings>;
@@ -1097,8 +1093,14 @@ type Effect =
       readonly kind: 'mark';
       readonly mark: Mark;
     };
-// The invariants that runs are watched for: a list that grows.
-type InvariantId = Extract<import('linlab').RunFailure, { kind: 'invariant' }>['id'];
+type InvariantId =
+  | 'chosen-once'
+  | 'one-proposal-a-ballot'
+  | 'promise-kept'
+  | 'applied-past-decided'
+  | 'same-state'
+  | 'state-kept'
+  | 'one-configuration';
 type RunFailure =
   | {
       readonly kind: 'invariant';
@@ -1879,7 +1881,15 @@ declare const campaignSchema: z.ZodObject<
             holds: z.ZodNumber;
             violation: z.ZodNumber;
             unknown: z.ZodNumber;
-            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
+            guarantee: z.ZodEnum<{
+              linearizable: 'linearizable';
+              sequential: 'sequential';
+              session: 'session';
+              'writes-follow-reads': 'writes-follow-reads';
+              'monotonic-writes': 'monotonic-writes';
+              'monotonic-reads': 'monotonic-reads';
+              'read-your-writes': 'read-your-writes';
+            }>;
           },
           z.core.$strict
         >
@@ -2218,7 +2228,15 @@ declare const replaySchema: z.ZodObject<
       z.ZodArray<
         z.ZodObject<
           {
-            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
+            guarantee: z.ZodEnum<{
+              linearizable: 'linearizable';
+              sequential: 'sequential';
+              session: 'session';
+              'writes-follow-reads': 'writes-follow-reads';
+              'monotonic-writes': 'monotonic-writes';
+              'monotonic-reads': 'monotonic-reads';
+              'read-your-writes': 'read-your-writes';
+            }>;
             verdict: z.ZodEnum<{
               holds: 'holds';
               violation: 'violation';
@@ -2826,7 +2844,6 @@ export type {
   ErrorOutput,
   Expectation,
   Fault,
-  OldFault,
   FaultKind,
   Finding,
   FindingOutput,

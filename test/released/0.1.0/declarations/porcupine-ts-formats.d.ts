@@ -238,12 +238,31 @@ type Plain =
   | {
       readonly [name: string]: Plain | undefined;
     };
-// May grow.
-declare const FORMATS: typeof import('porcupine-ts/formats').FORMATS;
-type FormatName = import('porcupine-ts/formats').FormatName;
-declare const MODEL_NAMES: typeof import('porcupine-ts/formats').MODEL_NAMES;
-type ModelName = import('porcupine-ts/formats').ModelName;
-interface ReleasedShapes {
+declare const FORMATS: readonly [
+  'jepsen-edn',
+  'maelstrom',
+  'etcd-log',
+  'kv-text',
+  'lin-hist',
+  'etcd-report',
+  'linlab',
+];
+type FormatName = (typeof FORMATS)[number];
+declare const MODEL_NAMES: readonly [
+  'register',
+  'cas-register',
+  'kv',
+  'counter',
+  'set',
+  'setall',
+  'queue',
+  'stack',
+  'pqueue',
+  'mutex',
+  'multi-register',
+];
+type ModelName = (typeof MODEL_NAMES)[number];
+interface Shapes {
   readonly register: readonly [RegisterInput, RegisterOutput];
   readonly 'cas-register': readonly [CasRegisterInput, CasRegisterOutput];
   readonly kv: readonly [KvInput, KvOutput];
@@ -256,7 +275,6 @@ interface ReleasedShapes {
   readonly mutex: readonly [MutexInput, MutexOutput];
   readonly 'multi-register': readonly [MultiRegisterInput, MultiRegisterOutput];
 }
-type Shapes = ReleasedShapes & Omit<import('porcupine-ts/formats').Shapes, keyof ReleasedShapes>;
 interface Note {
   readonly text: string;
   readonly count: number;

@@ -98,9 +98,7 @@ interface OnLinks extends Timed {
   readonly most?: number;
   readonly perMille: number;
 }
-// The kinds of faults are a list that grows.
-type LaterFaults = import('../../later-faults.ts').LaterFaults;
-interface Faults extends LaterFaults {
+interface Faults {
   readonly partition: {
     readonly shape: PartitionShape;
   } & Timed;
@@ -148,8 +146,7 @@ declare const GUARANTEES: readonly [
   'monotonic-reads',
   'read-your-writes',
 ];
-// The list of guarantees grows.
-type Guarantee = import('linlab').Guarantee;
+type Guarantee = (typeof GUARANTEES)[number];
 interface ClusterPlan {
   readonly spares?: number;
   readonly clocksPerMille?: readonly number[];
@@ -1849,7 +1846,15 @@ declare const campaignSchema: z.ZodObject<
             holds: z.ZodNumber;
             violation: z.ZodNumber;
             unknown: z.ZodNumber;
-            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
+            guarantee: z.ZodEnum<{
+              linearizable: 'linearizable';
+              'monotonic-reads': 'monotonic-reads';
+              'monotonic-writes': 'monotonic-writes';
+              'read-your-writes': 'read-your-writes';
+              sequential: 'sequential';
+              session: 'session';
+              'writes-follow-reads': 'writes-follow-reads';
+            }>;
           },
           z.core.$strict
         >
@@ -2201,7 +2206,15 @@ declare const replaySchema: z.ZodObject<
       z.ZodArray<
         z.ZodObject<
           {
-            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
+            guarantee: z.ZodEnum<{
+              linearizable: 'linearizable';
+              'monotonic-reads': 'monotonic-reads';
+              'monotonic-writes': 'monotonic-writes';
+              'read-your-writes': 'read-your-writes';
+              sequential: 'sequential';
+              session: 'session';
+              'writes-follow-reads': 'writes-follow-reads';
+            }>;
             verdict: z.ZodEnum<{
               holds: 'holds';
               unknown: 'unknown';

@@ -115,9 +115,7 @@ interface LinkFaultFields extends FaultTiming$1 {
   readonly most?: number;
   readonly perMille: number;
 }
-// The kinds of faults are a list that grows.
-type LaterFaults = import('../../later-faults.ts').LaterFaults;
-interface Faults extends LaterFaults {
+interface Faults {
   readonly partition: {
     readonly shape: PartitionShape;
     readonly connections?: ConnectionMode;
@@ -166,8 +164,7 @@ declare const GUARANTEES: readonly [
   'monotonic-reads',
   'read-your-writes',
 ];
-// The list of guarantees grows.
-type Guarantee = import('linlab').Guarantee;
+type Guarantee = (typeof GUARANTEES)[number];
 interface ClusterPlan {
   readonly spares?: number;
   readonly clocksPerMille?: readonly number[];
@@ -2388,7 +2385,15 @@ declare const campaignSchema: z.ZodObject<
             holds: z.ZodNumber;
             violation: z.ZodNumber;
             unknown: z.ZodNumber;
-            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
+            guarantee: z.ZodEnum<{
+              linearizable: 'linearizable';
+              'monotonic-reads': 'monotonic-reads';
+              'monotonic-writes': 'monotonic-writes';
+              'read-your-writes': 'read-your-writes';
+              sequential: 'sequential';
+              session: 'session';
+              'writes-follow-reads': 'writes-follow-reads';
+            }>;
           },
           z.core.$strict
         >
@@ -2757,7 +2762,15 @@ declare const replaySchema: z.ZodObject<
       z.ZodArray<
         z.ZodObject<
           {
-            guarantee: z.ZodEnum<{ [Name in Guarantee]: Name }>;
+            guarantee: z.ZodEnum<{
+              linearizable: 'linearizable';
+              'monotonic-reads': 'monotonic-reads';
+              'monotonic-writes': 'monotonic-writes';
+              'read-your-writes': 'read-your-writes';
+              sequential: 'sequential';
+              session: 'session';
+              'writes-follow-reads': 'writes-follow-reads';
+            }>;
             verdict: z.ZodEnum<{
               holds: 'holds';
               unknown: 'unknown';

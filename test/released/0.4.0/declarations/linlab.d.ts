@@ -137,9 +137,7 @@ interface CrashPoint {
 interface CrashFields extends ReplicaFaultFields {
   readonly point?: CrashPoint;
 }
-// Added after the release: `Faults` is an open interface, to which later versions add kinds.
-type LaterFaults = Pick<import('../../later-faults.ts').LaterFaults, 'diverge' | 'custom'>;
-interface Faults extends LaterFaults {
+interface Faults {
   readonly partition: {
     readonly shape: PartitionShape;
     readonly connections?: ConnectionMode;
@@ -1580,8 +1578,7 @@ declare const PROCESS_FAULTS: readonly [
   'restart',
   'io-error',
 ];
-// Added after the release: servers accept the existing fault `damage`.
-type ProcessFault = (typeof PROCESS_FAULTS)[number] | 'damage';
+type ProcessFault = (typeof PROCESS_FAULTS)[number];
 interface ProcessDefinition<
   I extends Operation = Operation,
   O = unknown,

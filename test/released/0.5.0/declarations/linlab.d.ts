@@ -153,9 +153,7 @@ interface PointField {
   readonly point?: CrashPoint;
 }
 interface CrashFields extends ReplicaFaultFields$1, PointField {}
-// Added after the release: `Faults` is an open interface, to which later versions add kinds.
-type LaterFaults = Pick<import('../../later-faults.ts').LaterFaults, 'diverge' | 'custom'>;
-interface Faults extends LaterFaults {
+interface Faults {
   readonly partition: {
     readonly shape: PartitionShape;
     readonly connections?: ConnectionMode;
@@ -1362,22 +1360,22 @@ type ChangedSettings = Partial<
   >
 >;
 interface Faults {
-  readonly upgrade: ReplicaFaultFields;
+  readonly upgrade: ReplicaFaultFields$1;
   readonly 'wrong-folder': {
     readonly of: DirectoryOwner;
-  } & ReplicaFaultFields;
-  readonly 'second-start': ReplicaFaultFields;
+  } & ReplicaFaultFields$1;
+  readonly 'second-start': ReplicaFaultFields$1;
   readonly 'change-settings': {
     readonly settings: ChangedSettings;
     readonly afterUpgrade?: true;
-  } & ReplicaFaultFields;
-  readonly move: ReplicaFaultFields;
+  } & ReplicaFaultFields$1;
+  readonly move: ReplicaFaultFields$1;
   readonly reconfigure: {
     readonly change: Membership;
-  } & FaultTiming;
+  } & FaultTiming$1;
   readonly transfer: {
     readonly to: number;
-  } & FaultTiming;
+  } & FaultTiming$1;
 }
 declare const FOLDER_FAULTS: readonly ['wrong-folder', 'second-start'];
 declare const FIRST_FAULT_KINDS: readonly [
@@ -1745,8 +1743,7 @@ declare const PROCESS_FAULTS: readonly [
   'restart',
   'io-error',
 ];
-// Added after the release: servers accept the existing fault `damage`.
-type ProcessFault = (typeof PROCESS_FAULTS)[number] | 'damage';
+type ProcessFault = (typeof PROCESS_FAULTS)[number];
 interface ProcessDefinition<
   I extends Operation = Operation,
   O = unknown,

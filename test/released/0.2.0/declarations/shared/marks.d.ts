@@ -8,8 +8,7 @@ interface Member {
   readonly replica: ReplicaId;
   readonly life: number;
 }
-// The formats are a list that grows.
-type Format = import('linlab').Format;
+type Format = 1 | 2 | 3;
 interface Configuration {
   readonly number: number;
   readonly voters: readonly Member[];

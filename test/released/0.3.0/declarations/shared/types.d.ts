@@ -1,4 +1,3 @@
-import type { IsolationLevel as CurrentLevel } from 'porcupine-ts';
 import { EventType } from './history.js';
 import { Scalar } from './scalar.js';
 declare const ISOLATION_LEVELS: readonly [
@@ -17,8 +16,7 @@ declare const ISOLATION_LEVELS: readonly [
   'strong-snapshot-isolation',
   'strict-serializable',
 ];
-// The list of levels grows. `exports/` asserts that it still has every released name.
-type IsolationLevel = CurrentLevel;
+type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 type MicroOperation = readonly [
   action: 'r' | 'w' | 'append',
   key: Scalar,
