@@ -57,3 +57,53 @@ it('a replay and a corpus show the doubts of their runs', async () => {
   const campaign = await cli.run(...RUN, '--corpus', 'corpus', '--json');
   expect(JSON.parse(campaign.stdout)).toMatchObject({ corpus: [{ doubts }], evidence: { doubts } });
 });
+
+it('recheck reports the exit of a server whose operations are not those of a key-value store', async () => {
+  const history = [
+    { type: 'invoke', process: 0, time: 0, input: { kind: 'place' } },
+    { type: 'ok', process: 0, time: 1, output: 7 },
+  ];
+  const failures = [
+    {
+      kind: 'crash',
+      replica: -1,
+      atMs: 2,
+      step: 0,
+      detail: 'n0 exited',
+      isExit: true,
+      origin: { error: 'panic' },
+    },
+  ];
+  const judgement = {
+    verdict: 'violation',
+    anomaly: 'crash',
+    signature: 'crash: panic',
+    explanation: '',
+    core: [],
+    witness: null,
+  };
+  const scenario = {
+    format: 'linlab/system-scenario@1',
+    replicas: 1,
+    clients: [{ operations: [{ afterMs: 0, operation: { kind: 'place' } }] }],
+  };
+  const run = {
+    format: 'linlab/system-run@1',
+    system: 'shop',
+    host: 'live',
+    protocolVersion: 1,
+    scenario,
+    judgement,
+    history,
+    failures,
+    traceHash: null,
+    steps: 0,
+    virtualMs: 1,
+    trace: null,
+  };
+  const { code, stdout, stderr } = await cli.run(
+    'recheck',
+    cli.write('exit.run.json', JSON.stringify(run)),
+  );
+  expect([code, stdout + stderr]).toEqual([1, expect.stringContaining('violation: crash')]);
+});

@@ -21,6 +21,7 @@ import {
 import { detectFileKind } from '../../runner/load/load-file.ts';
 import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
 import { KV_KINDS } from '../../lab/narrative/key-value.ts';
+import { NO_MODEL } from '../../systems/definition.ts';
 
 interface SavedRun extends CheckableOutcome {
   /** The check result saved in the run record, or null for a plain history. */
@@ -30,15 +31,20 @@ interface SavedRun extends CheckableOutcome {
 }
 
 /**
- * Throws CliError if the history contains operations other than key-value operations. A run record
- * does not name its sequential model, so `recheck` can only assume the key-value model.
+ * A run record does not name its sequential model, so `recheck` can only assume the key-value model.
+ * With other operations, it accepts every result if the run has another failure, and throws
+ * CliError otherwise.
  */
-function requireKeyValue({ history, failures }: CheckableOutcome, file: string): void {
-  if (failures.length > 0 || extendedModelOf(history) !== undefined) return;
+function modelFor(
+  { history, failures }: CheckableOutcome,
+  file: string,
+): Pick<CheckableOutcome, 'model'> {
+  if (extendedModelOf(history) !== undefined) return {};
   const unsupported = history.find(
     ({ input }) => input && !(KV_KINDS.includes(input.kind) && 'key' in input),
   );
-  if (unsupported === undefined) return;
+  if (unsupported === undefined) return {};
+  if (failures.length > 0) return { model: NO_MODEL };
   const text = `recheck supports only the key-value model, but ${file} has the operation ${JSON.stringify(unsupported.input)}. To use the system's own model, run linlab replay with --system`;
   throw new CliError('input', text, file);
 }
@@ -49,14 +55,13 @@ function parseSavedRun(text: () => Iterable<string>, file: string): SavedRun {
   switch (kind === 'history' || kind === 'run' ? kind : detectFileKind(wholeText(text))) {
     case 'run': {
       const { judgement, scenario, ...savedRun } = parseRun(wholeText(text), file);
-      requireKeyValue(savedRun, file);
       const savedGuarantees = judgement.guarantees?.map(({ guarantee }) => guarantee);
       const checkOptions = {
         guarantees: savedGuarantees ?? LINEARIZABLE,
         sessionOf: sessionMapping(scenario),
         statesMax: null,
       };
-      return { ...savedRun, originalResult: judgement, checkOptions };
+      return { ...savedRun, ...modelFor(savedRun, file), originalResult: judgement, checkOptions };
     }
     case 'scenario':
     case 'campaign':
