@@ -147,7 +147,13 @@ describe('table export', () => {
       const withCrashes = (...lines: number[]) => ({
         ...base,
         findings: lines.map(
-          (line) => ({ signature: `crash: Error @ a.js:${line}`, firstCase: 0 }) as never,
+          (line) =>
+            ({
+              signature: `crash: Error @ a.js:${line}`,
+              firstCase: 0,
+              shrunk: { operations: 1, faults: 0, overrides: 0 },
+              confirmed: {},
+            }) as never,
         ),
       });
       expect(compareCampaigns(withCrashes(1, 5), withCrashes(6, 1, 9)).findings).toMatchObject({

@@ -51,9 +51,11 @@ describe('a failing node', () => {
     expect([failures, undecided]).toEqual([[], undefined]);
   });
 
-  it('has no verdict if it exits', async () => {
-    const { failures, undecided } = await runAction('exit');
-    expect([failures, undecided]).toEqual([[], expect.stringContaining('with exit code 3')]);
+  it('is a finding if it exits without a fault', async () => {
+    const { failures } = await runAction('exit');
+    expect(failures).toMatchObject([
+      { kind: 'crash', detail: expect.stringContaining('with exit code 3') },
+    ]);
   });
 
   it('is an error in the definition if it cannot start', async () => {
