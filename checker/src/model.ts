@@ -31,8 +31,9 @@ export type PartitionKey = string | number | boolean;
  * `step` must be deterministic. The next state may depend on the output. If the output is
  * `UNKNOWN`, `step` must return the state that the only possible real output would have produced.
  *
- * If states are not primitives, define `hash` and `equal` so that the search can recognize states
- * it has already visited. Without them the check is still correct, but slower.
+ * The search recognizes a state that it has already visited if the state consists of primitives,
+ * arrays, plain objects, maps and sets. Define `hash` and `equal` for class instances, or if `step`
+ * distinguishes objects that have the same content.
  *
  * @example
  * ```ts
@@ -58,10 +59,14 @@ export interface Model<S, I, O> {
    * checked separately. Default: a single partition.
    */
   partition?(input: I): PartitionKey;
-  /** Returns whether two states are equal. Must be consistent with `hash`. Default: `===`. */
+  /**
+   * Returns whether two states are equal. Must be consistent with `hash`. Default: plain data is
+   * compared by content, including the order of keys, and other objects by identity.
+   */
   equal?(a: S, b: S): boolean;
   /**
-   * Returns a hash of a state. Equal states must have equal hashes. Default: states are not hashed.
+   * Returns a hash of a state. Equal states must have equal hashes. Default: plain data is hashed
+   * by content, unless `equal` is set.
    */
   hash?(state: S): string | number;
   /**

@@ -32,7 +32,7 @@ function hashToDepth(data: unknown, depth: number): number {
   return hash;
 }
 
-function mix(hash: number, value: number): number {
+export function mix(hash: number, value: number): number {
   const mixed = Math.imul(hash ^ value, 0x9e3779b1);
   return mixed ^ (mixed >>> 15);
 }

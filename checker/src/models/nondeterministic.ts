@@ -6,6 +6,7 @@
  * (1959).
  */
 
+import { hashState, isObject, sameState } from '../base/plain-state.ts';
 import { ILLEGAL } from '../model.ts';
 import type { Model, PartitionKey, UNKNOWN } from '../model.ts';
 
@@ -22,11 +23,11 @@ export interface NondeterministicModel<S, I, O> {
   step(state: S, input: I, output: O | typeof UNKNOWN): readonly S[];
   /** See `Model.partition`. Default: a single partition. */
   partition?(input: I): PartitionKey;
-  /** Returns whether two states are equal. Default: `Object.is`. */
+  /** Returns whether two states are equal. Default: plain data is compared by content. */
   equal?(a: S, b: S): boolean;
   /**
-   * Returns a hash that is the same for equal states. Default: primitive states are hashed by
-   * value, unless `equal` is set.
+   * Returns a hash that is the same for equal states. Default: plain data is hashed by
+   * content, unless `equal` is set.
    */
   hash?(state: S): string | number;
   /** See `Model.isReadOnly`. Default: `false`. */
@@ -57,10 +58,9 @@ type Equality<S> = (a: S, b: S) => boolean;
 export function nondeterministic<S, I, O>(
   spec: NondeterministicModel<S, I, O>,
 ): Model<readonly S[], I, O> {
-  const isEqual: Equality<S> = spec.equal ?? Object.is;
+  const isEqual: Equality<S> = spec.equal ?? sameState;
   const { describeState } = spec;
-  // Without a custom `equal`, states are compared with `Object.is`, for which the default hash is
-  // valid.
+  // The default hash may separate states that a custom `equal` considers equal.
   const hash = spec.hash ?? (spec.equal === undefined ? defaultHash : undefined);
   const distinct = (states: readonly S[]): readonly S[] =>
     hash === undefined ? deduplicate(states, isEqual) : deduplicateByHash(states, isEqual, hash);
@@ -88,7 +88,7 @@ export function nondeterministic<S, I, O>(
 }
 
 function defaultHash(state: unknown): string | number {
-  return typeof state === 'object' || typeof state === 'function' ? 'object' : String(state);
+  return isObject(state) ? hashState(state) : String(state);
 }
 
 /**

@@ -89,7 +89,7 @@ export function startSearch<S, I, O>(
     partition,
     window,
     memory,
-    states: newStateTable(),
+    states: newStateTable(plan.count),
     observedAt: [],
     width,
     frameSize: width + METADATA_SIZE + (model.commutes === undefined ? 0 : width - BITS),

@@ -1,16 +1,22 @@
 /**
  * Interns model states: equal states get the same small integer ID, so that the search only
- * compares integers. Lookups use the model's `hash` and `equal` if it defines them, and a `Map`
- * otherwise.
+ * compares integers. Lookups use the model's `hash` and `equal` if it defines them, and otherwise a
+ * `Map` for primitives and the content of plain data.
  */
 
 import { item } from '../base/ints.ts';
+import { hashState, isObject, sameState } from '../base/plain-state.ts';
 import type { Model } from '../model.ts';
 
 export interface StateTable<S> {
   readonly states: S[];
   /** The estimated size of all states, in bytes. */
   bytes: number;
+  /**
+   * The number of states up to which objects are compared by identity if the model has no `equal`.
+   * A search that hardly backtracks gains nothing from reading their content.
+   */
+  readonly identityMax: number;
   /**
    * Maps states to IDs. Created once there are more than `LINEAR_SCAN_MAX` states. Until then,
    * lookups scan `states`.
@@ -20,11 +26,18 @@ export interface StateTable<S> {
 }
 
 const LINEAR_SCAN_MAX = 12;
+const SPARE_STATES = 64;
 const BYTES_PER_STATE = 64;
 const BYTES_PER_ELEMENT = 16;
 
-export function newStateTable<S>(): StateTable<S> {
-  return { states: [], bytes: 0, byValue: undefined, byHash: undefined };
+export function newStateTable<S>(operations = 0): StateTable<S> {
+  return {
+    states: [],
+    bytes: 0,
+    identityMax: operations + SPARE_STATES,
+    byValue: undefined,
+    byHash: undefined,
+  };
 }
 
 /** Returns the ID of `state`, assigning a new ID if the table has no equal state. */
@@ -36,7 +49,16 @@ export function stateId<S, I, O>(table: StateTable<S>, model: Model<S, I, O>, st
     const existing = states.indexOf(state);
     return existing >= 0 ? existing : addByValue(table, state);
   }
-  return table.byValue?.get(state) ?? addByValue(table, state);
+  return (
+    table.byValue?.get(state) ??
+    (isObject(state) && comparesContent(table)
+      ? idByHash(table, model, state, hashState(state))
+      : addByValue(table, state))
+  );
+}
+
+function comparesContent<S>({ states, identityMax }: StateTable<S>): boolean {
+  return states.length > identityMax;
 }
 
 function addByValue<S>(table: StateTable<S>, state: S): number {
@@ -82,19 +104,20 @@ function idByHash<S, I, O>(
     return id;
   }
   if (typeof existing === 'number') {
-    if (isEqual(model, item(table.states, existing), state)) return existing;
+    if (isEqual(table, model, item(table.states, existing), state)) return existing;
     const id = append(table, state);
     table.byHash.set(hash, [existing, id]);
     return id;
   }
   for (const id of existing) {
-    if (isEqual(model, item(table.states, id), state)) return id;
+    if (isEqual(table, model, item(table.states, id), state)) return id;
   }
   const id = append(table, state);
   existing.push(id);
   return id;
 }
 
-function isEqual<S, I, O>(model: Model<S, I, O>, a: S, b: S): boolean {
-  return model.equal === undefined ? a === b : model.equal(a, b);
+function isEqual<S, I, O>(table: StateTable<S>, model: Model<S, I, O>, a: S, b: S): boolean {
+  if (model.equal !== undefined) return model.equal(a, b);
+  return a === b || (comparesContent(table) && sameState(a, b));
 }
