@@ -6,6 +6,7 @@
 
 import type { CompletedOperation, Operation } from '../history.ts';
 import { canProduceValue, canProduceWithoutRepeats } from './kv-values.ts';
+import { MAX_CLASSIFIER_WORK } from './limits.ts';
 import { kvModel } from '../models/kv.ts';
 import type { KvInput, KvOutput } from '../models/kv.ts';
 
@@ -59,7 +60,11 @@ export function classifyKv(
   }
   const key = completed[0]?.input.key;
   const all = operations.filter(({ input }) => input.key === key);
-  const observations = completed.flatMap((operation) => observationsOf(operation));
+  // Each observation is compared with all operations. A core that could not be minimized is a prefix
+  // of the history, so its wrong result is near the end.
+  const observations = completed
+    .flatMap((operation) => observationsOf(operation))
+    .slice(-Math.ceil(MAX_CLASSIFIER_WORK / all.length));
   const context: Context = { core: completed, observations, all, formatTime };
   return (
     findUnwrittenValue(context) ??
@@ -156,24 +161,25 @@ function findStaleRead({
   all,
   formatTime,
 }: Context): KvClassification | undefined {
-  const pairs = observations.flatMap((reader) =>
-    core
-      .filter(
-        (operation) =>
-          operation.return < reader.operation.call && isMissed(operation, reader.value),
-      )
-      .map((missed) => ({ reader, missed })),
-  );
-  // Among the earlier operations that the read does not reflect, prefer one that started after
-  // every writer of the read value had returned. Only such an operation proves that the read was
-  // stale.
-  const provenPair = pairs.find(({ reader: { value }, missed }) => {
-    const writers = all.filter(
-      (operation) => maxTimesWritten(value, [operation]) > maxTimesWritten(value, []),
+  let pair: { reader: Observation; missed: KvCompleted } | undefined;
+  for (const reader of observations) {
+    const { value } = reader;
+    const candidates = core.filter(
+      (operation) => operation.return < reader.operation.call && isMissed(operation, value),
     );
-    return writers.every((writer) => writer.return !== null && writer.return < missed.call);
-  });
-  const pair = provenPair ?? pairs[0];
+    if (candidates[0] === undefined) continue;
+    pair ??= { reader, missed: candidates[0] };
+    // Among the earlier operations that the read does not reflect, prefer one that started after
+    // every writer of the read value had returned. Only such an operation proves that the read was
+    // stale.
+    const lastWrite = all
+      .filter((operation) => maxTimesWritten(value, [operation]) > maxTimesWritten(value, []))
+      .reduce((latest, writer) => Math.max(latest, writer.return ?? Infinity), -Infinity);
+    const missed = candidates.find(({ call }) => lastWrite < call);
+    if (missed === undefined) continue;
+    pair = { reader, missed };
+    break;
+  }
   if (pair === undefined) return undefined;
   const { reader, missed } = pair;
   const sentence =

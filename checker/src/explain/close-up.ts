@@ -21,6 +21,7 @@ import type { Model } from '../model.ts';
 import { nondeterministic } from '../models/nondeterministic.ts';
 import type { CheckOptions, Violation } from '../result.ts';
 import { CLOSE_UP_LIMITS } from './limits.ts';
+import { newMeter } from './meter.ts';
 import { reduceToCore } from './reduce.ts';
 import type { ReducedCore, Verdict } from './reduce.ts';
 
@@ -75,31 +76,20 @@ function reduce<S, I, O>(
 ): ReducedCore & { readonly states: number } {
   const maxStates = Math.min(CLOSE_UP_LIMITS.states, options.maxStates ?? Infinity);
   let statesLeft = maxStates;
-  const steps = { left: CLOSE_UP_LIMITS.steps };
-  const trialModel = withOptionalOperations(model, steps);
-  const isExhausted = (): boolean =>
-    statesLeft <= 0 ||
-    steps.left <= 0 ||
-    options.signal?.aborted === true ||
-    (deadline !== undefined && nowMs() >= deadline);
+  const meter = newMeter(model, CLOSE_UP_LIMITS.steps, options.signal, deadline);
+  const trialModel = withOptionalOperations(meter.model);
+  const isExhausted = (): boolean => statesLeft <= 0 || meter.isExhausted();
   const checkSubset = (kept: readonly number[]): Verdict => {
     if (isExhausted()) return 'unknown';
-    try {
-      const { verdict, states } = checkOperations(
-        trialModel,
-        buildTrialHistory(model, recorded, kept),
-        {
-          ...options,
-          maxStates: Math.min(statesLeft, CLOSE_UP_LIMITS.trialStates),
-          ...(deadline === undefined ? {} : { maxMs: deadline - nowMs() }),
-        },
-      );
-      statesLeft -= states;
-      return verdict;
-    } catch (error) {
-      if (error === OUT_OF_STEPS) return 'unknown';
-      throw error;
-    }
+    const result = meter.attempt(() =>
+      checkOperations(trialModel, buildTrialHistory(model, recorded, kept), {
+        ...options,
+        maxStates: Math.min(statesLeft, CLOSE_UP_LIMITS.trialStates),
+        ...(deadline === undefined ? {} : { maxMs: deadline - nowMs() }),
+      }),
+    );
+    statesLeft -= result?.states ?? 0;
+    return result?.verdict ?? 'unknown';
   };
   const reduction = reduceToCore({ isExhausted, checkSubset }, sortByLatestReturn(recorded));
   return { ...reduction, states: maxStates - statesLeft };
@@ -129,25 +119,17 @@ function buildTrialHistory<S, I, O>(
 }
 
 /**
- * Thrown from the model's `step` to abort a check that has used too many steps. The search's own
- * limit checks are too coarse: they can be a million steps apart.
- */
-const OUT_OF_STEPS = new Error('the close-up reduction exceeded its step limit');
-
-/**
  * Wraps `model` so that completed operations outside the tested subset may have no effect. The
  * search already treats pending operations as optional.
  */
 function withOptionalOperations<S, I, O>(
   model: Model<S, I, O>,
-  steps: { left: number },
 ): Model<readonly S[], TrialInput<I>, O> {
   const { equal, hash } = model;
   return nondeterministic<S, TrialInput<I>, O>({
     name: model.name,
     init: () => [model.init()],
     step(state, { original, isKept }, output) {
-      if (--steps.left <= 0) throw OUT_OF_STEPS;
       const next = model.step(state, original, isKept ? output : UNKNOWN);
       const nextStates = next === ILLEGAL ? [] : [next];
       return isKept || output === UNKNOWN ? nextStates : [state, ...nextStates];

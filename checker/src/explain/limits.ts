@@ -27,6 +27,11 @@ const TRIAL_WORK = 5_000_000;
  */
 const OPERATIONS_PER_STATE = 8;
 
+/** The maximum number of model steps for minimizing one violation without a fast path. */
+export const MAX_MODEL_STEPS = 1_000_000;
+/** A model with `classify` gets more steps, because the name of the anomaly depends on the core. */
+export const MAX_CLASSIFIED_MODEL_STEPS = 20_000_000;
+
 /** The work budget that remains for minimizing one violation. */
 export interface ReductionBudget {
   states: number;
@@ -77,7 +82,7 @@ export const CLOSE_UP_LIMITS = {
   states: 150_000,
   trialStates: 15_000,
   /** Maximum model steps. Limited separately because each search state is a set of model states. */
-  steps: 300_000,
+  steps: 400_000,
 } as const;
 
 /**

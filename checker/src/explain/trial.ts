@@ -14,14 +14,25 @@ import { item } from '../base/ints.ts';
 import { checkOperations } from '../check/check.ts';
 import type { Operation, PendingOperation } from '../history.ts';
 import type { Model } from '../model.ts';
+import { monitorOf } from '../monitors/attach-monitor.ts';
 import type { CheckOptions, Violation } from '../result.ts';
-import { isBudgetExhausted, newReductionBudget, chargeTrial, trialStateLimit } from './limits.ts';
+import {
+  isBudgetExhausted,
+  newReductionBudget,
+  chargeTrial,
+  trialStateLimit,
+  MAX_CLASSIFIED_MODEL_STEPS,
+  MAX_MODEL_STEPS,
+} from './limits.ts';
 import type { ReductionBudget } from './limits.ts';
+import { newMeter } from './meter.ts';
+import type { Meter } from './meter.ts';
 import type { Verdict } from './reduce.ts';
 
 /** The state of one partition's reduction. A position is an operation's index in call order. */
 export interface Trials<S, I, O> {
   readonly model: Model<S, I, O>;
+  readonly meter: Meter<S, I, O>;
   readonly options: CheckOptions;
   readonly deadline: number | undefined;
   /** Operation IDs. Indexed by position, like `recorded` and `relaxed`. */
@@ -68,8 +79,12 @@ export function newTrials<S, I, O>(
 ): Trials<S, I, O> {
   const ids = violation.operations;
   const recorded = ids.map((id) => normalizeShape(item(operations, id)));
+  const stepsMax = model.classify === undefined ? MAX_MODEL_STEPS : MAX_CLASSIFIED_MODEL_STEPS;
+  const meter = newMeter(model, stepsMax, options.signal, deadline);
   return {
-    model,
+    // A monitor works only with the model's own `step`.
+    model: monitorOf(model) === undefined ? meter.model : model,
+    meter,
     options,
     deadline,
     ids,
@@ -87,9 +102,7 @@ export function newTrials<S, I, O>(
 
 /** Returns true if a limit has been reached and no more trials may run. */
 export function areTrialsExhausted<S, I, O>(trials: Trials<S, I, O>): boolean {
-  const { options, deadline, isOutOfStates, budget } = trials;
-  if (isOutOfStates || isBudgetExhausted(budget) || options.signal?.aborted === true) return true;
-  return deadline !== undefined && nowMs() >= deadline;
+  return trials.isOutOfStates || isBudgetExhausted(trials.budget) || trials.meter.isExhausted();
 }
 
 /**
@@ -131,11 +144,14 @@ function check<S, I, O>(
     positions.push(position);
   }
   const statesLeft = (options.maxStates ?? Infinity) - trials.statesUsed;
-  const result = checkOperations(model, operations, {
-    ...options,
-    maxStates: Math.max(0, Math.min(statesLeft, trialStateLimit(budget, operations.length))),
-    ...(deadline === undefined ? {} : { maxMs: deadline - nowMs() }),
-  });
+  const result = trials.meter.attempt(() =>
+    checkOperations(model, operations, {
+      ...options,
+      maxStates: Math.max(0, Math.min(statesLeft, trialStateLimit(budget, operations.length))),
+      ...(deadline === undefined ? {} : { maxMs: deadline - nowMs() }),
+    }),
+  );
+  if (result === undefined) return 'unknown';
   trials.statesUsed += result.states;
   chargeTrial(budget, result, operations.length);
   trials.isOutOfStates ||= result.verdict === 'unknown' && result.states >= statesLeft;

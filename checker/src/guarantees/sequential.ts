@@ -16,6 +16,14 @@ import { nowMs } from '../base/clock.ts';
 import { item } from '../base/ints.ts';
 import { checkOperations } from '../check/check.ts';
 import { newBudget, stopCause } from '../check/budget.ts';
+import {
+  chargeTrial,
+  isBudgetExhausted,
+  MAX_MODEL_STEPS,
+  newReductionBudget,
+  trialStateLimit,
+} from '../explain/limits.ts';
+import { newMeter } from '../explain/meter.ts';
 import { reduceToCore } from '../explain/reduce.ts';
 import type { ReducedCore, SubsetChecker, Verdict } from '../explain/reduce.ts';
 import type { Operation } from '../history.ts';
@@ -28,11 +36,6 @@ import { findOrder } from './sequential-search.ts';
 
 /** Number of configurations explored between checks of the deadline and the abort signal. */
 const LIMIT_CHECK_INTERVAL = 1 << 7;
-/**
- * The maximum number of search states for each attempt to drop operations from a violating subset.
- * If an attempt needs more, those operations stay in the subset.
- */
-const MAX_TRIAL_STATES = 20_000;
 
 interface Check<S, I, O> {
   readonly model: Model<S, I, O>;
@@ -163,24 +166,38 @@ function violationResult<S, I, O>(
 }
 
 function findCore<S, I, O>(check: Check<S, I, O>, ids: readonly number[]): ReducedCore {
-  const { operations, maxStates, options } = check;
+  const { model, operations, options, maxStates, deadline } = check;
+  const meter = newMeter(model, MAX_MODEL_STEPS, options.signal, deadline);
+  const budget = newReductionBudget();
+  const trials = { ...check, model: meter.model };
   const returnOf = (id: number): number => item(operations, id).return ?? Infinity;
   const checker: SubsetChecker = {
     isExhausted: () =>
-      check.states >= maxStates || remainingMs(check) <= 0 || options.signal?.aborted === true,
-    checkSubset: (kept) => checkSubset(check, ids, new Set(kept)),
+      trials.states >= maxStates || isBudgetExhausted(budget) || meter.isExhausted(),
+    checkSubset(kept) {
+      const before = trials.states;
+      // Even an order that needs no backtracking takes one state per operation.
+      const limit = Math.min(ids.length + trialStateLimit(budget, ids.length), maxStates - before);
+      const verdict =
+        meter.attempt(() => checkSubset(trials, ids, new Set(kept), limit)) ?? 'unknown';
+      chargeTrial(budget, { verdict, states: trials.states - before }, ids.length);
+      return verdict;
+    },
   };
   const completed = ids.filter((id) => returnOf(id) < Infinity);
-  return reduceToCore(
+  const core = reduceToCore(
     checker,
     completed.toSorted((a, b) => returnOf(b) - returnOf(a)),
   );
+  check.states = trials.states;
+  return core;
 }
 
 function checkSubset<S, I, O>(
   check: Check<S, I, O>,
   ids: readonly number[],
   kept: ReadonlySet<number>,
+  stateLimit: number,
 ): Verdict {
   const operations = ids.flatMap((id): Operation<I, O>[] => {
     const operation = item(check.operations, id);
@@ -189,7 +206,6 @@ function checkSubset<S, I, O>(
     if (check.model.isReadOnly?.(input) === true) return [];
     return [{ process, input, call, return: null }];
   });
-  const stateLimit = Math.min(MAX_TRIAL_STATES, check.maxStates - check.states);
   switch (searchWithLimit(check, operations, stateLimit).kind) {
     case 'order':
       return 'linearizable';

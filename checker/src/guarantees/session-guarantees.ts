@@ -11,7 +11,6 @@
  * ordered. Combined with the other two guarantees, they detect far more violations.
  */
 
-import { nowMs } from '../base/clock.ts';
 import { newBudget, stopCause } from '../check/budget.ts';
 import type { Budget } from '../check/budget.ts';
 import { reduceToCore } from '../explain/reduce.ts';
@@ -36,6 +35,11 @@ export interface SessionOptions extends GuaranteeOptions, TimeFormatOptions {
 
 /** Number of steps between checks of the deadline and the abort signal. */
 const LIMIT_CHECK_INTERVAL = 1 << 7;
+
+/** The limit on the subsets checked for one core, multiplied by the square of the history's length. */
+const MAX_CORE_WORK = 100_000_000;
+/** This many subsets are enough to find a core of two or three operations in a long history. */
+const MIN_TRIALS = 100;
 
 interface Check {
   readonly operations: readonly KvHistoryOperation[];
@@ -146,13 +150,14 @@ function relaxAllExcept(operations: readonly KvHistoryOperation[], kept: Readonl
 }
 
 function findCore(check: Check): ReducedCore {
-  const { operations, options } = check;
-  const { maxMs = Infinity } = options;
-  const deadline = nowMs() + maxMs;
+  const { operations, budget } = check;
+  let trialsLeft = Math.max(MIN_TRIALS, MAX_CORE_WORK / operations.length ** 2);
   const returnOf = (id: number): number => item(operations, id).return ?? Infinity;
   const checker: SubsetChecker = {
-    isExhausted: () => check.cause !== null || nowMs() >= deadline,
+    isExhausted: () =>
+      check.cause !== null || trialsLeft <= 0 || stopCause(budget, budget.statesUsed) !== undefined,
     checkSubset(kept) {
+      trialsLeft--;
       const { kind } = decideWithinBudget(check, relaxAllExcept(operations, new Set(kept)));
       if (kind === 'violation') return 'violation';
       return kind === 'holds' ? 'linearizable' : 'unknown';

@@ -24,6 +24,9 @@ export interface Diagnosis {
   readonly differences: readonly Difference[];
 }
 
+/** The search states for each variant of the history. A variant that needs more blames no call. */
+const LIMITS = { maxStates: 20_000 } as const;
+
 type Operations<I> = readonly Operation<I, unknown>[];
 
 const resultOf = (operation?: Operation<unknown, unknown>): unknown =>
@@ -36,24 +39,30 @@ export async function diagnose<S, I>(
 ): Promise<Diagnosis> {
   const operations = operationsFor(inputOf, history);
   const calls = operationsFor((invocation) => invocation, history);
-  const index = await retryUntilCached(() =>
-    operations.findLastIndex(
-      (candidate, id) =>
-        candidate.return !== null &&
-        isLinearizableWith(model, operations, id, (state, input) =>
-          model.step(state, input, UNKNOWN),
-        ),
-    ),
+  const index = await retryUntilCached(
+    () =>
+      operations.findLastIndex(
+        (candidate, id) =>
+          candidate.return !== null &&
+          isLinearizableWith(model, operations, id, (state, input) =>
+            model.step(state, input, UNKNOWN),
+          ),
+      ),
+    TRIES_MAX,
   );
   const suspect = calls[index];
-  const earlier = await retryUntilCached(() =>
-    calls.findLast((candidate, id) => {
-      if (candidate.return === null || candidate.return > (suspect?.call ?? -1)) return false;
-      // Check whether the result would be valid if this earlier call had still been pending.
-      const relaxed = operations.map((each, at) => (at === id ? { ...each, return: null } : each));
-      return checkOperations(model, relaxed).verdict === 'linearizable';
-    }),
-  );
+  const earlier = await retryUntilCached(
+    () =>
+      calls.findLast((candidate, id) => {
+        if (candidate.return === null || candidate.return > (suspect?.call ?? -1)) return false;
+        // Check whether the result would be valid if this earlier call had still been pending.
+        const relaxed = operations.map((each, at) =>
+          at === id ? { ...each, return: null } : each,
+        );
+        return checkOperations(model, relaxed, LIMITS).verdict === 'linearizable';
+      }),
+    TRIES_MAX,
+  ).catch(() => undefined);
   // Computing the expected results runs more user code. An error there must not hide the race.
   const expected = await retryUntilCached(
     () => sequential && findExpected(sequential, calls, index),
@@ -153,5 +162,5 @@ function isLinearizableWith<S, I>(
     ...operation,
     input: { input: operation.input, isSuspect: id === suspectIndex },
   }));
-  return checkOperations(relaxed, taggedOperations).verdict === 'linearizable';
+  return checkOperations(relaxed, taggedOperations, LIMITS).verdict === 'linearizable';
 }
