@@ -395,6 +395,10 @@ export async function replayCommand(
     needsCause: flags.report !== undefined || flags.json !== true,
     ...flags.budget,
     signal,
+    onCause(anomaly) {
+      if (flags.json !== true)
+        printStderr(io, `the run fails with ${anomaly}; looking for the cause`);
+    },
     onSearch(unapplied) {
       if (flags.json !== true)
         printStderr(

@@ -6,7 +6,7 @@ import type { GeneratedCase, Generator, Plan } from '../generate/generate.ts';
 import { generateCase, scenarioFrom } from '../generate/generate.ts';
 import type { RunCheckResult, Verdict } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import { checkRun } from '../run/check-run.ts';
+import { checkVerdict } from '../run/check-run.ts';
 import type { RunningSystem } from '../run/system.ts';
 import { HostError, reachesOutside } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
@@ -326,7 +326,7 @@ export async function executeBatch(
             ? observe(scenario, outcome)
             : { ...NO_OBSERVATION, events: outcome.steps },
         };
-      const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+      const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
       artifacts = outcome.artifacts ?? artifacts;
       waitHint ??= waitHintFor(outcome);

@@ -13,6 +13,7 @@ import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
 import { capabilitiesOf, guaranteesField } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
 import type { BatchResult, FailingCase, CaseStatistics, UndecidedCase } from './batch.ts';
@@ -124,8 +125,16 @@ export interface CampaignRequest {
   readonly signal: AbortSignal;
   /** Called periodically, and when the campaign enters a new phase. */
   readonly onProgress: (progress: Progress) => void;
-  /** Called before a failure is shrunk, if the system's runs are slow. Default: none. */
-  readonly onFailure?: (index: number, explanation: string, run?: RunRecord) => void;
+  /**
+   * Called with each new failure before it is shrunk. Save `scenario` to keep the failure if the
+   * process is killed. `run` is present if the system's runs are slow. Default: none.
+   */
+  readonly onFailure?: (
+    index: number,
+    explanation: string,
+    run?: RunRecord,
+    scenario?: Scenario,
+  ) => void;
   /** Called with the measurements and files of each case that has any. Default: none. */
   readonly onArtifacts?: (artifacts: RunArtifacts) => void;
   /** Called with each finding after it has been shrunk and confirmed. */
@@ -234,9 +243,20 @@ interface CaseHandlers {
   readonly undecided: (undecided: UndecidedCase, generatedCase: GeneratedCase) => Promise<void>;
 }
 
+function announceFailure(
+  { system, host, seed, onFailure }: CampaignRequest,
+  { case: index, signature, judged }: FailingCase,
+  generatedCase: GeneratedCase,
+): void {
+  const scenario = scenarioFrom(generatedCase, { seed, case: index });
+  const isSlow = host === 'live' || capabilitiesOf(system, host).isExpensive;
+  const run = judged && isSlow ? recordOf(system, host, scenario, judged) : undefined;
+  onFailure?.(index, judged?.judgement.explanation ?? signature, run, scenario);
+}
+
 /** Passes a batch's new failures and undecided cases to the handlers. */
 async function handleCases(
-  { seed }: CampaignRequest,
+  request: CampaignRequest,
   generator: Generator,
   tally: Tally,
   { cases, plans: requested }: PendingBatch,
@@ -244,7 +264,12 @@ async function handleCases(
   handlers: CaseHandlers,
 ): Promise<void> {
   const regenerate = (index: number): GeneratedCase =>
-    generateCase(generator, seed, index, (used ?? requested)?.[cases.indexOf(index)]);
+    generateCase(generator, request.seed, index, (used ?? requested)?.[cases.indexOf(index)]);
+  // Examining one failure can take minutes, so the others do not wait for it.
+  for (const failingCase of failing) {
+    if (!tally.findings.has(failingCase.signature))
+      announceFailure(request, failingCase, regenerate(failingCase.case));
+  }
   for (const failingCase of failing) {
     if (!isReported(tally.findings.values(), failingCase.signature))
       await handlers.failing(failingCase, regenerate(failingCase.case));
@@ -341,12 +366,6 @@ async function examineFailingCase(
   if (hasEnoughFindings(request, tally)) {
     return { findings: [], others: [{ signature, case: index, scenario }] };
   }
-  if (capabilitiesOf(system, host).isExpensive)
-    request.onFailure?.(
-      index,
-      judged?.judgement.explanation ?? signature,
-      judged ? recordOf(system, host, scenario, judged) : undefined,
-    );
   return examineFailure({
     ...hosts,
     system,

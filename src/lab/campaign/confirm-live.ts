@@ -1,6 +1,6 @@
 // Repeats a failure from the simulator on real processes.
 
-import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
+import { checkVerdict, mayBeSameFailure } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { HostError, reachesOutside } from '../run/system.ts';
@@ -91,7 +91,7 @@ export async function confirmLive(
       await running?.stop();
       running = await system.start('live');
       const outcome = await running.execute(variants[nth % variants.length] ?? scenario, options);
-      const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+      const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
       // Real processes may word an error differently.
       if (mayBeSameFailure(judgement.signature && withoutOrigin(judgement.signature), wanted))
         return { live: true };

@@ -3,13 +3,13 @@
 // failure rate in place of an expected trace.
 
 import type { RunCheckResult } from '../run/check-run.ts';
-import { checkRun, mayBeSameFailure } from '../run/check-run.ts';
+import { checkRun, checkVerdict, isUnexplained, mayBeSameFailure } from '../run/check-run.ts';
 import type { RepeatRequest, Repetition } from '../run/determinism.ts';
 import { repeatScenario } from '../run/determinism.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import { recordOf, withExpectation } from '../run/record.ts';
-import { capabilitiesOf, isSlowRun } from '../run/system.ts';
+import { capabilitiesOf, HostError, isSlowRun } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { FlakyShrinkResult } from '../shrink/flaky.ts';
 import { shrinkFlaky } from '../shrink/flaky.ts';
@@ -59,12 +59,55 @@ const REPEATS: Readonly<Record<'virtual' | 'live', Repeats>> = {
  */
 const TRACE_ATTEMPTS = { min: 10, max: 200, ms: 60_000, afterInterrupt: 3 } as const;
 
-/** Without a time limit, a campaign finishes shrinking after an interrupt, so that its result does not vary. */
 const isOutOfTime = ({
   deadlineMs,
   signal,
   isInterruptible = deadlineMs < Infinity,
 }: Failure): boolean => (isInterruptible && signal.aborted) || performance.now() > deadlineMs;
+
+/** Cheap runs shrink for this long after an interrupt, so that a resumed campaign usually has the same result. */
+const INTERRUPT_GRACE_MS = 3000;
+
+/** Even the shortest campaign may shrink for this long. */
+const SHRINK_SECONDS_MIN = 10;
+
+/** Returns the time that a campaign's limit allows for shrinking. Real processes get three times as long. */
+const shrinkMsMax = ({ secondsMax, host }: Failure): number =>
+  (host === 'live' ? 3000 : 1000) * Math.max(SHRINK_SECONDS_MIN, secondsMax ?? Infinity);
+
+function newStopCheck(failure: Failure): () => boolean {
+  let endMs = performance.now() + shrinkMsMax(failure);
+  return () => {
+    if (failure.signal.aborted) endMs = Math.min(endMs, performance.now() + INTERRUPT_GRACE_MS);
+    return isOutOfTime(failure) || performance.now() > endMs;
+  };
+}
+
+/** Adds the explanation that `checkVerdict` left out. A worker cannot send the model, so its run needs `model`. */
+function withConflict(
+  { guarantees, statesMax }: Failure,
+  scenario: Scenario,
+  run: CheckedRun,
+  model = run.outcome.model,
+): CheckedRun {
+  if (!isUnexplained(run.judgement) || model === undefined) return run;
+  const outcome = { ...run.outcome, model };
+  const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+  return judgement.signature === run.judgement.signature ? { outcome, judgement } : run;
+}
+
+/** Explains the original run, whose conflicting operations guide the shrinker. */
+async function explainOriginal(failure: Failure): Promise<Failure> {
+  const { judged, running, scenario, signal } = failure;
+  if (!judged || !isUnexplained(judged.judgement) || signal.aborted) return failure;
+  try {
+    const model = judged.outcome.model ?? (await running.execute(scenario)).model;
+    return { ...failure, judged: withConflict(failure, scenario, judged, model) };
+  } catch (error) {
+    if (error instanceof HostError) return failure;
+    throw error;
+  }
+}
 
 /** `isDone` also receives the milliseconds since the first run began. */
 function repeat(
@@ -75,7 +118,7 @@ function repeat(
 ): Promise<Repetition> {
   const startedAt = performance.now();
   const judge = (outcome: RunOutcome): RunCheckResult | null => {
-    const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+    const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
     const actual = judgement.signature;
     const isSame = isFlaky
       ? mayBeSameFailure(actual, signature)
@@ -137,13 +180,20 @@ type Shrunk = Pick<ShrinkResult, 'scenario' | 'runs' | 'finished'>;
 
 /** Returns the finding for a failed run of the shrunk scenario. With `isReplayable`, its scenario expects that run. */
 function findingOf(
-  { system, host, firstCase, scenario: original }: Failure,
+  failure: Failure,
   { scenario, runs, finished }: Shrunk,
   run: CheckedRun,
   isReplayable: boolean,
   details: Pick<Finding, 'shrinkMs' | 'rate'> & Partial<Finding>,
 ): Finding {
-  const plain = recordOf(system, host, scenario, run);
+  const { system, host, firstCase, scenario: original, signal } = failure;
+  const explains = finished || !signal.aborted;
+  const plain = recordOf(
+    system,
+    host,
+    scenario,
+    explains ? withConflict(failure, scenario, run) : run,
+  );
   const record = isReplayable ? withExpectation(plain) : plain;
   const signature = run.judgement.signature ?? run.judgement.verdict;
   return {
@@ -190,7 +240,7 @@ async function shrinkByRepeatedRuns(
         running.execute(candidate, isImpatient ? { ...options, isImpatient } : options),
       isRealTime: capabilitiesOf(system, host).followsOrder === true,
       runsMax: runsMax - nth * times,
-      msMax: Math.min(msMax, failure.deadlineMs - startedAt),
+      msMax: Math.min(msMax, shrinkMsMax(failure), failure.deadlineMs - startedAt),
       elapsedMs: () => performance.now() - startedAt,
     });
     if (shrunk !== null) return shrunk;
@@ -255,7 +305,7 @@ async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<Sh
     ...(drawn && { drawn }),
     ...(judged && { failed: judged }),
     ...(budget && { runsMax: budget.runsMax }),
-    shouldStop: () => isOutOfTime(failure),
+    shouldStop: newStopCheck(failure),
     // A slow failure may not recur, so the run that accepts a candidate must be fit for the report.
     execute: (candidate, options) =>
       running.execute(candidate, isSlow ? { ...options, trace: true } : options),
@@ -263,16 +313,17 @@ async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<Sh
 }
 
 export async function reduceFailure(request: Failure): Promise<Reduction> {
-  if (request.isFlaky) return { finding: await reduceFlaky(request, null), slipped: new Map() };
+  if (request.isFlaky)
+    return { finding: await reduceFlaky(await explainOriginal(request), null), slipped: new Map() };
   request.onPhase(request.shrink ? 'shrinking' : 'repeating');
   const { system, scenario, sim } = request;
   const simulated: Failure = { ...request, host: 'sim', running: sim };
   const isExpensive = capabilitiesOf(system, 'sim').isExpensive === true;
   const judged = isExpensive ? (request.judged ?? (await runAgain(simulated, scenario))) : null;
-  const failure = { ...simulated, judged };
+  const failure = await explainOriginal({ ...simulated, judged });
   const times = isExpensive && request.shrink ? EARLY_REPEAT_RUNS : REPEAT_RUNS;
   // There is no time to test first whether slow runs are identical.
-  const slow = judged !== null && isSlowRun(judged.outcome) ? judged : null;
+  const slow = judged !== null && isSlowRun(judged.outcome) ? failure.judged : null;
   let repetition = slow ? null : await checkExactness(failure, scenario, times);
   const startedAt = performance.now();
   const shrinks = request.shrink && (repetition === null || isExact(repetition));
@@ -282,7 +333,7 @@ export async function reduceFailure(request: Failure): Promise<Reduction> {
   if (slow) {
     let run = shrunk?.failed ?? slow;
     // A campaign prolongs the wait within the case's own run, so a repetition has another trace.
-    if (run === request.judged && run.outcome.mayCatchUp)
+    if (run === slow && judged === request.judged && run.outcome.mayCatchUp)
       run = (await runAgain(failure, scenario)) ?? run;
     repetition = await repeatSlowly(failure, result.scenario, run.outcome);
     const rate = isExact(repetition) ? null : repetition.rate;
@@ -300,7 +351,7 @@ export async function reduceFailure(request: Failure): Promise<Reduction> {
     return { finding: findingOf(failure, result, failed, true, { shrinkMs, rate: null }), slipped };
   // If the failure never occurs in the simulator, rerun it on the host where it was found.
   const finding = await reduceFlaky(
-    { ...(parting === null ? request : simulated), isFlaky: true },
+    await explainOriginal({ ...(parting === null ? request : simulated), isFlaky: true }),
     parting ??
       `the scenario failed once, but the failure did not recur in ${String(REPEAT_RUNS)} identical runs`,
     shrunk?.scenario,

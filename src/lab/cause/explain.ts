@@ -4,7 +4,7 @@ import { CRASH_KINDS } from '../faults/fault.ts';
 import { isPass } from '../replay/search.ts';
 import type { Cause, FaultWindow } from '../run/cause.ts';
 import { nameFault, placesAround, placesOf, splitPlace } from '../run/cause.ts';
-import { checkRun } from '../run/check-run.ts';
+import { checkRun, checkVerdict } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunOptions } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
@@ -55,6 +55,7 @@ class Experiments {
   readonly passes: RecordedRun[] = [];
   readonly left: Record<keyof typeof BUDGET, number> = { ...BUDGET };
   readonly #subject: Subject;
+  readonly #startedAt = performance.now();
 
   constructor(subject: Subject) {
     this.#subject = subject;
@@ -64,14 +65,17 @@ class Experiments {
     scenario: Scenario,
     options: RunOptions = { callSites: false },
   ): Promise<FailedRun | null> => {
-    const { running, record, signal } = this.#subject;
+    const { running, record, signal, msMax = Infinity } = this.#subject;
+    if (performance.now() - this.#startedAt > msMax) return null;
     if (this.left.runs-- <= 0 || this.left.steps <= 0 || signal?.aborted) return null;
     const guarantees =
       record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
     try {
       const outcome = await running.execute(scenario, { ...options, stepsMax: BUDGET.steps });
       this.left.steps -= outcome.steps;
-      return { outcome, judgement: checkRun(outcome, guarantees, sessionMapping(scenario)) };
+      // Only the first failure supplies the values to follow.
+      const check = this.failures.length === 0 ? checkRun : checkVerdict;
+      return { outcome, judgement: check(outcome, guarantees, sessionMapping(scenario)) };
     } catch (error) {
       if (error instanceof HostError) return null;
       throw error;
@@ -95,6 +99,8 @@ interface Subject {
   readonly running: RunningSystem;
   readonly record: RunRecord;
   readonly signal?: AbortSignal | undefined;
+  /** No further run starts after this many milliseconds. Default: no limit. */
+  readonly msMax?: number;
 }
 
 interface Pass {

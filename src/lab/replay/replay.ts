@@ -32,6 +32,8 @@ export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly needsTrace?: boolean;
   /** Collects the evidence for the cause if the saved schedule fails. Default: `false`. */
   readonly needsCause?: boolean;
+  /** Called with the anomaly of a failure before further runs look for its cause. */
+  readonly onCause?: (anomaly: string) => void;
   readonly onSearch?: (unapplied: readonly string[]) => void;
 }
 
@@ -119,10 +121,11 @@ export async function replayExactly(
   ).flatMap((kind) => firstRuns.get(kind) ?? []);
   if (first === undefined)
     throw errors.at(-1) ?? new HostError('interrupted', 'interrupted before any run completed');
-  const exact =
-    request.needsCause === true && canExplain(system, first.exact)
-      ? await withCause({ system, running, record: first.exact, signal })
-      : first.exact;
+  const needsCause = request.needsCause === true && canExplain(system, first.exact);
+  if (needsCause) request.onCause?.(String(first.exact.judgement.anomaly));
+  const exact = needsCause
+    ? await withCause({ system, running, record: first.exact, signal })
+    : first.exact;
   const broken = errors.length;
   const verdict =
     broken > 0 && isPass(exact.judgement.verdict) ? 'unknown' : exact.judgement.verdict;

@@ -3,7 +3,6 @@
 
 import type { CheckResult, KvInput, KvOutput, Operation, Undecided } from 'linlab/porcupine';
 import { formatDecimal } from '../../base/numbers.ts';
-import { assert } from '../../base/assert.ts';
 import {
   checkOperations,
   classifyKv,
@@ -197,6 +196,12 @@ function explainKvViolation(
   return violation(anomaly, sentence, core);
 }
 
+const UNEXPLAINED = 'No order of the operations is consistent with their results and timing.';
+
+/** Returns whether `checkVerdict` left out an explanation that `checkRun` would give. */
+export const isUnexplained = ({ explanation }: RunCheckResult): boolean =>
+  explanation === UNEXPLAINED;
+
 function linearizableResult(witness: RunCheckResult['witness']): RunCheckResult {
   const explanation = 'every operation took effect atomically between its call and its return';
   return {
@@ -216,6 +221,7 @@ function linearizableResult(witness: RunCheckResult['witness']): RunCheckResult 
 function checkRunHistory(
   { history, model, witness: proposedOrder }: CheckableOutcome,
   statesMax: number,
+  explains: boolean,
 ): RunCheckResult {
   const operations: readonly Operation<OperationInput, unknown>[] = operationsOf(history);
   const effectiveModel: AnyModel = model ?? kvModel;
@@ -240,13 +246,21 @@ function checkRunHistory(
       return unknownResult(operations, result, statesMax);
     case 'violation': {
       if (model === undefined) return explainKvViolation(history, statesMax, result);
+      const unexplained = violation('non-linearizable', UNEXPLAINED, []);
+      if (!explains && model.classify === undefined) return unexplained;
       const limits = { maxStates: statesMax, result, formatTime: eventTimeFormatter(history) };
-      const report = explain(model, operations, limits);
-      assert(
-        report.verdict === 'violation',
-        'explain() must confirm the violation that the checker found',
-      );
-      return violation(report.anomaly, report.sentences.join(' '), report.core);
+      try {
+        const report = explain(model, operations, limits);
+        if (report.verdict !== 'violation') return unexplained;
+        // A core that is not minimal may be the whole history. The sentences then cite the close-up.
+        const isCloseUp = !report.minimal && report.anomaly === unexplained.anomaly;
+        const core = (isCloseUp ? report.closeUp : null) ?? report.core;
+        return violation(report.anomaly, report.sentences.join(' '), core);
+      } catch (error) {
+        // An explanation passes the model states and unknown results that the check did not.
+        const explanation = `${UNEXPLAINED} The model ${model.name} threw during the explanation: ${String(error)}`;
+        return { ...unexplained, explanation };
+      }
     }
   }
 }
@@ -285,6 +299,7 @@ function checkRunGuarantees(
   requestedGuarantees: readonly Guarantee[],
   sessionOf: SessionMapping,
   statesMax: number | null,
+  explains: boolean,
 ): RunCheckResult {
   const { history, model, eventual = [] } = outcome;
   let guarantees: readonly GuaranteeResult[];
@@ -303,7 +318,7 @@ function checkRunGuarantees(
   }
   const weakestViolation = findWeakestViolation(guarantees);
   if (weakestViolation?.guarantee === 'linearizable') {
-    return { ...checkRunHistory(outcome, statesMax ?? STATES_MAX), guarantees };
+    return { ...checkRunHistory(outcome, statesMax ?? STATES_MAX, explains), guarantees };
   }
   if (weakestViolation !== undefined) {
     const { guarantee, explanation, core } = weakestViolation;
@@ -381,10 +396,35 @@ export function downgradeToUnknown(
  */
 export function checkRun(
   outcome: CheckableOutcome,
-  guarantees: readonly Guarantee[] = outcome.eventual?.map(({ guarantee }) => guarantee) ??
-    LINEARIZABLE,
+  guarantees: readonly Guarantee[] = defaultGuarantees(outcome),
   sessionOf: SessionMapping = (process) => process,
   statesMax: number | null = null,
+): RunCheckResult {
+  return checkOutcome(outcome, guarantees, sessionOf, statesMax, true);
+}
+
+/**
+ * Returns the same verdict and signature as `checkRun`. If the model names no anomalies, the signature
+ * does not depend on the conflicting operations, so this function skips the search for them.
+ */
+export function checkVerdict(
+  outcome: CheckableOutcome,
+  guarantees: readonly Guarantee[] = defaultGuarantees(outcome),
+  sessionOf: SessionMapping = (process) => process,
+  statesMax: number | null = null,
+): RunCheckResult {
+  return checkOutcome(outcome, guarantees, sessionOf, statesMax, false);
+}
+
+const defaultGuarantees = ({ eventual }: CheckableOutcome): readonly Guarantee[] =>
+  eventual?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
+
+function checkOutcome(
+  outcome: CheckableOutcome,
+  guarantees: readonly Guarantee[],
+  sessionOf: SessionMapping,
+  statesMax: number | null,
+  explains: boolean,
 ): RunCheckResult {
   const failure = mostSevereFailure(outcome.failures);
   if (failure !== undefined && !isOutlived(failure)) return resultOf(complaintOf(failure), outcome);
@@ -393,8 +433,8 @@ export function checkRun(
   // A storm, a stall or a restarted server must not hide a wrong result.
   const stall = reported ?? (failure && resultOf(complaintOf(failure), outcome));
   const checkResult = isLinearizabilityOnly(guarantees)
-    ? nameLostWrite(outcome, checkRunHistory(outcome, statesMax ?? STATES_MAX))
-    : checkRunGuarantees(outcome, guarantees, sessionOf, statesMax);
+    ? nameLostWrite(outcome, checkRunHistory(outcome, statesMax ?? STATES_MAX, explains))
+    : checkRunGuarantees(outcome, guarantees, sessionOf, statesMax, explains);
   if (stall === undefined) {
     const reason = undecidedReason(outcome);
     if (reason !== null) return downgradeToUnknown(checkResult, reason);

@@ -12,6 +12,7 @@ import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import type { SearchLimits } from '../../lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
+import { isUnexplained } from '../../lab/run/check-run.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { CliError } from '../errors.ts';
 import { makeInterruptible } from '../event-loop-yield.ts';
@@ -25,6 +26,7 @@ import type { CampaignFolder, CloseFolderResult } from './folder.ts';
 import {
   addFinding,
   addUnknown,
+  addUnshrunk,
   campaignOutput,
   closeFolder,
   openFolder,
@@ -228,9 +230,13 @@ function runHandlers(
   live: LiveFile,
 ): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onFinding' | 'onUnknown'> {
   return {
-    onFailure(index, explanation, run) {
-      const [summary = ''] = (run ? summarizeVerdict(run) : explanation).split('\n');
+    onFailure(index, explanation, run, scenario) {
+      const saved = scenario && addUnshrunk(io, folder, scenario);
+      const [summary = ''] = (
+        run && !isUnexplained(run.judgement) ? summarizeVerdict(run) : explanation
+      ).split('\n');
       view.log(`case ${index.toLocaleString('en')} failed: ${summary}`);
+      if (saved !== undefined) view.log(`  ${saved}`);
     },
     onArtifacts(artifacts) {
       folder.measurements = artifacts.measurements;

@@ -3,7 +3,7 @@
 // finding, and for the first few cases that the checker could not decide. Findings are written
 // immediately, so they survive an interrupt or a crash of linlab.
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
@@ -14,6 +14,7 @@ import { summarizeCounts } from '../../lab/campaign/summary.ts';
 import type { Finding, OtherFailure } from '../../lab/campaign/finding.ts';
 import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatScenario } from '../../builtin/formats.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { HostErrorOutput, CampaignOutput, FindingOutput } from '../../schemas/output.ts';
@@ -48,6 +49,8 @@ export interface CampaignFolder {
   readonly unknowns: UnknownCase[];
   /** Case numbers of the `unknowns` whose files could not be written yet. */
   readonly unsavedUnknowns: Set<number>;
+  /** The absolute paths of the failing cases that were saved before shrinking. */
+  unshrunk?: string[];
   /** The measurements of the last run that had any. */
   measurements?: Readonly<Record<string, number>>;
 }
@@ -191,6 +194,42 @@ export async function openFolder(io: Workspace, options: FolderOptions): Promise
     rmSync(checkpointPath);
   }
   return reopenFolder(io, options, [], []);
+}
+
+const UNSHRUNK = 'unshrunk';
+
+/**
+ * Saves a failing case before it is shrunk, and returns a message with its path or the write error.
+ * `closeFolder` removes the file once the campaign's results hold the failure.
+ */
+export function addUnshrunk(
+  io: Workspace,
+  folder: Pick<CampaignFolder, 'path' | 'unshrunk'>,
+  scenario: Scenario,
+): string {
+  const { seed, case: index } = scenario.provenance ?? {};
+  const path = resolve(
+    io.cwd,
+    folder.path,
+    UNSHRUNK,
+    `seed-${String(seed)}-case-${String(index)}.json`,
+  );
+  try {
+    writeText(io, path, formatScenario(scenario));
+    (folder.unshrunk ??= []).push(path);
+    return `saved until the campaign ends: ${displayPath(io, path)}`;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return error.message;
+  }
+}
+
+/** Other files stay, because they may be all that is left of a campaign that was killed. */
+function removeUnshrunk(io: Workspace, { path, unshrunk = [] }: CampaignFolder): void {
+  const directory = resolve(io.cwd, path, UNSHRUNK);
+  if (unshrunk.length === 0 || !existsSync(directory)) return;
+  for (const file of unshrunk) rmSync(file, { force: true });
+  if (readdirSync(directory).length === 0) rmSync(directory, { recursive: true });
 }
 
 function scenarioPath({ path, findings }: CampaignFolder, index: number): string {
@@ -431,6 +470,7 @@ export async function closeFolder(
     const written = tryWrite(runPathOf(path, file), formatRun(withCommit(io, finding.record)));
     if (written && !lost.includes(index)) unsaved.delete(index);
   }
+  if (problem === null) removeUnshrunk(io, folder);
   // Import the report modules lazily so that they do not delay the first case.
   const { formatGitHubAnnotations, formatJUnit, formatCampaignMarkdown } =
     await import('../../report/report.ts');
