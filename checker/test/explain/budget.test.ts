@@ -2,7 +2,13 @@
 
 import { expect, it } from 'vitest';
 import type { KvInput, KvOutput, Model, Operation } from '../../src/index.ts';
-import { checkSequential, checkSessionGuarantees, explain, ILLEGAL } from '../../src/index.ts';
+import {
+  checkSequential,
+  checkSessionGuarantees,
+  classifyKv,
+  explain,
+  ILLEGAL,
+} from '../../src/index.ts';
 
 const inSequence = <I, O>(calls: readonly (readonly [I, O])[]): Operation<I, O>[] =>
   calls.map(([input, output], nth) => ({
@@ -64,6 +70,27 @@ it.each(CHECKS)('%s stops within a few calls of the model after an abort', (_, c
   };
   expect(check(model, APPENDS, { signal }).verdict).toBe('violation');
   expect(model.calls).toBeLessThan(2100);
+});
+
+it('classifyKv does at most quadratic work on a large core', () => {
+  let inspections = 0;
+  const rounds = Array.from({ length: 50 }, (_, nth): [KvInput, KvOutput][] => [
+    [
+      {
+        kind: 'put',
+        key: 'x',
+        get value(): string {
+          inspections++;
+          return String(nth % 5);
+        },
+      },
+      null,
+    ],
+    [{ kind: 'get', key: 'x' }, String(nth % 5)],
+  ]);
+  const operations = inSequence(rounds.flat());
+  classifyKv(operations, [...operations.keys()]);
+  expect(inspections).toBeLessThan(operations.length ** 2);
 });
 
 it('checkSessionGuarantees stops minimizing after an abort, even if no subset needs a search', () => {

@@ -97,7 +97,7 @@ async function searchUntilStopped(
     ...{ system, host, guarantees, seed, signal, casesMax: null, findingsMax: 1 },
     limits: { ...(faults && { faults }), ...(strategies && { strategies }) },
     onFailure: (index, explanation) => onViolation(`Case ${index}: ${explanation}`),
-    // Real processes do not call `onFailure`, but report progress before they repeat a failure.
+    // Up to 0.6.0, real processes report only progress before they repeat a failure.
     onProgress({ verdicts, cases }) {
       if (verdicts.violation > 0) onViolation(`A violation occurred within ${cases} cases.`);
     },

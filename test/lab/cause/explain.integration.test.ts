@@ -13,6 +13,7 @@ import {
 } from '../../../src/builtin/reports.ts';
 import type { RunRecord, Scenario, SystemUnderTest } from '../../../src/index.ts';
 import { defineSystem, fresh } from '../../../src/index.ts';
+import { withCause } from '../../../src/lab/cause/explain.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { shrink } from '../../../src/lab/shrink/shrink.ts';
@@ -51,6 +52,24 @@ describe('a worker that crashes during an acknowledged job', () => {
       expect.stringMatching(/^Only the pass ran: jobs-worker.mjs:18 `` await call/),
     ]);
     expect(narrateRun(record)).toEqual(expect.arrayContaining(causeLines(record)));
+  });
+
+  it('is announced before the search for its cause, and survives an interrupt of it', async () => {
+    const stop = new AbortController();
+    const replay = await replayScenario({
+      system: jobs,
+      scenario,
+      host: 'sim',
+      needsCause: true,
+      signal: stop.signal,
+      onCause: () => stop.abort(),
+    });
+    expect([replay.verdict, replay.record.cause]).toEqual(['violation', undefined]);
+  });
+
+  it('gets no further run after the time limit', async () => {
+    const running = { execute: () => expect.fail('a run started'), stop: async () => undefined };
+    expect(await withCause({ system: jobs, running, record, msMax: -1 })).toBe(record);
   });
 
   it('follows the job, without polling or repeated final reads', () => {
