@@ -98,5 +98,6 @@ it('checkSessionGuarantees stops minimizing after an abort, even if no subset ne
   const result = checkSessionGuarantees(inSequence<KvInput, KvOutput>([read, read]), {
     signal: { aborted: true },
   });
-  expect(result).toMatchObject({ verdict: 'violation', minimal: false });
+  // A complete reduction would go on to the first read.
+  expect(result).toMatchObject({ verdict: 'violation', core: [1], minimal: false });
 });

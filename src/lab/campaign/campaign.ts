@@ -13,7 +13,8 @@ import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
 import { capabilitiesOf, guaranteesField } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { FailureListener } from './announce.ts';
+import { announceFailure } from './announce.ts';
 import type { Backend } from './backend.ts';
 import { localBackend } from './backend.ts';
 import type { BatchResult, FailingCase, CaseStatistics, UndecidedCase } from './batch.ts';
@@ -47,8 +48,6 @@ import type { CampaignState, Tally } from './tally.ts';
 import { newTally, ratePerSecond, checkpointOf, withCurrentPlan } from './tally.ts';
 import type { UnknownCase } from './unknown.ts';
 import { recordUnknownCase, UNKNOWNS_MAX } from './unknown.ts';
-import type { RunRecord } from '../run/record.ts';
-import { recordOf } from '../run/record.ts';
 import { plannerFor } from '../plan/prepare.ts';
 import { planEvidence, PlannedBackend } from './planned-backend.ts';
 import { newHintFilter } from './wait-hint.ts';
@@ -58,7 +57,7 @@ export type { Progress } from './progress.ts';
 export type { CampaignState } from './tally.ts';
 
 /** The options of `runCampaign`. */
-export interface CampaignRequest {
+export interface CampaignRequest extends FailureListener {
   /** The system to test. */
   readonly system: SystemUnderTest;
   /** The host that executes the cases. Must be one of `system.hosts`. */
@@ -125,16 +124,6 @@ export interface CampaignRequest {
   readonly signal: AbortSignal;
   /** Called periodically, and when the campaign enters a new phase. */
   readonly onProgress: (progress: Progress) => void;
-  /**
-   * Called with each new failure before it is shrunk. Save `scenario` to keep the failure if the
-   * process is killed. `run` is present if the system's runs are slow. Default: none.
-   */
-  readonly onFailure?: (
-    index: number,
-    explanation: string,
-    run?: RunRecord,
-    scenario?: Scenario,
-  ) => void;
   /** Called with the measurements and files of each case that has any. Default: none. */
   readonly onArtifacts?: (artifacts: RunArtifacts) => void;
   /** Called with each finding after it has been shrunk and confirmed. */
@@ -241,17 +230,6 @@ interface CaseHandlers {
   /** Handles a failing case, which may become a finding. */
   readonly failing: (failing: FailingCase, generatedCase: GeneratedCase) => Promise<void>;
   readonly undecided: (undecided: UndecidedCase, generatedCase: GeneratedCase) => Promise<void>;
-}
-
-function announceFailure(
-  { system, host, seed, onFailure }: CampaignRequest,
-  { case: index, signature, judged }: FailingCase,
-  generatedCase: GeneratedCase,
-): void {
-  const scenario = scenarioFrom(generatedCase, { seed, case: index });
-  const isSlow = host === 'live' || capabilitiesOf(system, host).isExpensive;
-  const run = judged && isSlow ? recordOf(system, host, scenario, judged) : undefined;
-  onFailure?.(index, judged?.judgement.explanation ?? signature, run, scenario);
 }
 
 /** Passes a batch's new failures and undecided cases to the handlers. */

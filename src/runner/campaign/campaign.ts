@@ -26,7 +26,6 @@ import type { CampaignFolder, CloseFolderResult } from './folder.ts';
 import {
   addFinding,
   addUnknown,
-  addUnshrunk,
   campaignOutput,
   closeFolder,
   openFolder,
@@ -43,6 +42,7 @@ import { fingerprintOf } from '../queue/fingerprint.ts';
 import { redisBackend } from '../queue/redis-backend.ts';
 import { VERSION } from '../version.ts';
 import { workerPool } from '../workers/worker-pool.ts';
+import { addUnshrunk } from './unshrunk.ts';
 import { campaignStatus } from './status.ts';
 import { summarizeVerdict } from '../../builtin/reports.ts';
 

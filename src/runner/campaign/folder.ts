@@ -3,7 +3,7 @@
 // finding, and for the first few cases that the checker could not decide. Findings are written
 // immediately, so they survive an interrupt or a crash of linlab.
 
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
@@ -14,7 +14,6 @@ import { summarizeCounts } from '../../lab/campaign/summary.ts';
 import type { Finding, OtherFailure } from '../../lab/campaign/finding.ts';
 import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
-import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatScenario } from '../../builtin/formats.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { HostErrorOutput, CampaignOutput, FindingOutput } from '../../schemas/output.ts';
@@ -34,8 +33,10 @@ import { nodeFolderOf, saveNodeFiles } from './node-files.ts';
 import { otherFailureFiles, otherFailureOutputs, otherFailurePath } from './other-failures.ts';
 import { keepPreviousFindings } from './previous.ts';
 import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
+import type { UnshrunkFiles } from './unshrunk.ts';
+import { removeUnshrunk } from './unshrunk.ts';
 
-export interface CampaignFolder {
+export interface CampaignFolder extends UnshrunkFiles {
   /** The directory path as the user typed it. */
   readonly path: string;
   /** The `--system` argument as the user typed it. */
@@ -49,8 +50,6 @@ export interface CampaignFolder {
   readonly unknowns: UnknownCase[];
   /** Case numbers of the `unknowns` whose files could not be written yet. */
   readonly unsavedUnknowns: Set<number>;
-  /** The absolute paths of the failing cases that were saved before shrinking. */
-  unshrunk?: string[];
   /** The measurements of the last run that had any. */
   measurements?: Readonly<Record<string, number>>;
 }
@@ -194,42 +193,6 @@ export async function openFolder(io: Workspace, options: FolderOptions): Promise
     rmSync(checkpointPath);
   }
   return reopenFolder(io, options, [], []);
-}
-
-const UNSHRUNK = 'unshrunk';
-
-/**
- * Saves a failing case before it is shrunk, and returns a message with its path or the write error.
- * `closeFolder` removes the file once the campaign's results hold the failure.
- */
-export function addUnshrunk(
-  io: Workspace,
-  folder: Pick<CampaignFolder, 'path' | 'unshrunk'>,
-  scenario: Scenario,
-): string {
-  const { seed, case: index } = scenario.provenance ?? {};
-  const path = resolve(
-    io.cwd,
-    folder.path,
-    UNSHRUNK,
-    `seed-${String(seed)}-case-${String(index)}.json`,
-  );
-  try {
-    writeText(io, path, formatScenario(scenario));
-    (folder.unshrunk ??= []).push(path);
-    return `saved until the campaign ends: ${displayPath(io, path)}`;
-  } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-    return error.message;
-  }
-}
-
-/** Other files stay, because they may be all that is left of a campaign that was killed. */
-function removeUnshrunk(io: Workspace, { path, unshrunk = [] }: CampaignFolder): void {
-  const directory = resolve(io.cwd, path, UNSHRUNK);
-  if (unshrunk.length === 0 || !existsSync(directory)) return;
-  for (const file of unshrunk) rmSync(file, { force: true });
-  if (readdirSync(directory).length === 0) rmSync(directory, { recursive: true });
 }
 
 function scenarioPath({ path, findings }: CampaignFolder, index: number): string {

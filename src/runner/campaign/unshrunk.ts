@@ -1,0 +1,48 @@
+// Keeps a failing case on disk while it is shrunk, so that a killed campaign does not lose it.
+
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { formatScenario } from '../../builtin/formats.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { CliError } from '../errors.ts';
+import { displayPath, writeText } from '../files.ts';
+import type { Workspace } from '../workspace.ts';
+
+export interface UnshrunkFiles {
+  /** The campaign's directory. */
+  readonly path: string;
+  /** The absolute paths of the failing cases that were saved before shrinking. */
+  unshrunk?: string[];
+}
+
+const UNSHRUNK = 'unshrunk';
+
+/**
+ * Saves a failing case before it is shrunk, and returns a message with its path or the write error.
+ * `closeFolder` removes the file once the campaign's results hold the failure.
+ */
+export function addUnshrunk(io: Workspace, folder: UnshrunkFiles, scenario: Scenario): string {
+  const { seed, case: index } = scenario.provenance ?? {};
+  const path = resolve(
+    io.cwd,
+    folder.path,
+    UNSHRUNK,
+    `seed-${String(seed)}-case-${String(index)}.json`,
+  );
+  try {
+    writeText(io, path, formatScenario(scenario));
+    (folder.unshrunk ??= []).push(path);
+    return `saved until the campaign ends: ${displayPath(io, path)}`;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return error.message;
+  }
+}
+
+/** Other files stay, because they may be all that is left of a campaign that was killed. */
+export function removeUnshrunk(io: Workspace, { path, unshrunk = [] }: UnshrunkFiles): void {
+  const directory = resolve(io.cwd, path, UNSHRUNK);
+  if (unshrunk.length === 0 || !existsSync(directory)) return;
+  for (const file of unshrunk) rmSync(file, { force: true });
+  if (readdirSync(directory).length === 0) rmSync(directory, { recursive: true });
+}
