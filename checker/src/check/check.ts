@@ -98,6 +98,11 @@ export function* checkInSteps<S, I, O>(
   return yield* checkPartitions({ model, operations, timeline, budget });
 }
 
+/** Returns whether a check uses a fast path for the model. */
+export function hasMonitor<S, I, O>(model: Model<S, I, O>): boolean {
+  return monitorOf(model) !== undefined;
+}
+
 /**
  * Runs the model's monitor on all partitions at once. Returns undefined if the monitor does not
  * support this or cannot decide.

@@ -5,8 +5,8 @@
 
 import { nowMs } from '../base/clock.ts';
 import { sameState, stateSize } from '../base/plain-state.ts';
+import { hasMonitor } from '../check/check.ts';
 import type { Model } from '../model.ts';
-import { monitorOf } from '../monitors/attach-monitor.ts';
 import type { StopSignal } from '../result.ts';
 
 /** The meter reads the clock and the signal, and measures a state, once in this many calls. */
@@ -46,7 +46,7 @@ export function newMeter<S, I, O>(
   deadline = Infinity,
 ): Meter<S, I, O> {
   // The states of the built-in models share their structure, so their size is not their cost.
-  const copiesStates = monitorOf(model) === undefined;
+  const copiesStates = !hasMonitor(model);
   let [stepsLeft, calls, weight] = [stepsMax, 0, 1];
   const isExhausted = (): boolean =>
     stepsLeft <= 0 || signal?.aborted === true || (deadline < Infinity && nowMs() >= deadline);

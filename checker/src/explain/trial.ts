@@ -11,10 +11,9 @@
 
 import { nowMs } from '../base/clock.ts';
 import { item } from '../base/ints.ts';
-import { checkOperations } from '../check/check.ts';
+import { checkOperations, hasMonitor } from '../check/check.ts';
 import type { Operation, PendingOperation } from '../history.ts';
 import type { Model } from '../model.ts';
-import { monitorOf } from '../monitors/attach-monitor.ts';
 import type { CheckOptions, Violation } from '../result.ts';
 import {
   isBudgetExhausted,
@@ -83,7 +82,7 @@ export function newTrials<S, I, O>(
   const meter = newMeter(model, stepsMax, options.signal, deadline);
   return {
     // A monitor works only with the model's own `step`.
-    model: monitorOf(model) === undefined ? meter.model : model,
+    model: hasMonitor(model) ? model : meter.model,
     meter,
     options,
     deadline,
