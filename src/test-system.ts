@@ -10,6 +10,8 @@ import { resolveOptions } from './lab/campaign/options.ts';
 import { campaignVerdict, describePartialPass, doubtsOf } from './lab/campaign/verdict.ts';
 import { replayScenario } from './lab/replay/replay.ts';
 import { addFinding, campaignOutput, closeFolder, openFolder } from './runner/campaign/folder.ts';
+import type { UnshrunkFiles } from './runner/campaign/unshrunk.ts';
+import { addUnshrunk } from './runner/campaign/unshrunk.ts';
 import { groupHostErrors } from './runner/campaign/host-errors.ts';
 import { fileNameFor } from './runner/files.ts';
 import type { CampaignResult, Progress } from './lab/campaign/campaign.ts';
@@ -193,10 +195,10 @@ function progressPrinter({ name }: SystemUnderTest, isSlow: boolean): (progress:
 async function saveFailure(
   result: CampaignResult,
   options: TestOptions,
+  { path, unshrunk = [] }: UnshrunkFiles,
 ): Promise<{ scenario: string | null; report: string | null }> {
   const { system, seed, cases, others } = result;
   const io = workspace();
-  const path = options.out ?? `reports/${fileNameFor(system)}-${String(seed)}`;
   const folder = await openFolder(io, {
     path,
     system,
@@ -204,6 +206,7 @@ async function saveFailure(
     systemGiven: MODULE_PLACEHOLDER,
     commits: [],
   });
+  folder.unshrunk = unshrunk;
   for (const finding of result.findings) addFinding(io, folder, finding);
   const campaign = campaignOutput(io, folder, result);
   const { faults, strategies, guarantees, host } = options;
@@ -225,6 +228,7 @@ async function saveFailure(
 async function violationError(
   result: CampaignResult,
   options: TestOptions,
+  destination: UnshrunkFiles,
 ): Promise<ViolationError> {
   const [finding] = result.findings;
   const first = finding ?? {
@@ -239,14 +243,16 @@ async function violationError(
   ];
   if (finding !== undefined) lines.push(...narrateRun(finding.record), '');
   if (first.rate?.runs) lines.push(`Reproduced in ${describeRate(first.rate)}.`);
-  const { scenario, report } = await saveFailure(result, options).catch((error: unknown) => {
-    // A read-only directory must not hide the violation.
-    lines.push(
-      `The files could not be written (${String(error)}). Choose another directory with \`out\`.`,
-    );
-    if (first.scenario !== undefined) lines.push(formatScenario(first.scenario));
-    return { scenario: null, report: null };
-  });
+  const { scenario, report } = await saveFailure(result, options, destination).catch(
+    (error: unknown) => {
+      // A read-only directory must not hide the violation.
+      lines.push(
+        `The files could not be written (${String(error)}). Choose another directory with \`out\`.`,
+      );
+      if (first.scenario !== undefined) lines.push(formatScenario(first.scenario));
+      return { scenario: null, report: null };
+    },
+  );
   if (scenario !== null)
     lines.push(`Replay: await testSystem(system, { replay: ${JSON.stringify(scenario)} })`);
   if (report !== null) lines.push(`Report: ${report}`);
@@ -341,12 +347,20 @@ export async function testSystem(
     },
   );
   const isSlow = hasPlan(request.system, request.host, request.limits.faults);
+  const destination = {
+    path: options.out ?? `reports/${fileNameFor(system.name)}-${String(request.seed)}`,
+  };
   const result = await runCampaign({
     ...request,
     onProgress: progressPrinter(system, isSlow),
+    // The test runner may end the process before shrinking does.
+    onFailure(index, _explanation, _run, scenario) {
+      const saved = scenario ? `; ${addUnshrunk(workspace(), destination, scenario)}` : '';
+      process.stderr.write(`testSystem: ${system.name}: case ${String(index)} failed${saved}\n`);
+    },
   });
   const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
-  if (verdict === 'violation') throw await violationError(result, options);
+  if (verdict === 'violation') throw await violationError(result, options, destination);
   signal?.throwIfAborted();
   warnOfDoubts(`testSystem: ${system.name}`, doubtsOf(result));
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));

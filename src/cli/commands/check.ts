@@ -10,6 +10,7 @@ import type { ExitCode } from '../../runner/exit-codes.ts';
 import type { HistoryTask } from '../history/history-input.ts';
 import { checkInput, readChunks } from '../history/history-input.ts';
 import type { Io } from '../io/io.ts';
+import { printStderr } from '../io/io.ts';
 import { checkForeignHistory, isForeignHistory } from '../history/foreign-history.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 import {
@@ -70,10 +71,19 @@ function readOptionsOf(flags: CheckFlags): ReadOptions {
   };
 }
 
+/** The explanation of a history with this many operations can take seconds. */
+const LONG_HISTORY = 100;
+
 export function checkHistory(io: Io, task: HistoryTask<CheckFlags>): ExitCode {
   const { name, flags } = task;
   const readOptions = readOptionsOf(flags);
-  const checkOptions = checkOptionsFromFlags(flags);
+  const checkOptions = {
+    ...checkOptionsFromFlags(flags),
+    onViolation(operations: number): void {
+      if (operations >= LONG_HISTORY && flags.json !== true)
+        printStderr(io, `${name} is not linearizable; looking for the conflicting operations`);
+    },
+  };
   const text = (): Iterable<string> => readChunks(task);
   const source = openSource(name, text);
   if (isForeignHistory(source)) {

@@ -48,10 +48,16 @@ function invocationIndex(operations: Operations, id: number): number {
   return index;
 }
 
-function checkLinearizability(foreign: HistoryFile, options: FileCheckOptions): CheckedHistory {
+function checkLinearizability(
+  foreign: HistoryFile,
+  options: FileCheckOptions,
+  { onViolation }: HistoryCheckOptions,
+): CheckedHistory {
   const { sources, readOptions, limits } = options;
   const operations: Operations = foreign.operations;
-  const found = explainFile(foreign, checkFile(foreign, options), limits);
+  const checked = checkFile(foreign, options);
+  if (checked.result.verdict === 'violation' && !checked.doubt) onViolation?.(operations.length);
+  const found = explainFile(foreign, checked, limits);
   const { core, doubt, notes } = found;
   const { verdict } = found.result;
   const reread = (overrides: ReadOptions): HistoryFile =>
@@ -125,7 +131,7 @@ export function checkForeignHistory(
     const notes = parsed.notes.map(({ text, count }) => ({ text: withSpecFlag(text), count }));
     const foreign = { ...parsed, notes };
     return isLinearizabilityOnly(checkOptions.guarantees)
-      ? checkLinearizability(foreign, options)
+      ? checkLinearizability(foreign, options, checkOptions)
       : checkGuarantees(name, foreign, options, checkOptions);
   } catch (error) {
     if (error instanceof InitialValueError)

@@ -2,6 +2,7 @@
 
 import type { Evidence, History, HistoryEvidence } from 'linlab/porcupine';
 import {
+  checkOperations,
   describeEvidence,
   evidenceOfEvents,
   evidenceOfOperations,
@@ -71,6 +72,8 @@ export interface HistoryCheckOptions {
   readonly sessionOf: SessionMapping;
   /** Maximum number of states that each check may explore, or null for the default. */
   readonly statesMax: number | null;
+  /** Called before a violation of linearizability is explained. */
+  readonly onViolation?: (operations: number) => void;
 }
 
 const DEFAULT_CHECK_OPTIONS: HistoryCheckOptions = {
@@ -135,7 +138,7 @@ export function invocationsOf(
 function checkAgainstModel(
   spec: SpecName,
   history: History<unknown, unknown>,
-  statesMax: number | null,
+  { statesMax, onViolation }: HistoryCheckOptions,
 ): CheckedHistory {
   // The `kv` model of porcupine-ts supports only single-key operations, so use linlab's model if
   // the history needs more.
@@ -145,8 +148,11 @@ function checkAgainstModel(
   >[0];
   const operations = operationsOf(history);
   const options = { maxStates: statesMax ?? STATES_MAX };
+  const checked = checkOperations(model, operations, options);
+  if (checked.verdict === 'violation') onViolation?.(operations.length);
   const result = explain(model, operations, {
     ...options,
+    result: checked,
     formatTime: (event) => String(history[event]?.time),
   });
   const { verdict, sentences } = result;
@@ -189,7 +195,7 @@ export function checkLinlabText(
   spec: SpecName,
   checkOptions: HistoryCheckOptions,
 ): CheckedHistory {
-  const { guarantees, statesMax } = checkOptions;
+  const { guarantees } = checkOptions;
   const events: History<{ readonly kind: string; readonly to?: unknown }, unknown> = parseHistory(
     text,
     fileName,
@@ -200,7 +206,7 @@ export function checkLinlabText(
     isLinearizabilityOnly(guarantees) &&
     !events.some(({ input }) => input?.kind === 'watch-keys')
   )
-    return checkAgainstModel(spec, events, statesMax);
+    return checkAgainstModel(spec, events, checkOptions);
   const history =
     spec === 'kv' ? (events as KvHistory) : asKvEvents(events as readonly RegisterEvent[]);
   const checked = checkKvHistory(history, spec, checkOptions, {

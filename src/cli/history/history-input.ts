@@ -54,8 +54,11 @@ async function checkInChild(io: Io, task: HistoryTask<unknown>): Promise<ExitCod
     child.ended,
   ]);
   const { exitCode, signalCode } = child.process;
-  if (child.isKilled || signalCode === 'SIGINT' || signalCode === 'SIGTERM')
+  if (child.isKilled || signalCode === 'SIGINT' || signalCode === 'SIGTERM') {
+    // The check may have announced a violation already.
+    io.stderr.write(child.output);
     return EXIT.interrupted;
+  }
   const code = Object.values(EXIT).find((each) => each === exitCode);
   // A crash of Node.js has the exit code of a violation, but prints no verdict.
   if (code !== undefined && (stdout !== '' || code >= EXIT.refused)) {

@@ -245,7 +245,7 @@ async function handleCases(
     generateCase(generator, request.seed, index, (used ?? requested)?.[cases.indexOf(index)]);
   // Examining one failure can take minutes, so the others do not wait for it.
   for (const failingCase of failing) {
-    if (!tally.findings.has(failingCase.signature))
+    if (!isReported(tally.findings.values(), failingCase.signature))
       announceFailure(request, failingCase, regenerate(failingCase.case));
   }
   for (const failingCase of failing) {

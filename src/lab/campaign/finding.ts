@@ -15,6 +15,8 @@ import { reduceFailure } from './reduction.ts';
 export type { Examination, Finding, OtherFailure } from './finding-types.ts';
 
 const EXPENSIVE_SHRINK_SECONDS = 60;
+/** Even the shortest campaign may look for a cause for this long. */
+const CAUSE_SECONDS_MIN = 10;
 
 async function confirmTraceHash(
   confirm: StartedHosts['confirm'],
@@ -47,13 +49,14 @@ export interface ExaminationResult {
 type PendingFailure = Pick<Examination, 'signature' | 'scenario' | 'drawn' | 'judged'>;
 
 async function withExplanation(
-  { system, sim, shrink: isShrunk, signal }: Examination,
+  { system, sim, shrink: isShrunk, signal, secondsMax }: Examination,
   finding: Finding,
 ): Promise<Finding> {
   if (!isShrunk || !canExplain(system, finding.record)) return finding;
+  const msMax = 1000 * Math.max(CAUSE_SECONDS_MIN, secondsMax ?? Infinity);
   return {
     ...finding,
-    record: await withCause({ system, running: sim, record: finding.record, signal }),
+    record: await withCause({ system, running: sim, record: finding.record, signal, msMax }),
   };
 }
 
