@@ -32,8 +32,7 @@ export type PartitionKey = string | number | boolean;
  * `UNKNOWN`, `step` must return the state that the only possible real output would have produced.
  *
  * The search recognizes a state that it has already visited if the state consists of primitives,
- * arrays, plain objects, maps and sets. Define `hash` and `equal` for class instances, or if `step`
- * distinguishes objects that have the same content.
+ * arrays, plain objects, maps and sets. Define `hash` and `equal` for class instances.
  *
  * @example
  * ```ts
@@ -60,8 +59,8 @@ export interface Model<S, I, O> {
    */
   partition?(input: I): PartitionKey;
   /**
-   * Returns whether two states are equal. Must be consistent with `hash`. Default: plain data is
-   * compared by content, including the order of keys, and other objects by identity.
+   * Returns whether two states are equal. Must be consistent with `hash`. Default: the plain data that
+   * `step` has created is compared by content, including the order of keys, and other objects by identity.
    */
   equal?(a: S, b: S): boolean;
   /**

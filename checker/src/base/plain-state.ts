@@ -1,6 +1,7 @@
 /**
- * The default `equal` and `hash` of a model. Arrays, plain objects, maps and sets are compared by
- * content, and other objects by identity. The order of keys counts, unlike in `sameData`, because a
+ * The default `equal` and `hash` of a model. The arrays, plain objects, maps and sets that `step` has
+ * created are compared by content. Other objects, such as constants and arguments, are compared by
+ * identity, because the model may do so too. The order of keys counts, unlike in `sameData`, because a
  * model may depend on it, as an LRU cache does.
  */
 
@@ -11,6 +12,8 @@ const OBJECTS_MAX = 1000;
 
 const identities = new WeakMap<object, number>();
 let identityCount = 0;
+
+const created = new WeakSet<object>();
 
 export const isObject = (value: unknown): value is object =>
   (typeof value === 'object' && value !== null) || typeof value === 'function';
@@ -39,6 +42,28 @@ function partsOf(value: object): readonly unknown[] | undefined {
   }
 }
 
+const contentOf = (value: object): readonly unknown[] | undefined =>
+  created.has(value) ? partsOf(value) : undefined;
+
+/**
+ * Records the objects that a call has created. `twin` is the result of the same call, which shares
+ * only the objects that existed before. A state that holds a created object twice keeps its identity.
+ */
+export function markCreated(state: unknown, twin: unknown): void {
+  const seen = new Set<object>();
+  const isTree = (value: unknown, other: unknown): boolean => {
+    if (!isObject(value)) return true;
+    const others = value !== other && isObject(other) ? partsOf(other) : undefined;
+    if (others !== undefined) created.add(value);
+    const parts = contentOf(value);
+    if (parts === undefined) return true;
+    if (seen.has(value) || seen.size >= OBJECTS_MAX) return false;
+    seen.add(value);
+    return parts.every((part, index) => isTree(part, others?.[index]));
+  };
+  if (!isTree(state, twin)) created.delete(state as object);
+}
+
 function identityOf(value: object): number {
   if (!identities.has(value)) identities.set(value, identityCount++);
   return identities.get(value) ?? 0;
@@ -52,7 +77,7 @@ function sameParts(a: unknown, b: unknown, budget: { objects: number }): boolean
   if (Object.is(a, b)) return true;
   if (!isObject(a) || !isObject(b) || --budget.objects < 0) return false;
   if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
-  const [left, right] = [partsOf(a), partsOf(b)];
+  const [left, right] = [contentOf(a), contentOf(b)];
   if (left === undefined || left.length !== right?.length) return false;
   return left.every((part, index) => sameParts(part, right[index], budget));
 }
@@ -68,7 +93,7 @@ function hashParts(value: unknown, budget: { objects: number }): number {
   let hash = 1;
   if (isObject(value)) {
     if (--budget.objects < 0) return 0;
-    const parts = partsOf(value);
+    const parts = contentOf(value);
     if (parts === undefined) return identityOf(value);
     for (const part of parts) hash = mix(hash + 1, hashParts(part, budget));
   } else {

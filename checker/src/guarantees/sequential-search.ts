@@ -16,7 +16,7 @@ import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model, PartitionKey } from '../model.ts';
 import type { UnknownCause } from '../result.ts';
 import type { StateTable } from '../search/state-table.ts';
-import { newStateTable, stateId } from '../search/state-table.ts';
+import { newStateTable, stateId, successorId } from '../search/state-table.ts';
 import type { Session } from './sessions.ts';
 import { sessionsOf } from './sessions.ts';
 import type { GuaranteeOptions } from './guarantee.ts';
@@ -172,7 +172,7 @@ function nextState<S, I, O>(
   const state = item(table.states, item(states, item(partitionOf, id)));
   const output = operation.return === null ? UNKNOWN : operation.output;
   const next = model.step(state, operation.input, output);
-  return next === ILLEGAL ? -1 : stateId(table, model, next);
+  return next === ILLEGAL ? -1 : successorId(table, model, state, operation.input, output, next);
 }
 
 function apply<S, I, O>(search: Search<S, I, O>, id: number, state: number): void {

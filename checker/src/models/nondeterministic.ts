@@ -6,7 +6,7 @@
  * (1959).
  */
 
-import { hashState, isObject, sameState } from '../base/plain-state.ts';
+import { hashState, isObject, sameState, markCreated } from '../base/plain-state.ts';
 import { ILLEGAL } from '../model.ts';
 import type { Model, PartitionKey, UNKNOWN } from '../model.ts';
 
@@ -64,13 +64,20 @@ export function nondeterministic<S, I, O>(
   const hash = spec.hash ?? (spec.equal === undefined ? defaultHash : undefined);
   const distinct = (states: readonly S[]): readonly S[] =>
     hash === undefined ? deduplicate(states, isEqual) : deduplicateByHash(states, isEqual, hash);
+  const statesOf = (call: () => readonly S[]): readonly S[] => {
+    const states = [...call()];
+    if (spec.equal === undefined && states.some(isObject))
+      [...call()].forEach((twin, index) => markCreated(states[index], twin));
+    return states;
+  };
   return {
     name: spec.name,
-    init: () => distinct(spec.init()),
+    init: () => distinct(statesOf(() => spec.init())),
     step(states, input, output) {
       const next: S[] = [];
       for (const state of states)
-        for (const successor of spec.step(state, input, output)) next.push(successor);
+        for (const successor of statesOf(() => spec.step(state, input, output)))
+          next.push(successor);
       return next.length === 0 ? ILLEGAL : distinct(next);
     },
     equal: (a, b) =>

@@ -12,7 +12,7 @@ import type { Operation } from '../history.ts';
 import { at, item } from '../base/ints.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import { READ_ONLY } from '../timeline.ts';
-import { stateId } from './state-table.ts';
+import { successorId } from './state-table.ts';
 
 export const RETURNS = 0;
 export const STATE = 1;
@@ -114,5 +114,7 @@ function computeTransition<S, I, O>(
   const before = item(search.states.states, state);
   const next = search.model.step(before, operation.input, outputOf(operation));
   if (next === ILLEGAL) return -1;
-  return hasFlag(search, localId, READ_ONLY) ? state : stateId(search.states, search.model, next);
+  return hasFlag(search, localId, READ_ONLY)
+    ? state
+    : successorId(search.states, search.model, before, operation.input, outputOf(operation), next);
 }

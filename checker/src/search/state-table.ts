@@ -5,8 +5,8 @@
  */
 
 import { item } from '../base/ints.ts';
-import { hashState, isObject, sameState } from '../base/plain-state.ts';
-import type { Model } from '../model.ts';
+import { hashState, isObject, sameState, markCreated } from '../base/plain-state.ts';
+import type { Model, UNKNOWN } from '../model.ts';
 
 export interface StateTable<S> {
   readonly states: S[];
@@ -55,6 +55,20 @@ export function stateId<S, I, O>(table: StateTable<S>, model: Model<S, I, O>, st
       ? idByHash(table, model, state, hashState(state))
       : addByValue(table, state))
   );
+}
+
+/** Like `stateId`, for the state that `model.step(before, input, output)` has returned. */
+export function successorId<S, I, O>(
+  table: StateTable<S>,
+  model: Model<S, I, O>,
+  before: S,
+  input: I,
+  output: O | typeof UNKNOWN,
+  state: S,
+): number {
+  if (model.equal === undefined && isObject(state) && state !== before && comparesContent(table))
+    markCreated(state, model.step(before, input, output));
+  return stateId(table, model, state);
 }
 
 function comparesContent<S>({ states, identityMax }: StateTable<S>): boolean {

@@ -1,7 +1,7 @@
 // Tests models that have objects as states, but neither `hash` nor `equal`.
 
 import { expect, it } from 'vitest';
-import { hashState, sameState } from '../../src/base/plain-state.ts';
+import { hashState, markCreated, sameState } from '../../src/base/plain-state.ts';
 import type { Model } from '../../src/index.ts';
 import { checkOperations, ILLEGAL, nondeterministic } from '../../src/index.ts';
 
@@ -49,6 +49,28 @@ it('a nondeterministic model drops states with the same content', () => {
   expect(model.init()).toEqual([[1], [2]]);
 });
 
+it('the search separates constants that have the same content', () => {
+  const tokens = Array.from({ length: 6 }, () => ({}));
+  const stack: Model<object[], number, string> = {
+    name: 'tokens',
+    init: () => [],
+    step(state, input, output) {
+      if (input > 0) return [...state, tokens[input] as object];
+      return state.map((token) => tokens.indexOf(token)).join('') === output ? state : ILLEGAL;
+    },
+  };
+  for (const order of ['54321', '12345', '31524'])
+    expect(checkOperations(stack, writesThenRead(5, order)).verdict).toBe('linearizable');
+});
+
+const marking =
+  (step: (value: number) => unknown) =>
+  (value = 0) => {
+    const state = step(value);
+    markCreated(state, step(value));
+    return state;
+  };
+
 const SYMBOL = Symbol('key');
 
 it.each<[string, (value: number) => unknown]>([
@@ -56,7 +78,8 @@ it.each<[string, (value: number) => unknown]>([
   ['maps', (value) => new Map([['key', { value }]])],
   ['sets', (value) => new Set([BigInt(value)])],
   ['symbol keys', (value) => ({ [SYMBOL]: value })],
-])('states with %s are compared by content', (_, create) => {
+])('states with %s are compared by content', (_, step) => {
+  const create = marking(step);
   expect([1, 2].map((value) => sameState(create(1), create(value)))).toEqual([true, false]);
   expect([1, 2].map((value) => hashState(create(1)) === hashState(create(value)))).toEqual([
     true,
@@ -65,6 +88,7 @@ it.each<[string, (value: number) => unknown]>([
 });
 
 it.each<[string, () => unknown]>([
+  ['one object in two places', () => Array<object>(2).fill({})],
   ['class instances', () => [new Date(0)]],
   ['properties of arrays', () => Object.assign([], { extra: 1 })],
   [
@@ -75,7 +99,8 @@ it.each<[string, () => unknown]>([
       return cycle;
     },
   ],
-])('states with %s are compared by identity', (_, create) => {
+])('states with %s are compared by identity', (_, step) => {
+  const create = marking(step);
   expect(sameState(create(), create())).toBe(false);
   expect(hashState(create())).not.toBe(hashState(create()));
 });
