@@ -4,7 +4,7 @@
  */
 
 import { nowMs } from '../base/clock.ts';
-import { sameState, stateSize } from '../base/plain-state.ts';
+import { isObject, sameState, stateSize } from '../base/plain-state.ts';
 import { hasMonitor } from '../check/check.ts';
 import type { Model } from '../model.ts';
 import type { StopSignal } from '../result.ts';
@@ -59,12 +59,17 @@ export function newMeter<S, I, O>(
   const members = Object.fromEntries(UNMETERED.map((name) => [name, model[name]?.bind(model)]));
   // A weak `hash` causes many comparisons, even without a custom `equal`.
   const equal = model.equal?.bind(model) ?? (model.hash && sameState);
+  let [lastState, lastInput]: unknown[] = [];
   return {
     model: {
       ...(members as Pick<Model<S, I, O>, (typeof UNMETERED)[number]>),
       name: model.name,
       step(state, input, output) {
-        charge(state, 1);
+        // The search repeats a step to see which objects it creates. That gets no separate charge.
+        const isRepeated = isObject(state) && !equal && state === lastState && input === lastInput;
+        if (!isRepeated) charge(state, 1);
+        lastState = isRepeated ? undefined : state;
+        lastInput = input;
         return model.step(state, input, output);
       },
       ...(equal && {

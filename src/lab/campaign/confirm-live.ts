@@ -95,7 +95,11 @@ export async function confirmLive(
       // Real processes may word an error differently.
       if (mayBeSameFailure(judgement.signature && withoutOrigin(judgement.signature), wanted))
         return { live: true };
-      if (wanted === 'liveness' && outcome.mayBeDamaged) return { live: true };
+      if (
+        wanted === 'liveness' &&
+        (outcome.mayBeDamaged || (outcome.hasExited && judgement.anomaly === 'crash'))
+      )
+        return { live: true };
       // A real process that throws in its first start may get no verdict.
       if (wanted === 'crash' && outcome.undecided !== undefined && outcome.hasExited)
         return { live: true };

@@ -3,7 +3,7 @@
 // failure rate in place of an expected trace.
 
 import type { RunCheckResult } from '../run/check-run.ts';
-import { checkRun, checkVerdict, isUnexplained, mayBeSameFailure } from '../run/check-run.ts';
+import { checkVerdict, isUnexplained, mayBeSameFailure } from '../run/check-run.ts';
 import type { RepeatRequest, Repetition } from '../run/determinism.ts';
 import { repeatScenario } from '../run/determinism.ts';
 import { sessionMapping } from '../run/guarantees.ts';
@@ -19,6 +19,8 @@ import { loadShrinkOptions } from '../shrink/system-options.ts';
 import type { CheckedRun } from './batch.ts';
 import type { Examination, Finding, Repeats } from './finding-types.ts';
 import { withoutOrigin } from '../run/signature.ts';
+import type { RunningSystem } from '../run/system.ts';
+import { checkInterruptibly } from '../run/interruptible-check.ts';
 
 export interface Failure extends Examination {
   /** Whether runs are known to differ. */
@@ -92,7 +94,7 @@ function withConflict(
 ): CheckedRun {
   if (!isUnexplained(run.judgement) || model === undefined) return run;
   const outcome = { ...run.outcome, model };
-  const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+  const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario), statesMax);
   return judgement.signature === run.judgement.signature ? { outcome, judgement } : run;
 }
 
@@ -213,6 +215,19 @@ function findingOf(
 
 const unshrunk = ({ scenario }: Failure, runs = 0): Shrunk => ({ scenario, runs, finished: false });
 
+/** A node that cannot restart or never answers has one of these signatures. The reported run has the full wait. */
+const mayBeImpatient = ({ host, signature, judged }: Failure): boolean =>
+  host === 'live' &&
+  ['liveness', 'crash'].includes(withoutOrigin(signature)) &&
+  (judged === null ||
+    judged.outcome.activity?.exits !== undefined ||
+    judged.outcome.mayBeDamaged === true);
+
+const impatient = (running: RunningSystem): RunningSystem => ({
+  stop: () => running.stop(),
+  execute: (scenario, options) => running.execute(scenario, { ...options, isImpatient: true }),
+});
+
 /** Shrinks the first of the scenarios that reproduces the failure. Returns null if none does. */
 async function shrinkByRepeatedRuns(
   failure: Failure,
@@ -221,13 +236,7 @@ async function shrinkByRepeatedRuns(
 ): Promise<FlakyShrinkResult | null> {
   const { system, host, running, signature, guarantees, statesMax, judged, signal } = failure;
   const shrinking = await system.shrinking?.();
-  // A node that cannot restart or never answers has one of these signatures. The traced run has the full wait.
-  const isImpatient =
-    host === 'live' &&
-    ['liveness', 'crash'].includes(withoutOrigin(signature)) &&
-    (judged === null ||
-      judged.outcome.activity?.exits !== undefined ||
-      judged.outcome.mayBeDamaged === true);
+  const isImpatient = mayBeImpatient(failure);
   const startedAt = performance.now();
   for (const [nth, scenario] of scenarios.entries()) {
     const shrunk = await shrinkFlaky({
@@ -237,7 +246,7 @@ async function shrinkByRepeatedRuns(
       // The recorded times of a patient run would make every candidate as slow.
       ...(judged && !isImpatient && { failed: judged }),
       execute: (candidate, options) =>
-        running.execute(candidate, isImpatient ? { ...options, isImpatient } : options),
+        (isImpatient ? impatient(running) : running).execute(candidate, options),
       isRealTime: capabilitiesOf(system, host).followsOrder === true,
       runsMax: runsMax - nth * times,
       msMax: Math.min(msMax, shrinkMsMax(failure), failure.deadlineMs - startedAt),
@@ -285,12 +294,13 @@ async function reduceFlaky(
     return findingOf(failure, shrunk, traced.failed, isReplayable, { ...details, shrinkMs, rate });
   }
   const times = canShrink ? repeats.times : REPEAT_RUNS;
+  const isImpatient = judged !== null && mayBeImpatient(failure);
   const { failed, rate } = await repeat(
-    failure,
+    isImpatient ? { ...failure, running: impatient(failure.running) } : failure,
     scenario,
     (_, runs, ms) => runs >= times || signal.aborted || ms > RATE_MS,
   );
-  const run = failed ?? judged;
+  const run = isImpatient ? judged : (failed ?? judged);
   const original = unshrunk(failure, shrunk?.runs);
   return run && findingOf(failure, original, run, false, { ...details, shrinkMs, rate });
 }

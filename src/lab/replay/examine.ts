@@ -5,12 +5,12 @@ import type { OtherFailure } from '../campaign/finding-types.ts';
 import type { Examination, ExaminationResult } from '../campaign/finding.ts';
 import { examineFailure } from '../campaign/finding.ts';
 import { startHosts } from '../campaign/hosts.ts';
-import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import { failureRate } from '../run/rate.ts';
 import { withExpectation } from '../run/record.ts';
 import type { RunningSystem } from '../run/system.ts';
 import { buildCheckedRecord } from './execute.ts';
+import { checkInterruptibly } from '../run/interruptible-check.ts';
 
 interface SavedFailure extends Pick<
   Examination,
@@ -28,7 +28,7 @@ async function findFailingRun(
   for (let runs = 1; runs <= Math.min(repeats.times, repeats.runsMax); runs++) {
     if (signal.aborted || performance.now() > deadlineMs) break;
     const outcome = await running.execute(scenario);
-    const judgement = checkRun(outcome, guarantees, sessionMapping(scenario));
+    const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario));
     if (judgement.signature !== null) return [{ outcome, judgement }, judgement.signature, runs];
   }
   return null;

@@ -3,7 +3,6 @@
 
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import { checkRun } from '../run/check-run.ts';
 import type { RunRecord } from '../run/record.ts';
 import { recordOf } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
@@ -12,6 +11,7 @@ import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Expectation, Scenario } from '../scenario/scenario.ts';
 import { guaranteesField } from '../run/system.ts';
 import { isSameSignature } from '../run/signature.ts';
+import { checkInterruptibly } from '../run/interruptible-check.ts';
 
 /** Starts the system, calls `work`, and stops the system even if `work` throws. */
 export async function withSystem<T>(
@@ -58,7 +58,7 @@ export function buildCheckedRecord(
   guarantees: readonly Guarantee[] = guaranteesFor(scenario, system),
   statesMax: number | null = null,
 ): RunRecord {
-  const judgement = checkRun(outcome, guarantees, sessionMapping(scenario), statesMax);
+  const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario), statesMax);
   return recordOf(system, host, scenario, { outcome, judgement });
 }
 

@@ -9,7 +9,8 @@ export interface CrashOrigin {
   readonly site?: string;
 }
 
-const WORDS_MAX = 8;
+/** Later words are more often data. In other languages, the site may be a logger that all errors share. */
+const WORDS_MAX = { javascript: 3, other: 8 } as const;
 const QUOTED = /(?<!\p{L})(?:"[^"]*"|['`][^'`]*['`])/gu;
 const WITH_ORIGIN = /^(crash|node-crash|liveness): /;
 
@@ -31,8 +32,9 @@ export function signatureOf(
   // A parser describes its input in many ways.
   const text = origin.error.replace(/(?<=^SyntaxError).*/, '').replace(QUOTED, '');
   const words = wordsOf(text).filter((word) => /^\p{L}[\p{L}_.-]+$/u.test(word) && !data.has(word));
+  const count = WORDS_MAX[/\.[cm]?[jt]sx?:/.test(origin.site ?? '') ? 'javascript' : 'other'];
   const site = origin.site === undefined ? '' : ` @ ${origin.site}`;
-  return `${anomaly}: ${words.slice(0, WORDS_MAX).join(' ') || 'error'}${site}`;
+  return `${anomaly}: ${words.slice(0, count).join(' ') || 'error'}${site}`;
 }
 
 export const withoutOrigin = (signature: string): string =>

@@ -5,7 +5,6 @@ import { withoutFault } from '../cause/compare.ts';
 import type { RecordedRun } from '../cause/trail.ts';
 import { Trail, valuesOf } from '../cause/trail.ts';
 import { stopPointOf } from '../faults/fault.ts';
-import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RecordedStep } from '../run/recording.ts';
 import { HostError } from '../run/system.ts';
@@ -13,6 +12,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { countParts, partsOf, sizeOf, withParts } from './parts.ts';
 import type { ShrinkState } from './state.ts';
 import { isBudgetExhausted, tryCandidate } from './state.ts';
+import { checkInterruptibly } from '../run/interruptible-check.ts';
 
 /** The number of steps before a fault that are tried as its anchor. */
 const ANCHORS_MAX = 3;
@@ -25,7 +25,7 @@ async function record(state: ShrinkState, scenario: Scenario): Promise<RecordedR
   state.runs++;
   try {
     const outcome = await state.execute(scenario, { recording: true });
-    const judgement = checkRun(
+    const judgement = checkInterruptibly(
       outcome,
       state.guarantees,
       sessionMapping(scenario),

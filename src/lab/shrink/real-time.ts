@@ -2,7 +2,6 @@
 // because rounding makes the failure less frequent.
 
 import { sessionMapping } from '../run/guarantees.ts';
-import { checkRun } from '../run/check-run.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { simplifyCrashes, removePipelining } from './cluster.ts';
 import { reduceToConflict } from './conflict.ts';
@@ -12,6 +11,7 @@ import { dropFaultKinds, removeParts } from './passes.ts';
 import type { FailedRun, ShrinkState } from './state.ts';
 import { isBudgetExhausted, runOnce } from './state.ts';
 import { RUNS_TO_ACCEPT_MIN } from './sequential-test.ts';
+import { checkInterruptibly } from '../run/interruptible-check.ts';
 
 /**
  * Removes clients without operations. No run is needed to confirm this, because only the node that
@@ -36,7 +36,12 @@ export const REAL_TIME_PASSES = [dropFaultKinds, removeParts, removePipelining, 
 function preferOwnClients(state: ShrinkState, failedRun: FailedRun): FailedRun {
   const { execute, guarantees, current } = state;
   const outcome = withoutProbes(failedRun.outcome);
-  const judgement = checkRun(outcome, guarantees, sessionMapping(current), state.statesMax);
+  const judgement = checkInterruptibly(
+    outcome,
+    guarantees,
+    sessionMapping(current),
+    state.statesMax,
+  );
   if (!state.matchesTarget(judgement.signature)) return failedRun;
   state.execute = async (scenario, options) => withoutProbes(await execute(scenario, options));
   return { outcome, judgement };

@@ -4,7 +4,6 @@
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
-import { checkRun } from '../run/check-run.ts';
 import type { Operations } from '../run/operations.ts';
 import { HostError } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
@@ -13,6 +12,7 @@ import { reduceToConflict } from './conflict.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import { DEFAULT_SHRINK_HOOKS } from './hooks.ts';
 import { weightOf } from './parts.ts';
+import { checkInterruptibly } from '../run/interruptible-check.ts';
 
 /** Runs a scenario once and returns its outcome. */
 export type Execute = (scenario: Scenario, options?: RunOptions) => Promise<RunOutcome>;
@@ -138,7 +138,7 @@ async function runForSignature(
       ...(guesses && { isImpatient: true }),
     });
     const isGuess = guesses !== null && outcome.mayCatchUp === true;
-    const judgement = checkRun(
+    const judgement = checkInterruptibly(
       outcome,
       state.guarantees,
       sessionMapping(scenario),

@@ -11,8 +11,12 @@ import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
 import type { Supervisor } from './supervisor.ts';
 import { ENDLESS_LOOP } from './supervisor.ts';
 import { originOfOutput, originOfStack } from '../shared/crash-origin.ts';
+import type { NodeRole } from './roles.ts';
 
 const FRAMES_MAX = 6;
+
+const UNCAUGHT_NOTE =
+  '. `exitsOnPurpose` permits no uncaught exception. To give up, catch the error and call `process.exit`';
 
 export interface ServerOutcome extends RunOutcome {
   /** A node that its supervisor has given up on, by its index in the scenario. */
@@ -52,15 +56,17 @@ export function crashFailure(
   };
 }
 
-/** `names` and `supervisors` are in the order of the scenario. */
+/** `nodes` and `supervisors` are in the order of the scenario. */
 export function exitFailures(
-  names: readonly string[],
+  nodes: readonly NodeRole[],
   supervisors: readonly Supervisor[],
 ): Pick<ServerOutcome, 'failures' | 'deadNode'> {
   const failures = supervisors
     .flatMap(({ crash, death }, index): RunFailure[] => {
       if (!crash?.stack) return [];
-      const failure = crashFailure(names[index] ?? '', crash.stack, crash.atMs);
+      const { name = '', exitsOnPurpose } = nodes[index] ?? {};
+      const thrown = crashFailure(name, crash.stack, crash.atMs);
+      const failure = { ...thrown, detail: thrown.detail + (exitsOnPurpose ? UNCAUGHT_NOTE : '') };
       return [death === null ? { ...failure, isRestarted: true } : failure];
     })
     .sort((left, right) => left.atMs - right.atMs)
@@ -70,7 +76,7 @@ export function exitFailures(
   if (death === null) return { failures };
   const { atMs, stack, reason, error } = death;
   const quote = error === '' ? 'It printed nothing' : `Its error is "${error}"`;
-  const detail = `${String(names[replica])} cannot restart: ${reason}. ${quote}`;
+  const detail = `${String(nodes[replica]?.name)} cannot restart: ${reason}. ${quote}`;
   const origin = originOfOutput(error);
   const failure: RunFailure =
     stack === null

@@ -298,7 +298,7 @@ export interface ProcessDefinition<
   /**
    * States that these nodes exit on purpose and rely on a supervisor. `true` permits every exit that a
    * fault may explain. A list, such as `['disk-full']`, permits exits at any time after those faults.
-   * Default: `false`.
+   * Aborts and uncaught exceptions remain findings. Default: `false`.
    */
   readonly exitsOnPurpose?: boolean | readonly (ProcessFault | 'custom')[];
   /** The name of those nodes in reports, which append each node's ID. Default: `n`. */

@@ -54,8 +54,8 @@ export function describeRun(
   { effects, periods }: FaultInjector,
   clock: RunClock,
 ): ServerOutcome {
-  const names = cluster.nodes.map((_, index) => cluster.nodeAt(index).name);
-  const exits = exitFailures(names, effects.supervisors);
+  const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
+  const exits = exitFailures(nodes, effects.supervisors);
   const dead = effects.supervisors.flatMap(({ death }, index) =>
     death ? cluster.nodeAt(index) : [],
   );

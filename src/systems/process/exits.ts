@@ -47,8 +47,11 @@ interface Exit extends Ending {
   readonly isDeclared: boolean;
 }
 
-function describe({ node, reason, stack, output }: Exit): string {
-  const error = stack === null ? quoteError(output()) : originOfStack(stack).error;
+function describe({ node, reason, signal, stack, output }: Exit): string {
+  // A program may explain its exit or abort in any words, but it does not foresee a segmentation fault.
+  const isForeseen = signal === null || signal === 'SIGABRT';
+  const printed = isForeseen ? quoteError(output()) : (originOfOutput(output())?.error ?? '');
+  const error = stack === null ? printed : originOfStack(stack).error;
   return `${node.name} exited ${reason}${error && `: "${error}"`}`;
 }
 
@@ -64,13 +67,13 @@ function isCrash({ signal, stack, diskError, isInStart, isRequested }: Exit): bo
 }
 
 const describeCause = ({ causes, diskError }: Exit): string =>
-  `The fault ${String(diskError ?? causes.at(-1))} may explain that`;
+  `An earlier ${String(diskError ?? causes.at(-1))} fault may explain that`;
 
 function failureOf(exit: Exit, atMs: number): RunFailure {
   const { causes, signal, stack, output } = exit;
   const meaning =
     causes.length === 0
-      ? 'No fault can explain that'
+      ? 'No fault can explain that, because none has occurred since this process started'
       : `${describeCause(exit)}. ${declarationFor(exit)}`;
   const origin = stack === null ? originOfOutput(output()) : originOfStack(stack);
   const summary =

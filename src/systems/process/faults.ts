@@ -129,6 +129,7 @@ export class FaultInjector {
       readyWithinMs: definition.readyWithinMs ?? READY_WITHIN_MS,
       nowMs,
       hasActiveFaults: () => this.#activeCount > 0,
+      hasFailed: () => cluster.exits.judge(() => 0).failures.length > 0,
       hasFaultBegun: () => cluster.exits.hasFaultBegun,
     });
     cluster.onExit = (index) =>

@@ -99,7 +99,7 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
       }),
   ],
   faults: [
-    `a list of faults from ${PROCESS_FAULTS.join(', ')}`,
+    `a list of faults from ${PROCESS_FAULTS.join(', ')} (\`customFaults\` need no entry)`,
     (value) => Array.isArray(value) && value.every(isOneOf(PROCESS_FAULTS)),
   ],
 };

@@ -178,7 +178,11 @@ async function checkUntilStable(
     if (faults.effects.isRecovering) await faults.effects.untilRecovered();
     const failed = faults.firstError === null ? await check() : null;
     const unread =
-      faults.firstError === null && (failed ?? settling?.failedRead ?? rules?.failedWrite);
+      faults.firstError === null &&
+      (failed ??
+        settling?.failedRead ??
+        rules?.failedWrite ??
+        (answers && (await answers.findHungWrite())));
     const mustAnswer = unread && answers && !cluster.nodeAt(unread.node).isDamaged;
     if (mustAnswer && (await answers.recovers(unread, isImpatient))) continue;
     if (!faults.effects.isRecovering) return failed;

@@ -29,6 +29,8 @@ export interface SupervisorSettings {
   readonly nowMs: () => number;
   readonly hasActiveFaults: () => boolean;
   readonly hasFaultBegun: () => boolean;
+  /** Whether an exit has already made the run a failure. */
+  readonly hasFailed: () => boolean;
 }
 
 export interface Exit {
@@ -62,7 +64,9 @@ export class Supervisor {
 
   /** An exit before the first fault, or by SIGKILL, is left alone, so that the run reports it. */
   restartsRunning(): boolean {
-    const { isEnabled, hasFaultBegun } = this.#settings;
+    const { isEnabled, isSimulated, hasFaultBegun, hasFailed } = this.#settings;
+    // One restart can reveal lost data. More of them would only delay the verdict.
+    if (!isSimulated && this.exits.length > 0 && hasFailed()) return false;
     const { crashStack, exitReason } = this.#program;
     if (!isEnabled || crashStack?.startsWith(ENDLESS_LOOP)) return false;
     const isExplained = hasFaultBegun() && this.#program.ending?.isExternal !== true;

@@ -15,7 +15,7 @@ import type { ServerOutcome } from './dead-nodes.ts';
 import { RestartControl } from './dead-nodes.ts';
 import { copyNodeFiles } from './node-files.ts';
 import { BYPASS_GAP, ClusterStarter } from './starter.ts';
-import { checkRun } from '../../lab/run/check-run.ts';
+import { checkVerdict } from '../../lab/run/check-run.ts';
 import { sessionMapping } from '../../lab/run/guarantees.ts';
 import { isSilent } from './fault-effects.ts';
 import { isInFirstStart, FirstStart } from './first-start.ts';
@@ -165,7 +165,7 @@ class RunningProcesses implements RunningSystem {
   #hasFailed(scenario: Scenario, outcome: RunOutcome): boolean {
     const { guarantees = this.#definition.guarantees } = scenario;
     return ['violation', 'unknown'].includes(
-      checkRun(outcome, guarantees, sessionMapping(scenario)).verdict,
+      checkVerdict(outcome, guarantees, sessionMapping(scenario)).verdict,
     );
   }
 

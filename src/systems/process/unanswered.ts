@@ -1,6 +1,7 @@
 // Decides whether the servers of a strict test have stopped answering for good. A failed final read alone
 // proves nothing: the adapter may reject a valid response, or the servers may still be recovering.
 
+import { pairEvents } from 'linlab/porcupine';
 import { formatDuration } from '../../base/numbers.ts';
 import type { Fault } from '../../lab/faults/fault.ts';
 import type { Operations } from '../../lab/run/operations.ts';
@@ -9,8 +10,14 @@ import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
 import type { ClientOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { SettlingHost } from '../eventual/final-wait.ts';
-import type { ProbeFailure } from '../shared/probes.ts';
-import { finalReadsFor, operationsIn, runProbes, hasTimedOut } from '../shared/probes.ts';
+import type { ProbeFailure, Probe } from '../shared/probes.ts';
+import {
+  finalReadsFor,
+  operationsIn,
+  runProbes,
+  hasTimedOut,
+  progressWritesFor,
+} from '../shared/probes.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { FinalWait } from '../eventual/final-wait.ts';
@@ -28,14 +35,28 @@ export class AnswerWait {
   outcome: Pick<ServerOutcome, 'unanswered' | 'mayCatchUp' | 'mayBeDamaged'> = {};
   readonly #host: SettlingHost;
   readonly #leastMs: number;
+  readonly #writes: readonly Probe[];
   #recoveries = 0;
 
   constructor(
-    { readyWithinMs = 0, failoverMs = 0, settleMs = 0 }: ProcessDefinition,
+    { readyWithinMs = 0, failoverMs = 0, settleMs = 0, operations }: ProcessDefinition,
     host: SettlingHost,
   ) {
     this.#host = host;
+    // Other writes may block or be invalid in some states.
+    this.#writes = progressWritesFor({ ...operations, kinds: operations.overwritingKinds ?? [] });
     this.#leastMs = Math.max(ANSWER_WAIT_MS, 2 * readyWithinMs, 10 * failoverMs, settleMs);
+  }
+
+  /** Sends a write if the latest one has timed out, and returns its failure if it times out too. */
+  async findHungWrite(): Promise<ProbeFailure | null> {
+    const [{ driver }, [retry]] = [this.#host, this.#writes];
+    const kind = retry?.().kind;
+    const latest = pairEvents(driver.history).findLast(({ input }) => input.kind === kind);
+    const { note = '' } = driver.history[latest?.completeIndex ?? -1] ?? {};
+    if (retry === undefined || latest?.outcome !== 'info' || !hasTimedOut({ note })) return null;
+    const failed = await runProbes(driver, [retry], { nodes: 1, shouldRetry: () => false });
+    return failed !== null && hasTimedOut(failed) ? { ...failed, retry } : null;
   }
 
   /** Repeats a failed probe. Resolves to true if it succeeds, so that the final checks must start again. */
@@ -48,6 +69,8 @@ export class AnswerWait {
     this.outcome = { mayBeDamaged: true };
     for (let failed: ProbeFailure | null = first, waitedMs = 0; failed !== null;) {
       if (findObstacle() !== null) return false;
+      // A server may reject a write for a good reason.
+      if (first.retry !== undefined && !hasTimedOut(failed)) break;
       if (isImpatient || waitedMs >= this.#leastMs) this.#giveUp(failed, waitedMs);
       if (isImpatient || waitedMs >= limitMs) return false;
       const elapsedMs = nowMs() - startMs;

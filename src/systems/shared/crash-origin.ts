@@ -7,13 +7,20 @@ const QUOTE_MAX = 300;
 
 /** The runtimes of Go, Rust, C and C++ print these lines just before they end a program. */
 const LAST_WORDS =
-  /^(?:panic: |fatal error: |terminate called )|panicked at |Assertion .*failed|Check failed: /;
+  /^(?:panic: |fatal error: |terminate called )|panicked at |Assertion .*failed|Check failed: |(?:crashed by|got) signal/;
 const FATAL = /\b(?:fatal|panic)\b/i;
 const EXCEPTION = /^[\w.$]*(?:Error|Exception)\b/;
 
 const SITE = /([\w.-]+\.(?:[cm]?[jt]sx?|go|rs|[ch](?:c|pp)?|java|kt|scala|rb|zig)):(\d+)/;
 const PYTHON_SITE = /([\w.-]+\.py)", line (\d+)/;
 const RUNTIME_FRAME = /\bnode:|\/src\/runtime\/\w+\.go/;
+
+/** The site of an assertion is the caller of such a function. */
+const HELPER_FRAME =
+  /^\s+at (?:new |\S*\.)?(?:(?:assert|invariant|throw|fatal|panic)\w*|check|ensure|must|fail|die|unreachable) /i;
+
+/** An error before this many lines has probably not ended the program. */
+const RECENT_LINES = 10;
 
 const linesOf = (text: string): string[] =>
   stripVTControlCharacters(text)
@@ -29,7 +36,10 @@ function siteIn(lines: readonly string[], pattern = SITE): Pick<CrashOrigin, 'si
 
 export function originOfStack(stack: string): CrashOrigin {
   const [error = '', ...rest] = linesOf(stack);
-  return { error, ...siteIn(rest.filter((line) => /^\s+at /.test(line))) };
+  return {
+    error,
+    ...siteIn(rest.filter((line) => /^\s+at /.test(line) && !HELPER_FRAME.test(line))),
+  };
 }
 
 /** Returns undefined unless the output names a fatal error. */
@@ -56,7 +66,7 @@ export function quoteError(output: string): string {
   const lines = linesOf(output).filter((line) => /^\S/.test(line));
   return (
     originOfOutput(output)?.error ??
-    lines.findLast((line) => /rror|xception|ERROR/.test(line)) ??
+    lines.slice(-RECENT_LINES).findLast((line) => /rror|xception|ERROR/.test(line)) ??
     lines.at(-1) ??
     ''
   );

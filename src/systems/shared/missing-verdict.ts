@@ -39,6 +39,22 @@ const isAssertion = (node: AnyNode): boolean =>
 
 const hasAssertion = (node: AnyNode): boolean => [...descendantsOf(node, true)].some(isAssertion);
 
+/** Recognizes a statement such as `rows.every(isPaid);`, or a `forEach` whose callback returns false. */
+function discardsVerdict(node: AnyNode): boolean {
+  if (node.type !== 'ExpressionStatement' || hasAssertion(node)) return false;
+  const { expression } = node;
+  if (expression.type === 'BinaryExpression') return true;
+  const isFalse = (inner: AnyNode): boolean =>
+    inner.type === 'ReturnStatement' &&
+    inner.argument?.type === 'Literal' &&
+    inner.argument.value === false;
+  const path = pathOf(expression);
+  return (
+    /\.(?:every|some|includes|has)$/.test(path) ||
+    (path.endsWith('.forEach') && [...descendantsOf(node, true)].some(isFalse))
+  );
+}
+
 /** Returns undefined if the source is not available, as for a bound function. */
 function parseFunction(check: Check): AnyNode | undefined {
   const options = {
@@ -61,6 +77,7 @@ function parseFunction(check: Check): AnyNode | undefined {
 function reliesOnAssertions(check: Check): boolean {
   const root = parseFunction(check);
   if (root === undefined || !hasAssertion(root)) return false;
+  if ([...descendantsOf(root, true)].some(discardsVerdict)) return false;
   return [...descendantsOf(root, false)].every(
     (node) =>
       node.type !== 'ReturnStatement' ||

@@ -69,7 +69,7 @@ export interface ProbeFailure {
 }
 
 export const hasTimedOut = ({ note }: Pick<ProbeFailure, 'note'>): boolean =>
-  note.startsWith('TimeoutError');
+  note.includes('TimeoutError');
 
 /** Sends probes from new clients. Resolves to the first one that failed every attempt, or to null. */
 export async function runProbes(

@@ -11,7 +11,7 @@ import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import type { Failure } from '../../../src/lab/campaign/reduction.ts';
 import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
 import { executeOnce } from '../../../src/lab/replay/execute.ts';
-import { checkRun, checkVerdict } from '../../../src/lab/run/check-run.ts';
+import { checkRun, checkVerdict, isUnexplained } from '../../../src/lab/run/check-run.ts';
 import type { AnyModel } from '../../../src/lab/run/operations.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
@@ -19,6 +19,8 @@ import { performCampaign } from '../../../src/runner/campaign/campaign.ts';
 import { scenario } from '../../systems/process/store.ts';
 import { readAfter, scriptedOutcome } from '../shrink/scripted-system.ts';
 import { mapSystem, requestFor } from './map-system.ts';
+import { checkInterruptibly } from '../../../src/lab/run/interruptible-check.ts';
+import { testSystem } from '../../../src/test-system.ts';
 
 /** Every result is wrong. Without faults, only an explanation passes an unknown result. */
 const rejectingModel = (onUnknown: () => void = () => undefined): AnyModel => ({
@@ -194,3 +196,31 @@ it.each([true, false])(
     expect(judgement.verdict).toBe('violation');
   },
 );
+
+it(
+  'Ctrl-C ends an explanation inside the model, and still reaches its listener',
+  { tags: 'slow' },
+  () => {
+    const listener = vi.fn();
+    process.on('SIGINT', listener);
+    onTestFinished(() => void process.off('SIGINT', listener));
+    const model = rejectingModel(() => {
+      process.kill(process.pid, 'SIGINT');
+      for (;;);
+    });
+    const result = checkInterruptibly({ ...scriptedOutcome(READS, true), model });
+    expect([result.verdict, isUnexplained(result)]).toEqual(['violation', true]);
+    expect(listener).toHaveBeenCalledOnce();
+  },
+);
+
+it('testSystem saves a failure before it explains it', { tags: 'slow' }, async () => {
+  const out = mkdtempSync(join(tmpdir(), 'linlab-unshrunk-'));
+  onTestFinished(() => rmSync(out, { recursive: true }));
+  let wasSaved: boolean | undefined;
+  const model = rejectingModel(() => (wasSaved ??= existsSync(join(out, 'unshrunk'))));
+  await expect(
+    testSystem(mapSystem({ model }), { seed: 1, cases: 1, shrink: false, out }),
+  ).rejects.toThrow('failed in case 0');
+  expect([wasSaved, existsSync(join(out, 'unshrunk'))]).toEqual([true, false]);
+});

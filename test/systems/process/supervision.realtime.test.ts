@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { runCampaign } from '../../../src/index.ts';
 import { describePartialPass } from '../../../src/lab/campaign/verdict.ts';
@@ -57,6 +58,15 @@ it('a real process that crashes in its shutdown is a finding', async () => {
     around([{ kind: 'restart', ...AT }]),
   );
   expect(judgement.explanation).toContain('on signal SIGSEGV');
+});
+
+it('a real process that keeps crashing is restarted only once', async () => {
+  const system = fragile('safe', {
+    perform: async ({ url }) => (await fetch(`${url}/y/throw`), sleep(500, 'a')),
+  });
+  const { outcome } = await runOn('live', system, around([]));
+  expect(outcome).toMatchObject({ failures: [{ kind: 'crash' }], hasExited: true });
+  expect(outcome.log?.filter(({ text }) => text.startsWith('SyntaxError'))).toHaveLength(2);
 });
 
 it('a SIGKILL that linlab has not sent leaves the run without a verdict', async () => {

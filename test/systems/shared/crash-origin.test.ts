@@ -26,15 +26,17 @@ it.each([
 const signature = (message: string, line = 1) =>
   signatureOf(
     'crash',
-    originOfStack(`Error: ${message}\n    at f (node:fs:1:1)\n    at /a/log.js:${line}:5`),
+    originOfStack(
+      `Error: ${message}\n    at f (node:fs:1:1)\n    at assert (/a/util.js:3:1)\n    at /a/log.js:${line}:5`,
+    ),
     [{ input: { kind: 'put', key: 'alice' } }, { input: { kind: 'put', key: 'bob' } }],
   );
 
 it('a signature ignores the data in a message', () => {
-  expect(signature('put of alice at 17 in /tmp/a lacks "one"')).toBe(
-    'crash: Error put of at in lacks @ log.js:1',
+  expect(signature('put alice 17 /tmp/a "one" fails for carol')).toBe(
+    'crash: Error put fails @ log.js:1',
   );
-  expect(signature('no entry for alice')).toBe(signature('no entry for bob'));
+  expect(signature('alice is gone')).toBe(signature('bob is gone'));
 });
 
 it('a signature separates errors and throw sites', () => {

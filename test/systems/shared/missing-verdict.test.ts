@@ -17,6 +17,8 @@ it.each([
   '() => { _.isEqual(a, b); }',
   'async () => { assert(response.ok); return order?.isPaid; }',
   'async () => { if (!response.ok) throw new Error(); return paid.get(id); }',
+  '() => { if (!rows) throw new Error(); rows.every(isPaid); }',
+  '() => { assert(rows); rows.forEach((row) => { if (!row) return false; }); }',
   'function () { [native code] }',
 ])('`undefined` from %s is a doubt', (source) => {
   expect(doubtsOf(source)).toMatchObject([{ id: 'rule:paid' }]);

@@ -145,6 +145,13 @@ describe('servers that stop answering', () => {
     expect(judgement).toMatchObject({ anomaly, verdict: anomaly ? 'violation' : 'linearizable' });
   });
 
+  it('are a finding if only their writes hang', async () => {
+    expect(await resultOf('stuck', { strict }, [CRASH], 'b')).toBe('liveness');
+    expect(
+      await resultOf('safe', { strict, timeoutMs: 100 }, [{ ...PAUSE, forMs: 2000 }], 'b'),
+    ).toBe('linearizable');
+  });
+
   it.for([null, 'a'])('have no verdict if the adapter rejects the result %s', async (rejected) => {
     const perform: Options['perform'] = async ({ url }, { kind }) => {
       const result: unknown = await (await fetch(`${url}/x${kind === 'put' ? '/a' : ''}`)).json();
