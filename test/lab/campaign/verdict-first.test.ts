@@ -204,10 +204,11 @@ it(
     const listener = vi.fn();
     process.on('SIGINT', listener);
     onTestFinished(() => void process.off('SIGINT', listener));
-    const model = rejectingModel(() => {
+    const describeOperation = (): never => {
       process.kill(process.pid, 'SIGINT');
       for (;;);
-    });
+    };
+    const model = { ...rejectingModel(), describeOperation };
     const result = checkInterruptibly({ ...scriptedOutcome(READS, true), model });
     expect([result.verdict, isUnexplained(result)]).toEqual(['violation', true]);
     expect(listener).toHaveBeenCalledOnce();
