@@ -6,6 +6,7 @@
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
@@ -23,6 +24,12 @@ const on =
   <T>(name: string, recover: () => T) =>
   (error: Error) =>
     error.name === name ? recover() : Promise.reject(error);
+
+/** ZooKeeper never syncs this file, and cannot restart if a power loss empties it. */
+async function syncFirstSnapshot(dir: string): Promise<void> {
+  const file = await open(`${dir}/version-2/snapshot.0`, 'r+');
+  await file.sync().finally(() => file.close());
+}
 
 export const system = defineSystem({
   name: BARRIER ? 'zookeeper-barrier' : 'zookeeper',
@@ -46,7 +53,7 @@ export const system = defineSystem({
     writeFileSync(`${dir}/zoo.cfg`, [...own, ...common, ...servers].join('\n'));
     return `java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dzookeeper.preAllocSize=1024 -cp "${ZK_CLASSPATH}" org.apache.zookeeper.server.quorum.QuorumPeerMain "${dir}/zoo.cfg"`;
   },
-  ready: async (node) => (await status(node)).includes('Mode: '),
+  ready: async (node) => (await status(node)).includes('Mode: ') && syncFirstSnapshot(node.dir),
   async leader(nodes) {
     const statuses = await Promise.all(nodes.map(status));
     return nodes.find(({ id }) => statuses[id]?.includes('Mode: leader'))?.id ?? null;

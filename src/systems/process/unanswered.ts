@@ -1,4 +1,4 @@
-// Decides whether the servers of a strict test have stopped answering for good. A failed final read alone
+// Decides whether the servers of a strict test have stopped answering permanently. A failed final read alone
 // proves nothing: the adapter may reject a valid response, or the servers may still be recovering.
 
 import { pairEvents } from 'linlab/porcupine';
