@@ -14,7 +14,7 @@ import { dirname, join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { Unzip, UnzipPassThrough } from 'fflate';
 import { afterAll } from 'vitest';
-import { freePort } from '../cli/queue/redis.ts';
+import { claimPorts } from '../../src/platform/ports.ts';
 
 /** The released versions, oldest first. */
 export const RELEASES = readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name));
@@ -67,9 +67,7 @@ export async function unpackStore(release: string, destination: string): Promise
 export async function reassignPorts(files: readonly string[]): Promise<void> {
   const texts = files.map((file) => readFileSync(file, 'utf8'));
   const oldPorts = [...new Set(texts.join('\n').match(/(?<=127\.0\.0\.1:)\d+/g))];
-  const freePorts = new Set<number>();
-  while (freePorts.size < oldPorts.length) freePorts.add(await freePort());
-  const ports = [...freePorts];
+  const { ports } = await claimPorts(oldPorts.length);
   const replacePorts = (text: string): string =>
     text.replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => String(ports[oldPorts.indexOf(port)]));
   files.forEach((file, index) => writeFileSync(file, replacePorts(texts[index] ?? '')));
