@@ -105,11 +105,13 @@ it.each([3, 1, 2].slice(0, runs(3)))(
   },
 );
 
-it('reports both the original and the new signature when shrinking changes it, if findingsMax allows', async () => {
+it('reports one finding for both signatures when shrinking changes the signature', async () => {
   const system = fixtureSystem('stale-read.cjs', { nodes: 2 });
-  const { findings } = await runShortCampaign(system, 2, runs(3, 2));
-  const names = findings.map(({ signature }) => signature);
-  expect(names).toEqual(expect.arrayContaining(['stale-read', 'non-monotonic-reads']));
+  const { findings, others } = await runShortCampaign(system, 2, runs(3, 2));
+  const signatures = { signature: 'stale-read', originalSignature: 'non-monotonic-reads' };
+  expect(findings[0]).toMatchObject(signatures);
+  const names = [...findings, ...others].map(({ signature }) => signature);
+  expect(names).not.toContain('non-monotonic-reads');
   expect(new Set(names).size).toBe(names.length);
 });
 
