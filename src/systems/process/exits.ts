@@ -1,4 +1,4 @@
-// Records the programs of a cluster that end by themselves, and decides what each exit means: a failure,
+// Records the programs of a cluster that end by themselves, and classifies each exit as a failure,
 // a doubt, or the behavior that the definition states. Only the order of events matters, because a
 // program may give up at any time after a fault.
 

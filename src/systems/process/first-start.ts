@@ -14,6 +14,7 @@ import type { ProcessDefinition } from './definition.ts';
 import { ANSWER_WAIT_MS } from './unanswered.ts';
 import { sleep } from './timeouts.ts';
 import { quoteError } from '../shared/crash-origin.ts';
+import { SIMULATED_LOOP_MS } from './supervisor.ts';
 
 export const isInFirstStart = (fault: Fault): boolean => crashPointOf(fault)?.firstStart === true;
 
@@ -24,12 +25,13 @@ export class FirstStart {
     readonly period: FaultPeriod & { readonly replica: number };
   }[] = [];
   #cluster: Cluster | null = null;
-
   readonly #isStrict: boolean;
+  readonly #waitMs: number;
   #stall: RunFailure | null = null;
 
-  constructor(scenario: Scenario, { strict = false }: ProcessDefinition) {
+  constructor(scenario: Scenario, { strict = false, readyWithinMs = 0 }: ProcessDefinition) {
     this.#isStrict = strict;
+    this.#waitMs = Math.max(ANSWER_WAIT_MS, 2 * readyWithinMs);
     this.#scenario = scenario;
   }
 
@@ -80,14 +82,16 @@ export class FirstStart {
         const [{ ending }, waitedMs] = [node.program, performance.now() - startMs];
         if (ending !== null && (!node.exitsOnPurpose || (ending.stack ?? ending.signal) !== null))
           throw error;
-        if (waitedMs >= ANSWER_WAIT_MS) {
+        const loopMs = ending !== null && cluster.isSimulated ? SIMULATED_LOOP_MS : 0;
+        const leftMs = Math.max(this.#waitMs, loopMs) - waitedMs;
+        if (leftMs <= 0) {
           const quote = quoteError(node.program.output);
           const detail = `${node.name} cannot restart after a crash in its first start${quote && `: "${quote}"`}`;
           this.#stall ??= { kind: 'liveness', atMs: 0, detail };
           throw error;
         }
         if (ending === null) continue;
-        await sleep(Math.min(waitedMs, ANSWER_WAIT_MS - waitedMs) + 1);
+        await sleep(Math.min(waitedMs, leftMs) + 1);
         await node.program.kill();
         cluster.launch(node);
       }

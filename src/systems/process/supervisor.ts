@@ -14,7 +14,7 @@ const DELAY_MS_MAX = { sim: 30_000, live: 2000 } as const;
 const LOOP_EXITS = 5;
 
 /** A program may exit until the lock or the lease of its previous process has expired. */
-const SIMULATED_LOOP_MS = 600_000;
+export const SIMULATED_LOOP_MS = 600_000;
 
 /** The first line of the stack of a program that the watchdog stopped. */
 export const ENDLESS_LOOP = 'linlab stopped an endless loop';

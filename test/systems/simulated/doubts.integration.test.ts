@@ -100,6 +100,7 @@ describe('an exit', () => {
 it.for<[string, Options, 'open' | 'write', string]>([
   ['lock', { strict }, 'write', 'crash'],
   ['lock', { strict, exitsOnPurpose: true }, 'write', 'linearizable'],
+  ['lease', { strict, exitsOnPurpose: true }, 'write', 'linearizable'],
   ['header', { strict, exitsOnPurpose: true }, 'open', 'liveness'],
   ['hangs', { strict }, 'open', 'liveness'],
 ])(
@@ -257,7 +258,7 @@ describe('the samples of `state`', () => {
   it('of two slow nodes are compared during the run', async () => {
     const system = fragile('safe', {
       nodes: 2,
-      state: ({ id }) => new Promise((resolve) => setTimeout(resolve, 170 + 260 * id, id)),
+      state: ({ id }) => new Promise((resolve) => setTimeout(resolve, 280 + 130 * id, id)),
       invariants: { alone: (nodes) => nodes.length < 2 },
     });
     const { outcome } = await runOn('sim', system, around([]));
