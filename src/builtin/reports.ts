@@ -1,5 +1,6 @@
 // Connects run records to the report plugin of the system that produced them.
 
+import { namingOf } from '../lab/faults/describe.ts';
 import * as cause from '../lab/narrative/cause.ts';
 import * as narrative from '../lab/narrative/narrative.ts';
 import * as summary from '../lab/narrative/summary.ts';
@@ -24,7 +25,8 @@ const isStoreRun = ({ format }: RunRecord): boolean => (format as string) !== SY
 
 /** Attaches the plugin. The result is for display only and must not be saved. */
 export function withPlugin(record: RunRecord): ReportedRun {
-  return { ...record, plugin: isStoreRun(record) ? STORE_REPORT_PLUGIN : DEFAULT_PLUGIN };
+  const plugin = isStoreRun(record) ? STORE_REPORT_PLUGIN : DEFAULT_PLUGIN;
+  return { ...record, plugin: { ...plugin, naming: namingOf(record.nodeNames) } };
 }
 
 /** Returns the parts of a report that require executing the run again. */

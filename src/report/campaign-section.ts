@@ -41,7 +41,6 @@ import { escapeInvisible } from './view/format.ts';
 import { describeGaps } from '../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../lab/campaign/evidence.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
-import { withNodeNames } from '../lab/narrative/names.ts';
 import { planSection } from './campaign/plan.ts';
 
 /** Summarizes the results of the corpus scenarios. Returns an empty string if none were run. */
@@ -225,7 +224,7 @@ function coverageSection(campaign: CampaignSummary): Markup {
 function describeShrunkSize({ shrunk }: CampaignFinding, report: ReportedFinding | null): string {
   if (report !== null && isStandalone(report.record.scenario))
     return scenarioCounts(report.record.scenario).join(', ');
-  const nodeNoun = withNodeNames(report?.record ?? {}, 'replica');
+  const nodeNoun = report?.record.plugin.naming?.noun ?? 'replica';
   const { operations, faults, overrides, replicas, clients } = shrunk;
   const parts = [
     [operations, 'operation'],

@@ -32,7 +32,6 @@ import { renderStaticTimeline } from './static-timeline.ts';
 import type { ReportedRun } from './plugin.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
-import { withNodeNames } from '../lab/narrative/names.ts';
 import { describeNoise } from '../lab/narrative/descriptions.ts';
 import { renderCauseSection } from './cause-section.ts';
 import type { Doubt } from '../lab/run/doubts.ts';
@@ -134,7 +133,7 @@ function runFacts(
   return [
     ['System', escapeInvisible(record.system)],
     ['Host', record.host],
-    ['Scenario', withNodeNames(record, scenarioCounts(scenario).join(', '))],
+    ['Scenario', scenarioCounts(scenario, record.plugin.naming).join(', ')],
     ...(clusterSettings === '' ? [] : [['Cluster', clusterSettings] as const]),
     ...origin,
     [

@@ -78,7 +78,7 @@ function withRuleViolation(view: RunView, broken: BrokenRule | null | undefined)
   // marker for an incorrect response keeps its label, which is shorter and more specific than the
   // rule's description.
   const isInvariantMarker = (event: EventView): boolean =>
-    hasSameCause(event) && event.label.startsWith('invariant ');
+    hasSameCause(event) && event.subject !== undefined;
   if (view.events.some(hasSameCause)) {
     return {
       ...view,

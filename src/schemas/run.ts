@@ -34,11 +34,22 @@ const origin = z
   .exactOptional(z.strictObject({ error: z.string(), site: z.exactOptional(z.string()) }))
   .describe('The error and the file:line that tell one crash from another.');
 
+const subject = z
+  .exactOptional(
+    z.strictObject({
+      slot: z.exactOptional(z.int()),
+      ballots: z.exactOptional(z.array(z.string())),
+      invokedMs: z.exactOptional(z.number()),
+    }),
+  )
+  .describe('The log slot, ballots or slow operation that the failure concerns.');
+
 const failureSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('invariant'),
     id: invariantId,
     ...locationFields,
+    subject,
   }),
   z.strictObject({
     kind: z.literal('crash'),
@@ -52,6 +63,7 @@ const failureSchema = z.discriminatedUnion('kind', [
     kind: z.literal('liveness'),
     atMs: locationFields.atMs,
     detail: locationFields.detail,
+    subject,
     origin,
   }),
 ]);

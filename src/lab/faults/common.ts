@@ -153,25 +153,26 @@ export const COMMON_FAULTS = {
   ),
   clock: clockSkew,
   drop: defineLinkFault('drop', 10, 'Messages are lost.', {
-    tell: (fault, targetName) => `${describeAffectedMessages(fault, targetName, 'be')} lost`,
+    tell: (fault, targetName, _, naming) =>
+      `${describeAffectedMessages(fault, targetName, 'be', naming)} lost`,
     endMessage: 'messages are no longer lost',
   }),
   delay: defineLinkFault('delay', 11, 'Messages are delayed.', {
     extraFields: { maxMs, steady },
-    tell: (fault, targetName) =>
-      `${describeAffectedMessages(fault, targetName, 'be')} ${fault.steady === true ? '' : 'up to '}${String(fault.maxMs)} ms late`,
+    tell: (fault, targetName, _, naming) =>
+      `${describeAffectedMessages(fault, targetName, 'be', naming)} ${fault.steady === true ? '' : 'up to '}${String(fault.maxMs)} ms late`,
     endMessage: 'messages are no longer delayed',
   }),
   duplicate: defineLinkFault('duplicate', 12, 'Messages are delivered twice.', {
     extraFields: { maxMs },
-    tell: (fault, targetName) =>
-      `${describeAffectedMessages(fault, targetName, 'arrive')} twice, up to ${String(fault.maxMs)} ms apart`,
+    tell: (fault, targetName, _, naming) =>
+      `${describeAffectedMessages(fault, targetName, 'arrive', naming)} twice, up to ${String(fault.maxMs)} ms apart`,
     endMessage: 'messages no longer arrive twice',
   }),
   reorder: defineLinkFault('reorder', 13, 'Messages are reordered within a short time window.', {
     extraFields: { maxMs },
-    tell: (fault, targetName) =>
-      `${describeAffectedMessages(fault, targetName, 'be')} reordered within a ${String(fault.maxMs)} ms window`,
+    tell: (fault, targetName, _, naming) =>
+      `${describeAffectedMessages(fault, targetName, 'be', naming)} reordered within a ${String(fault.maxMs)} ms window`,
     endMessage: 'messages are no longer reordered',
   }),
 } as const satisfies FaultDescriptors;

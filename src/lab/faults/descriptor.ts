@@ -4,6 +4,7 @@
 import type * as z from 'zod';
 import type { FaultDraft } from '../generate/draft.ts';
 import type { Choose } from '../generate/pick.ts';
+import type { Naming } from './describe.ts';
 import type { FaultKind, Faults, Target, FaultTiming } from './fault.ts';
 import type { ReplicaValidator } from './schema-parts.ts';
 
@@ -78,7 +79,7 @@ export interface FaultDescriptor<Kind extends FaultKind> {
    * Describes the fault's effect in a sentence. `targetName` is empty if the fault has no target
    * replica. `size` is the number of replicas, or null if unknown.
    */
-  tell(fault: Faults[Kind], targetName: string, size: number | null): string;
+  tell(fault: Faults[Kind], targetName: string, size: number | null, naming?: Naming): string;
   /** Extra detail that long descriptions append after a semicolon. */
   readonly more?: string;
   /**
@@ -87,7 +88,7 @@ export interface FaultDescriptor<Kind extends FaultKind> {
    */
   readonly tellEnd?: (targetName: string) => string;
   /** Returns a short label for diagrams. Default: the fault's kind and target. */
-  label?(fault: Faults[Kind], targetName: string): string;
+  label?(fault: Faults[Kind], targetName: string, naming?: Naming): string;
 }
 
 /** Fault descriptors by kind, in display order. */

@@ -8,7 +8,6 @@ import type { Link, LinkFault } from './fault.ts';
 import { remapTarget } from './replica-faults.ts';
 import type { ReplicaValidator } from './schema-parts.ts';
 import { targetSchema, timingFields } from './schema-parts.ts';
-import type { AnyLinkFaultFields } from './describe.ts';
 import { linkLabel } from './describe.ts';
 
 const link = z.strictObject({ from: replica('Sender.'), to: replica('Receiver.') });
@@ -101,7 +100,7 @@ export function defineLinkFault<Kind extends LinkFault['kind']>(
     renamed: remapLinks,
     tell,
     tellEnd: () => endMessage,
-    label: (fault: AnyLinkFaultFields, targetName: string) => linkLabel(kind, fault, targetName),
+    label: linkLabel.bind(null, kind),
   };
   return descriptor as unknown as FaultDescriptor<Kind>;
 }

@@ -9,7 +9,8 @@ import type { PartitionShape } from './fault.ts';
 import { generateTarget, remapTarget } from './replica-faults.ts';
 import type { ReplicaValidator } from './schema-parts.ts';
 import { targetSchema, timingFields } from './schema-parts.ts';
-import { joinWithAnd, replicaName } from './describe.ts';
+import type { Naming } from './describe.ts';
+import { joinWithAnd, REPLICAS } from './describe.ts';
 
 const shapeSchema = z
   .discriminatedUnion('kind', [
@@ -115,26 +116,32 @@ function checkShape(shape: PartitionShape, validator: ReplicaValidator): void {
  * Describes a bridge partition. With three replicas, each half is a single replica and is named
  * directly.
  */
-function describeBridge(bridge: number, size: number | null): string {
+function describeBridge(bridge: number, size: number | null, { nameOf }: Naming): string {
   const bridgeId = size === null ? bridge : bridge % size;
-  const suffix = `are connected only through ${replicaName(bridgeId)}`;
+  const suffix = `are connected only through ${nameOf(bridgeId)}`;
   if (size !== 3) return `two halves ${suffix}`;
-  return `${joinWithAnd([0, 1, 2].filter((id) => id !== bridgeId).map(replicaName))} ${suffix}`;
+  return `${joinWithAnd([0, 1, 2].filter((id) => id !== bridgeId).map(nameOf))} ${suffix}`;
 }
 
-function describeShape(shape: PartitionShape, targetName: string, size: number | null): string {
+function describeShape(
+  shape: PartitionShape,
+  targetName: string,
+  size: number | null,
+  naming = REPLICAS,
+): string {
+  const { noun, nameOf } = naming;
   switch (shape.kind) {
     case 'groups': {
-      const groups = shape.groups.map((group) => joinWithAnd(group.map(replicaName)));
-      if (groups.length === 0) return 'all replicas are isolated from each other';
-      return `the replicas are partitioned: ${groups.join(' | ')}${groups.length === 1 ? ' | all others isolated' : ''}`;
+      const groups = shape.groups.map((group) => joinWithAnd(group.map(nameOf)));
+      if (groups.length === 0) return `all ${noun}s are isolated from each other`;
+      return `the ${noun}s are partitioned: ${groups.join(' | ')}${groups.length === 1 ? ' | all others isolated' : ''}`;
     }
     case 'isolate':
-      return `${targetName} is isolated from the other replicas`;
+      return `${targetName} is isolated from the other ${noun}s`;
     case 'ring':
-      return 'the replicas form a ring and can reach only their neighbors';
+      return `the ${noun}s form a ring and can reach only their neighbors`;
     case 'bridge':
-      return describeBridge(shape.bridge, size);
+      return describeBridge(shape.bridge, size, naming);
     case 'one-way':
       if (shape.direction === 'in')
         return `${targetName} can send to its peers but cannot receive from them`;
@@ -142,16 +149,16 @@ function describeShape(shape: PartitionShape, targetName: string, size: number |
   }
 }
 
-function labelShape(shape: PartitionShape, targetName: string): string {
+function labelShape(shape: PartitionShape, targetName: string, { nameOf } = REPLICAS): string {
   switch (shape.kind) {
     case 'groups':
-      return shape.groups.map((group) => group.map(replicaName).join(' ')).join(' | ');
+      return shape.groups.map((group) => group.map(nameOf).join(' ')).join(' | ');
     case 'isolate':
       return `${targetName} isolated`;
     case 'ring':
       return 'ring of majorities';
     case 'bridge':
-      return `halves bridged by ${replicaName(shape.bridge)}`;
+      return `halves bridged by ${nameOf(shape.bridge)}`;
     case 'one-way':
       return `nothing ${shape.direction === 'in' ? 'to' : 'from'} ${targetName}`;
   }
@@ -169,9 +176,9 @@ export const partition: FaultDescriptor<'partition'> = {
   draw: (draft, limits) => ({ shape: generateShape(draft, limits) }),
   renamed: (fault, mapping) => ({ ...fault, shape: remapShape(fault.shape, mapping) }),
   elsewhere: (target) => ({ shape: { kind: 'isolate', target } }),
-  tell: ({ shape, connections }, targetName, size) =>
-    describeShape(shape, targetName, size) +
+  tell: ({ shape, connections }, ...names) =>
+    describeShape(shape, ...names) +
     (connections === undefined ? '' : CONNECTION_NOTES[connections]),
   tellEnd: () => 'the partition heals',
-  label: ({ shape }, targetName) => `partition: ${labelShape(shape, targetName)}`,
+  label: ({ shape }, ...names) => `partition: ${labelShape(shape, ...names)}`,
 };

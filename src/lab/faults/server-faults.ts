@@ -10,7 +10,7 @@ import type { CrashPoint } from './fault.ts';
 import { SYSTEM_CALLS } from './fault.ts';
 import { defineReplicaFault } from './replica-faults.ts';
 import { timingFields } from './schema-parts.ts';
-import { replicaName } from './describe.ts';
+import { REPLICAS } from './describe.ts';
 import type { ServerFaultKind } from './traits.ts';
 
 const NO_BIT = 0;
@@ -86,10 +86,10 @@ export function describeCrashPoint({ reply, ...site }: CrashPoint): string {
   return `the ${call ?? 'call'} at ${place}${callers.length === 0 ? '' : ` (called from ${callers.join(', ')})`}`;
 }
 
-const momentOf = ({ point: at }: { readonly point?: CrashPoint }): string =>
+const momentOf = ({ point: at }: { readonly point?: CrashPoint }, { nameOf } = REPLICAS): string =>
   at === undefined
     ? ''
-    : `${at.firstStart ? ' in its first start,' : ''} just after ${describeCrashPoint(at)}${at.node === undefined ? '' : ` on ${replicaName(at.node)}`}`;
+    : `${at.firstStart ? ' in its first start,' : ''} just after ${describeCrashPoint(at)}${at.node === undefined ? '' : ` on ${nameOf(at.node)}`}`;
 
 /** Lets a fault of the network wait for a call of any node. */
 const withNetworkPoint = <Kind extends 'partition' | 'client-link'>(
@@ -106,8 +106,9 @@ const withNetworkPoint = <Kind extends 'partition' | 'client-link'>(
     base.check(fault, validator);
     validator.replica(fault.point?.node ?? 0, 'point', 'node');
   },
-  tell: (fault, ...names) =>
-    base.tell(fault, ...names) + (fault.point ? `, starting${momentOf(fault)}` : ''),
+  tell: (fault, targetName, size, naming) =>
+    base.tell(fault, targetName, size, naming) +
+    (fault.point ? `, starting${momentOf(fault, naming)}` : ''),
 });
 
 const idle: FaultDescriptor<'idle'> = {

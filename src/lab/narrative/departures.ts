@@ -4,7 +4,7 @@
 import { faultPeriodsOf } from '../run/record.ts';
 import { describeTrigger } from './descriptions.ts';
 import type { RunEvent } from './events.ts';
-import { clientName, withNodeNames } from './names.ts';
+import { clientName } from './names.ts';
 import type { NarratedRun } from './narrator.ts';
 import { describeUnstartedFault } from './unapplied.ts';
 
@@ -24,7 +24,7 @@ function skippedFaults(record: NarratedRun): RunEvent[] {
   if (begun === undefined || record.judgement.verdict === 'violation') return [];
   return record.scenario.faults
     .filter((_, index) => !begun.includes(index))
-    .map((fault) => untimedEvent('skipped', withNodeNames(record, describeUnstartedFault(fault))));
+    .map((fault) => untimedEvent('skipped', describeUnstartedFault(fault, record.plugin.naming)));
 }
 
 /** Adds the skipped faults and the expired waits to events that are in order of time. */
@@ -34,7 +34,7 @@ export function withDepartures(record: NarratedRun, events: readonly RunEvent[])
     const operations = record.scenario.clients[client]?.operations ?? [];
     const { after } = operations[operation % operations.length] ?? {};
     if (after === undefined) continue;
-    const text = `${clientName(record, client)} has waited ${String(waitedMs)} ms until ${describeTrigger(after)}, and continues without that event`;
+    const text = `${clientName(record, client)} has waited ${String(waitedMs)} ms until ${describeTrigger(after, record.plugin.naming)}, and continues without that event`;
     const next = all.findIndex((event) => event.atMs >= atMs);
     all.splice(next < 0 ? all.length : next, 0, { kind: 'other', atMs, text, isFailure: false });
   }

@@ -4,7 +4,14 @@ import { unreachable } from '../../base/assert.ts';
 import { escapeInvisible } from '../../base/escape-invisible.ts';
 import type { Fault, Trigger, FaultKind } from '../faults/fault.ts';
 import { targetOf, turnOf, endsOnFailover } from '../faults/fault.ts';
-import { describeTarget, joinWithAnd, replicaName, describeFraction } from '../faults/describe.ts';
+import type { Naming } from '../faults/describe.ts';
+import {
+  describeTarget,
+  joinWithAnd,
+  REPLICAS,
+  describeFraction,
+  endpointOf,
+} from '../faults/describe.ts';
 import type { MessageAddress, Noise, Override } from '../scenario/scenario.ts';
 import type { KvInput, KvOutput } from 'linlab/porcupine';
 import type { FaultDescriptor } from '../faults/descriptor.ts';
@@ -99,7 +106,7 @@ export function describeFaultEffect(
   targetName: string,
   size: number | null = null,
 ): string {
-  return faultDescriptorOf(wording, fault).tell(fault, targetName, size);
+  return faultDescriptorOf(wording, fault).tell(fault, targetName, size, wording.naming);
 }
 
 /** Describes the effect of a fault, followed by any further details about that kind of fault. */
@@ -127,12 +134,12 @@ function ordinal(index: number): string {
 }
 
 /** Describes the event that triggers a fault, such as `r2 sends its second promise`. */
-export function describeTrigger({ fromMs, ...trigger }: Trigger): string {
-  if (fromMs !== undefined) return `${describeTrigger(trigger)} since ${String(fromMs)} ms`;
+export function describeTrigger({ fromMs, ...trigger }: Trigger, naming = REPLICAS): string {
+  if (fromMs !== undefined) return `${describeTrigger(trigger, naming)} since ${String(fromMs)} ms`;
   const nth = ordinal(trigger.nth - 1);
   if (trigger.event === 'answers') return `the ${nth} operation has ended`;
   const { replica } = trigger;
-  const targetName = replica === undefined ? 'a replica' : replicaName(replica);
+  const targetName = replica === undefined ? `a ${naming.noun}` : naming.nameOf(replica);
   const occurrenceText = replica === undefined ? `the ${nth}` : `its ${nth}`;
   switch (trigger.event) {
     case 'leads':
@@ -148,9 +155,9 @@ export function describeTrigger({ fromMs, ...trigger }: Trigger): string {
 }
 
 /** Describes a time relative to a trigger, such as `20 ms after the second operation has ended`. */
-export function describeTriggerTime(after: Trigger, afterMs: number): string {
+export function describeTriggerTime(after: Trigger, afterMs: number, naming = REPLICAS): string {
   const prefix = afterMs === 0 ? 'when' : `${String(afterMs)} ms after`;
-  return `${prefix} ${describeTrigger(after)}`;
+  return `${prefix} ${describeTrigger(after, naming)}`;
 }
 
 /** Describes a fault as planned in the scenario: its target, effect and timing. */
@@ -184,9 +191,9 @@ export function describeNoise(noise: Noise | null, hasElections = true): string 
   return joinWithAnd(parts);
 }
 
-export function showAddress(address: MessageAddress, nameOf: (endpoint: string) => string): string {
+export function showAddress(address: MessageAddress, naming: Naming): string {
   const { message, about, occurrence } = address;
-  const [from, to] = [nameOf(address.from), nameOf(address.to)];
+  const [from, to] = [endpointOf(address.from, naming), endpointOf(address.to, naming)];
   // In tests of in-process objects, a message name with a dot is a call to a dependency, and a name
   // that ends in `=` is the response to such a call.
   if (message.endsWith('='))
@@ -196,21 +203,18 @@ export function showAddress(address: MessageAddress, nameOf: (endpoint: string) 
 }
 
 /** Describes an override, such as `the first accept 1.0 #3 from r0 to r2 is lost`. */
-export function describeOverride(
-  override: Override,
-  nameOf = (endpoint: string): string => endpoint,
-): string {
+export function describeOverride(override: Override, naming = REPLICAS): string {
   switch (override.kind) {
     case 'drop':
-      return `${showAddress(override, nameOf)} is lost`;
+      return `${showAddress(override, naming)} is lost`;
     case 'delay':
-      return `${showAddress(override, nameOf)} is ${String(override.ms)} ms late`;
+      return `${showAddress(override, naming)} is ${String(override.ms)} ms late`;
     case 'duplicate':
-      return `${showAddress(override, nameOf)} arrives again ${override.ms === 0 ? 'at once' : `${String(override.ms)} ms later`}`;
+      return `${showAddress(override, naming)} arrives again ${override.ms === 0 ? 'at once' : `${String(override.ms)} ms later`}`;
     case 'slow-sync':
-      return `the ${ordinal(override.sync)} disk sync of ${replicaName(override.replica)} takes ${String(override.ms)} ms longer`;
+      return `the ${ordinal(override.sync)} disk sync of ${naming.nameOf(override.replica)} takes ${String(override.ms)} ms longer`;
     case 'election-jitter':
-      return `the ${ordinal(override.timeout)} election timeout of ${replicaName(override.replica)} gets a jitter of ${String(override.ms)} ms`;
+      return `the ${ordinal(override.timeout)} election timeout of ${naming.nameOf(override.replica)} gets a jitter of ${String(override.ms)} ms`;
   }
   return unreachable(override);
 }

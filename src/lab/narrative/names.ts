@@ -1,6 +1,6 @@
 // Formats the names of clients and nodes in a run.
 
-import { replicaName } from '../faults/describe.ts';
+import { endpointOf, namingOf } from '../faults/describe.ts';
 import type { RunRecord } from '../run/record.ts';
 import {
   FIRST_PROBE_PROCESS,
@@ -71,23 +71,11 @@ export const endpointName = (record: RunRecord, name: string): string =>
     ? 'setup'
     : /^c\d+$/.test(name)
       ? clientName(record, Number(name.slice(1)))
-      : withNodeNames(record, name);
+      : endpointOf(name, namingOf(record.nodeNames));
 
 /** Names the node with the given index in the scenario. */
 export const nodeName = ({ nodeNames }: Pick<RunRecord, 'nodeNames'>, index: number): string =>
-  nodeNames?.[index] ?? replicaName(index);
-
-/**
- * Replaces `r0`, `r1`, … with the nodes' own names, and calls them nodes. Apply it only to text
- * that linlab wrote, because it cannot recognize a user's keys, values or log lines.
- */
-export function withNodeNames(record: Pick<RunRecord, 'nodeNames'>, text: string): string {
-  if (record.nodeNames === undefined) return text;
-  return text.replace(/"[^"]*"|`[^`]*`|\br(\d+)\b|\breplica(?=s?\b)/g, (match, index?: string) => {
-    if (index !== undefined) return nodeName(record, Number(index));
-    return match === 'replica' ? 'node' : match;
-  });
-}
+  namingOf(nodeNames).nameOf(index);
 
 /** Names the node of a cluster that responded to the invocation at a history index, if it is known. */
 export function responderOf(record: RunRecord, invokeIndex: number): string | null {

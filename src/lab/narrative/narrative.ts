@@ -14,7 +14,7 @@ import { pairedOperationsOf } from './events.ts';
 import { scenarioCounts } from './scenario-size.ts';
 import { shortenNarrative } from './shorten.ts';
 import { eventsFromHistory } from './untraced.ts';
-import { clientName, responderOf, startsWithName, withNodeNames, oneShotNodeOf } from './names.ts';
+import { clientName, responderOf, startsWithName, oneShotNodeOf } from './names.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import { describeNoise, describeOperation } from './descriptions.ts';
 import { verdictLabel } from '../run/check-run.ts';
@@ -77,7 +77,7 @@ function describeFinalReaders(record: NarratedRun): string[] {
 
 function describeSetup(record: NarratedRun): string[] {
   const { system, host, scenario } = record;
-  const counts = withNodeNames(record, joinWithAnd(scenarioCounts(scenario)));
+  const counts = joinWithAnd(scenarioCounts(scenario, record.plugin.naming));
   const noise = describeNoise(scenario.noise, record.plugin.traceEvents !== undefined);
   const summary = `${system} on ${host}: ${counts}; ${noise}.`;
   return [

@@ -1,5 +1,6 @@
 // The hooks with which a system explains its own operations, faults and trace in a narrative.
 
+import type { Naming } from '../faults/describe.ts';
 import type { FaultDescriptors } from '../faults/descriptor.ts';
 import type { TraceEntry } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
@@ -11,6 +12,8 @@ import type { KvFormatter } from './key-value.ts';
 export interface Wording {
   /** Descriptors that add to or replace those of the common faults. */
   readonly faults: FaultDescriptors;
+  /** Default: replicas, named `r0`, `r1` and so on. */
+  readonly naming?: Naming;
   /** Returns null to use the default wording. */
   describeOperation?(operation: ClientOperation, formatter: KvFormatter): string | null;
   /** Returns null to use the default wording. */

@@ -1,6 +1,7 @@
 // Describes the size of a scenario as a list of counts.
 
 import { printable } from 'linlab/porcupine';
+import { REPLICAS } from '../faults/describe.ts';
 import type { Override, Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
@@ -33,7 +34,7 @@ export const isStandalone = ({ format, replicas }: Scenario): boolean =>
   (format as string) === SYSTEM_SCENARIO_FORMAT && replicas === 1;
 
 /** Lists the counts that apply to a scenario, such as `2 clients` and `1 fault`. */
-export function scenarioCounts(scenario: Scenario): string[] {
+export function scenarioCounts(scenario: Scenario, { noun } = REPLICAS): string[] {
   const { replicas, cluster, clients, faults, overrides } = scenario;
   const unlessZero = (count: number, noun: string): string[] =>
     count > 0 ? [pluralize(count, noun)] : [];
@@ -44,7 +45,7 @@ export function scenarioCounts(scenario: Scenario): string[] {
   ];
   if (isStandalone(scenario)) return [...workload, ...summarizeOverrides(overrides)];
   return [
-    pluralize(replicas, 'replica'),
+    pluralize(replicas, noun),
     ...unlessZero(cluster?.spares ?? 0, 'spare'),
     ...workload,
     ...unlessZero(overrides.length, 'override'),

@@ -1,5 +1,6 @@
 // Explains why a run lacked a fault that its scenario plans.
 
+import { namingOf, REPLICAS } from '../faults/describe.ts';
 import type { Fault } from '../faults/fault.ts';
 import { stopPointOf, isLateTurn } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
@@ -8,7 +9,7 @@ import { unappliedFaults, unusedOverrides } from '../run/unapplied.ts';
 import type { Override, Scenario } from '../scenario/scenario.ts';
 import { describeTrigger, showAddress } from './descriptions.ts';
 
-export function describeUnstartedFault(fault: Fault): string {
+export function describeUnstartedFault(fault: Fault, naming = REPLICAS): string {
   const [{ kind, after, atMs }, point] = [fault, stopPointOf(fault)];
   if (isLateTurn(fault))
     return `the ${kind} fault did not occur, because the final checks ended before its turn`;
@@ -16,7 +17,7 @@ export function describeUnstartedFault(fault: Fault): string {
   // A host starts to watch for a point from a timer, which takes at least 1 ms.
   const delayMs = point === undefined ? atMs : Math.max(1, atMs);
   const waits = [
-    ...(after === undefined ? [] : [`until ${describeTrigger(after)}`]),
+    ...(after === undefined ? [] : [`until ${describeTrigger(after, naming)}`]),
     ...(delayMs === 0 || point?.firstStart ? [] : [`for ${String(delayMs)} ms`]),
     ...(point === undefined ? [] : [`for ${occurrence}${describeCrashPoint(point)}`]),
   ];
@@ -25,17 +26,14 @@ export function describeUnstartedFault(fault: Fault): string {
     : `the ${kind} fault did not occur: it waits ${waits.join(', then ')}`;
 }
 
-export function describeUnusedOverride(
-  override: Override,
-  nameOf = (endpoint: string): string => endpoint,
-): string {
-  const message = 'message' in override ? ` of ${showAddress(override, nameOf)}` : '';
+export function describeUnusedOverride(override: Override, naming = REPLICAS): string {
+  const message = 'message' in override ? ` of ${showAddress(override, naming)}` : '';
   return `the ${override.kind}${message} did not occur`;
 }
 
 export function describeUnappliedFault(
   { faults }: Scenario,
-  { faultPeriods, ineffectiveFaults = [] }: RunOutcome,
+  { faultPeriods, ineffectiveFaults = [], nodeNames }: RunOutcome,
   index: number,
 ): string {
   const planned = faults[index] as Fault;
@@ -43,7 +41,7 @@ export function describeUnappliedFault(
   if (reason !== undefined) return `the ${planned.kind} fault had no effect: ${reason}`;
   return faultPeriods.some(({ fault }) => fault === index)
     ? `the ${planned.kind} fault missed its point, because linlab cannot observe the node's system calls`
-    : describeUnstartedFault(planned);
+    : describeUnstartedFault(planned, namingOf(nodeNames));
 }
 
 /**
@@ -65,7 +63,7 @@ export function describeUnapplied(scenario: Scenario, outcome: RunOutcome): stri
       describeUnappliedFault(scenario, outcome, index),
     ),
     ...unusedOverrides(scenario, outcome).map((index) =>
-      describeUnusedOverride(scenario.overrides[index] as Override),
+      describeUnusedOverride(scenario.overrides[index] as Override, namingOf(outcome.nodeNames)),
     ),
   ];
 }

@@ -14,7 +14,7 @@ import {
   describeTrigger,
   describeTriggerTime,
 } from './descriptions.ts';
-import { nodeName, withNodeNames } from './names.ts';
+import { nodeName } from './names.ts';
 import { faultPeriodsOf } from '../run/record.ts';
 import { faultAsApplied } from '../run/unapplied.ts';
 import { describeUnusedOverride } from './unapplied.ts';
@@ -55,7 +55,7 @@ function withNamedSend({ cause }: NarratedRun, period: FaultPeriod): FaultPeriod
 
 export function faultEvents(record: NarratedRun): RunEvent[] {
   const { scenario, virtualMs } = record;
-  const size = clusterSize(scenario);
+  const [size, { naming }] = [clusterSize(scenario), record.plugin];
   const toEvent = (
     fault: Fault,
     target = targetOf(fault),
@@ -68,17 +68,14 @@ export function faultEvents(record: NarratedRun): RunEvent[] {
     const trigger =
       after === undefined
         ? ''
-        : `, ${isOnTime ? describeTriggerTime(after, delayMs) : `after ${describeTrigger(after)}`}`;
+        : `, ${isOnTime ? describeTriggerTime(after, delayMs, naming) : `after ${describeTrigger(after, naming)}`}`;
     const effect = describeFaultEffect(
       record.plugin,
       fault,
-      target === null ? '' : describeTarget(target),
+      target === null ? '' : describeTarget(target, naming),
       size,
     );
-    const text = withNodeNames(
-      record,
-      effect + describeFaultDuration(record.plugin, fault) + trigger,
-    );
+    const text = effect + describeFaultDuration(record.plugin, fault) + trigger;
     return {
       kind: 'other',
       atMs: fault.atMs,
@@ -145,11 +142,11 @@ export function eventsFromHistory(
   operations: readonly RunOperation[],
   steps: readonly RunEvent[],
 ): RunEvent[] {
-  const nameOf = (endpoint: string): string => withNodeNames(record, endpoint);
+  const { naming } = record.plugin;
   const overrides = record.scenario.overrides.map((override, index) =>
     record.unusedOverrides?.includes(index)
-      ? untimedEvent('skipped', describeUnusedOverride(override, nameOf))
-      : untimedEvent('injected', describeOverride(override, nameOf)),
+      ? untimedEvent('skipped', describeUnusedOverride(override, naming))
+      : untimedEvent('injected', describeOverride(override, naming)),
   );
   return [
     ...overrides,

@@ -20,6 +20,14 @@ import type { CrashOrigin } from './signature.ts';
 export interface Marks {}
 export interface Invariants {}
 
+/** The parts of a run that a failure concerns. A report uses them to select and place what it draws. */
+export interface FailureSubject {
+  readonly slot?: number;
+  readonly ballots?: readonly string[];
+  /** The time at which a slow operation was invoked. */
+  readonly invokedMs?: number;
+}
+
 /**
  * A violation detected outside the history: a violated invariant, an exception in a replica, or a
  * liveness failure.
@@ -32,6 +40,7 @@ export type RunFailure =
       readonly atMs: number;
       readonly step: number;
       readonly detail: string;
+      readonly subject?: FailureSubject;
     }
   /** A replica threw an exception, or a server ended by itself. */
   | {
@@ -54,6 +63,7 @@ export type RunFailure =
       readonly atMs: number;
       readonly detail: string;
       readonly origin?: CrashOrigin;
+      readonly subject?: FailureSubject;
     };
 
 /** The trace entry types, by kind. A system adds its own kinds through module augmentation. */

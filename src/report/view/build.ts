@@ -19,7 +19,7 @@ import type {
 } from './run-view.ts';
 import { showFault, escapeInvisible } from './format.ts';
 import type { ReportedRun } from '../plugin.ts';
-import { nodeName, withNodeNames } from '../../lab/narrative/names.ts';
+import { nodeName } from '../../lab/narrative/names.ts';
 import { buildStateLog } from './state-log.ts';
 import { describeUnstartedFault, describeUnusedOverride } from '../../lab/narrative/unapplied.ts';
 import { faultAsApplied } from '../../lab/run/unapplied.ts';
@@ -68,11 +68,11 @@ function faultViews(record: ReportedRun, healMs: number | null, endMs: number): 
     return {
       id,
       kind: fault.kind,
-      label: withNodeNames(record, label),
-      sentence: withNodeNames(
-        record,
-        isRealTime && !hasStarted ? escapeInvisible(describeUnstartedFault(fault)) : sentence,
-      ),
+      label,
+      sentence:
+        isRealTime && !hasStarted
+          ? escapeInvisible(describeUnstartedFault(fault, record.plugin.naming))
+          : sentence,
       fromMs,
       // Injecting and healing a fault takes time on real processes, so use the measured end time.
       toMs: isRealTime ? actualEndMs : Math.min(plannedEndMs, Math.max(actualEndMs, fromMs)),
@@ -89,7 +89,7 @@ function overrideViews(record: ReportedRun, messages: readonly MessageView[]): O
     sentence: escapeInvisible(
       (record.unusedOverrides?.includes(id) ? describeUnusedOverride : describeOverride)(
         override,
-        (name) => withNodeNames(record, name),
+        record.plugin.naming,
       ),
     ),
     messages: messages.filter((message) => message.override === id).map((message) => message.id),

@@ -22,11 +22,9 @@ export function failureSubjectOf({
   const cached = cache.get(operations);
   if (cached !== undefined) return cached;
   const inConflict = operations.filter((operation) => operation.inConflict);
-  const violations = events.filter(({ kind }) => kind === 'broken');
-  const slots = violations.flatMap(({ sentence }): SlotRange[] => {
-    const slot = Number(/\bslot (\d+)/.exec(sentence)?.[1] ?? NaN);
-    return Number.isNaN(slot) ? [] : [[slot, slot]];
-  });
+  const slots = events.flatMap(({ subject: { slot } = {} }): SlotRange[] =>
+    slot === undefined ? [] : [[slot, slot]],
+  );
   const subject = { requests: new Set(inConflict.map(({ request }) => request)), slots };
   cache.set(operations, subject);
   return subject;

@@ -4,7 +4,7 @@
 import { escapeInvisible } from '../../base/escape-invisible.ts';
 import type { Fault, Target } from '../../lab/faults/fault.ts';
 import { targetOf } from '../../lab/faults/fault.ts';
-import { describeTarget } from '../../lab/faults/describe.ts';
+import { describeTarget, REPLICAS } from '../../lab/faults/describe.ts';
 import {
   describeFaultInFull,
   showAnyValue,
@@ -111,10 +111,14 @@ export function showResult(wording: Wording, operation: KvInput, output: KvOutpu
   }
 }
 
-function formatTarget(target: Target, affectedReplica: number | null): string {
-  if (typeof target === 'number') return `r${String(affectedReplica ?? target)}`;
+function formatTarget(
+  target: Target,
+  affectedReplica: number | null,
+  { nameOf } = REPLICAS,
+): string {
+  if (typeof target === 'number') return nameOf(affectedReplica ?? target);
   const description = describeTarget(target);
-  return affectedReplica === null ? description : `r${String(affectedReplica)} (${description})`;
+  return affectedReplica === null ? description : `${nameOf(affectedReplica)} (${description})`;
 }
 
 /**
@@ -131,8 +135,13 @@ export function showFault(
   const targetName =
     target === null
       ? ''
-      : formatTarget(hasLeader ? target : (affectedReplica ?? target), affectedReplica);
+      : formatTarget(
+          hasLeader ? target : (affectedReplica ?? target),
+          affectedReplica,
+          wording.naming,
+        );
   const label =
-    faultDescriptorOf(wording, fault).label?.(fault, targetName) ?? `${fault.kind}: ${targetName}`;
+    faultDescriptorOf(wording, fault).label?.(fault, targetName, wording.naming) ??
+    `${fault.kind}: ${targetName}`;
   return { label, sentence: describeFaultInFull(wording, fault, targetName) };
 }

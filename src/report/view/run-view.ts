@@ -158,6 +158,8 @@ export interface EventView {
   readonly atMs: number;
   readonly label: string;
   readonly sentence: string;
+  /** The slot and the ballots of a violated invariant. */
+  readonly subject?: { readonly slot?: number; readonly ballots?: readonly string[] };
 }
 
 /** A voter configuration, with the time and the replica at which it first appeared. */

@@ -51,7 +51,7 @@ export function onDisk(
   if (life !== before.life) return null;
   if (compareBallots(promised, before.promised) < 0) {
     const detail = `restarts from a disk that is missing its promise for ballot ${formatBallot(before.promised)}`;
-    return { id: 'told-is-durable', detail };
+    return { id: 'told-is-durable', detail, subject: { ballots: [formatBallot(before.promised)] } };
   }
   for (let slot = base; slot < proposals.length; slot++) {
     const storedBallot = accepted.get(slot) ?? NO_BALLOT;
@@ -61,7 +61,11 @@ export function onDisk(
     );
     if (missing === undefined) continue;
     const detail = `restarts from a disk that is missing the proposal it accepted for slot ${String(slot)} in ballot ${formatBallot(missing.ballot)}`;
-    return { id: 'told-is-durable', detail };
+    return {
+      id: 'told-is-durable',
+      detail,
+      subject: { slot, ballots: [formatBallot(missing.ballot)] },
+    };
   }
   return null;
 }

@@ -26,14 +26,14 @@ export function onApply(
   if (slot !== tracked.nextToApply || slot >= tracked.firstUndecided) {
     const detail = `applies slot ${String(slot)} out of order (its first undecided slot is ${String(tracked.firstUndecided)})`;
     tracked.nextToApply = slot + 1;
-    return { id: 'applied-past-decided', detail };
+    return { id: 'applied-past-decided', detail, subject: { slot } };
   }
   tracked.nextToApply = slot + 1;
   const before = invariants.digests[slot];
   if (before === undefined) invariants.digests[slot] = digest;
   if (isExpected(invariants, before, digest)) return null;
   const detail = `has a different state than other replicas after applying slot ${String(slot)}`;
-  return { id: 'same-state', detail };
+  return { id: 'same-state', detail, subject: { slot } };
 }
 
 /**
@@ -54,12 +54,12 @@ export function onInstall(
   while (tracked.decided[tracked.firstUndecided] === true) tracked.firstUndecided++;
   if (slot < before) {
     const detail = `installs a stale snapshot that rolls its state back from slot ${String(before)} to slot ${String(slot)}`;
-    return { id: 'state-kept', detail };
+    return { id: 'state-kept', detail, subject: { slot: before } };
   }
   const expectedDigest = slot === 0 ? digest : invariants.digests[slot - 1];
   if (isExpected(invariants, expectedDigest, digest)) return null;
   const detail = `installs a snapshot that differs from the state of other replicas before slot ${String(slot)}`;
-  return { id: 'same-state', detail };
+  return { id: 'same-state', detail, subject: { slot } };
 }
 
 /**
@@ -89,12 +89,17 @@ export function onSnapshotSaved(invariants: Invariants, snapshot: Snapshot): Inv
   if (earlyWarning === null) return null;
   const name = `a snapshot of the state before slot ${String(slot)}`;
   if (stateFromSnapshot(snapshot) === null) {
-    return { id: 'snapshot-whole', detail: `saves ${name} that cannot be restored` };
+    return {
+      id: 'snapshot-whole',
+      detail: `saves ${name} that cannot be restored`,
+      subject: { slot },
+    };
   }
   const expectedDigest = slot === 0 ? digest : digests[slot - 1];
   if (isExpected(invariants, expectedDigest, digest)) return checkExpiredKeys(snapshot);
   return {
     id: 'snapshot-whole',
     detail: `saves ${name} that differs from the state that replicas actually had`,
+    subject: { slot },
   };
 }

@@ -93,6 +93,8 @@ export interface BrokenInvariant {
   readonly id: InvariantId;
   readonly replica: ReplicaId;
   readonly detail: string;
+  /** The slot and the ballots that `detail` names. */
+  readonly subject?: { readonly slot?: number; readonly ballots?: readonly string[] };
 }
 
 export interface Proposal {

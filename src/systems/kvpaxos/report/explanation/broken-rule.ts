@@ -24,15 +24,16 @@ type InvariantFailure = RunFailure & { readonly kind: 'invariant' };
 const isInvariantFailure = (failure: RunFailure): failure is InvariantFailure =>
   failure.kind === 'invariant';
 
-const extractSlot = (detail: string): string | undefined => /slot \d+/.exec(detail)?.[0];
-
 /**
  * Returns whether two failures are the same invariant violation. `chosen-once` violations match by
  * slot, regardless of replica and commands. Other violations must have the same replica and detail.
  */
-function isSameViolation(failure: RunFailure, { id, replica, detail }: InvariantFailure): boolean {
+function isSameViolation(
+  failure: RunFailure,
+  { id, replica, detail, subject }: InvariantFailure,
+): boolean {
   if (failure.kind !== 'invariant' || failure.id !== id) return false;
-  if (id === 'chosen-once') return extractSlot(failure.detail) === extractSlot(detail);
+  if (id === 'chosen-once') return failure.subject?.slot === subject?.slot;
   return failure.replica === replica && failure.detail === detail;
 }
 

@@ -228,14 +228,18 @@ function onFailure(timeline: Timeline, failure: RunFailure): void {
   if (failure.kind === 'liveness') return;
   const lane = `r${String(failure.replica)}`;
   const label = failure.kind === 'crash' ? 'exception thrown' : `invariant ${failure.id} violated`;
-  addEvent(
-    timeline,
+  const sentence = `${lane}: ${label}. ${escapeInvisible(failure.detail)}`;
+  const subject = failure.kind === 'invariant' && { subject: failure.subject ?? {} };
+  const { events } = timeline;
+  events.push({
+    id: events.length,
     lane,
-    'broken',
-    failure.atMs,
+    kind: 'broken',
+    atMs: failure.atMs,
     label,
-    `${lane}: ${label}. ${escapeInvisible(failure.detail)}`,
-  );
+    sentence,
+    ...subject,
+  });
 }
 
 /**

@@ -46,7 +46,7 @@ function createRelevanceScorer(view: FailureInput): (message: MessageView) => nu
   const subject = failureSubjectOf(view);
   const requests = new Set(operationsOfFailure(view).map(({ request }) => request));
   const violations = view.events.filter(({ kind }) => kind === 'broken');
-  const ballots = violations.flatMap(({ sentence }) => sentence.match(/\b\d+\.\d+\b/g) ?? []);
+  const ballots = violations.flatMap((event) => event.subject?.ballots ?? []);
   const lanes = new Set(violations.map(({ lane }) => lane));
   const last = lastBallot(view, subject.slots);
   return (message) => {

@@ -8,12 +8,6 @@ import type { FailureView, OperationView, RunView } from '../../../../report/vie
 /** The maximum number of message arrows. More arrows would leave no space for their labels. */
 const MESSAGES_MAX = 12;
 
-/**
- * Extracts the invocation time from a failure message written by `describeAttempts`. Run records
- * identify the slow operation only through this text.
- */
-const INVOCATION_TIME_PATTERN = / at (\d+) ms took \d+ ms and was /;
-
 const endOf = ({ returnMs, endedMs }: OperationView): number | null => returnMs ?? endedMs;
 
 /**
@@ -24,10 +18,9 @@ export function findSlowOperation(
   operations: readonly OperationView[],
   failures: readonly RunFailure[],
 ): OperationView | undefined {
-  const failure = failures.find(({ kind }) => kind === 'liveness');
+  const failure = failures.find((each) => each.kind === 'liveness');
   if (failure === undefined) return undefined;
-  const invokedMs = Number(INVOCATION_TIME_PATTERN.exec(failure.detail)?.[1]);
-  const candidates = operations.filter(({ callMs }) => callMs === invokedMs);
+  const candidates = operations.filter(({ callMs }) => callMs === failure.subject?.invokedMs);
   return candidates.find((operation) => endOf(operation) === failure.atMs) ?? candidates[0];
 }
 

@@ -36,18 +36,11 @@ function findStall(operations: readonly OperationView[]): Stall {
   return { last, waiting: pendingProbes.slice(0, WAITING_MAX) };
 }
 
-/**
- * Returns the replica on which to draw the stall marker: the first replica named in `explanation`,
- * or else the last leader, or else the cluster's first replica.
- */
-function findBlockingLane(
-  explanation: string,
-  { periods, lanes }: Pick<RunView, 'periods' | 'lanes'>,
-): string {
-  const namedReplica = /\br\d+\b/.exec(explanation)?.[0];
-  const lastLeader = periods.findLast(({ kind }) => kind === 'leads')?.lane;
-  return namedReplica ?? lastLeader ?? lanes.find(({ kind }) => kind === 'replica')?.id ?? '';
-}
+/** Returns the replica on which to draw the stall marker: the last leader, or else the first replica. */
+const findBlockingLane = ({ periods, lanes }: Pick<RunView, 'periods' | 'lanes'>): string =>
+  periods.findLast(({ kind }) => kind === 'leads')?.lane ??
+  lanes.find(({ kind }) => kind === 'replica')?.id ??
+  '';
 
 /**
  * Adds a marker that explains the stall, at the invocation of the first waiting or slow operation.
@@ -62,7 +55,7 @@ export function withStallMarker(
   const [blockedOperation = slow] = findStall(view.operations).waiting;
   if (blockedOperation === undefined) return events;
   const id = Math.max(-1, ...events.map((event) => event.id)) + 1;
-  const [lane, sentence] = [findBlockingLane(first, view), reasons.join('. ') || first];
+  const [lane, sentence] = [findBlockingLane(view), reasons.join('. ') || first];
   return [
     ...events,
     { id, lane, kind: 'broken', atMs: blockedOperation.callMs, label: first, sentence },

@@ -245,6 +245,7 @@ export function onLivenessDeadline(world: World, index: number | null): void {
   if (liveness === null || world.phase !== 'serving') return;
   const sinceHealing = `${String(world.nowMs - liveness.healedMs)} ms after ${describeHealing(world)}`;
   let detail: string;
+  let about = {};
   if (index === null) {
     if (liveness.hasAnySuccess) return;
     detail = `no operation succeeded within ${sinceHealing}`;
@@ -261,7 +262,8 @@ export function onLivenessDeadline(world: World, index: number | null): void {
       ? 'its watch does not report its own delete'
       : `its ${lane.operation.kind} ${describeAttempts(lane, world.nowMs)}`;
     detail = `${nameOf(client)} is still not served promptly ${sinceHealing}: ${operation}`;
+    if (!hasStuckWatch) about = { subject: { invokedMs: lane.invokedAtMs } };
   }
-  recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail });
+  recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail, ...about });
   world.phase = 'closing';
 }

@@ -55,10 +55,7 @@ export function isPrompt(world: World, lane: Lane, allowedSends: number): boolea
 
 const formatTimes = (count: number): string => (count === 1 ? 'once' : `${String(count)} times`);
 
-/**
- * Describes an operation's latency and retries, worded to follow the operation's name. Reports
- * parse the phrase "at N ms took N ms and was", so it must not change.
- */
+/** Describes an operation's latency and retries, worded to follow the operation's name. */
 export function describeAttempts({ invokedAtMs, sends, responses }: Lane, nowMs: number): string {
   const sent = sends === 0 ? 'never sent' : `sent ${formatTimes(sends)}`;
   const unansweredNote =
@@ -82,7 +79,8 @@ export function checkResponsiveness(world: World, lane: Lane, timedOut: boolean)
   const description = `the ${lane.operation.kind} of c${String(lane.process)} ${describeAttempts(lane, world.nowMs)}`;
   const timeoutNote = timedOut ? ' before timing out' : '';
   const detail = `${description}${timeoutNote}, although the cluster had been fault-free since ${String(world.disruptedUntilMs)} ms`;
-  recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail });
+  const subject = { invokedMs: lane.invokedAtMs };
+  recordFailure(world, { kind: 'liveness', atMs: world.nowMs, detail, subject });
 }
 
 /**
