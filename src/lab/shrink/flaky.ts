@@ -6,32 +6,10 @@ import { mayBeSameFailure } from '../run/check-run.ts';
 import type { Rate } from '../run/rate.ts';
 import { measureRate, failureRate } from '../run/rate.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import {
-  reduceReplicas,
-  simplifyCluster,
-  simplifyCrashes,
-  resetOperationOptions,
-  removePipelining,
-} from './cluster.ts';
-import {
-  resetRunOptions,
-  dropFaultKinds,
-  reduceClients,
-  reduceKeys,
-  removeParts,
-  removeNoise,
-  resetFirstReplicas,
-} from './passes.ts';
 import { focusOnLongRun } from './focus.ts';
 import { sizeOf } from './parts.ts';
-import { simplifyValues } from './simplify.ts';
-import {
-  dropIdleClients,
-  isLong,
-  REAL_TIME_PASSES,
-  selectBestReproduction,
-  shrinkExcerpt,
-} from './real-time.ts';
+import { runSequence } from './sequence.ts';
+import { dropIdleClients, isLong, selectBestReproduction, shrinkExcerpt } from './real-time.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import type { Execute, FailedRun, TargetFailure, ShrinkState } from './state.ts';
 import { isBudgetExhausted, newShrinkState, runOnce, tryCandidates, tallyOf } from './state.ts';
@@ -45,26 +23,6 @@ const CONFLICTS_MAX = 3;
 
 /** The largest share of the time limit that is reserved for the result's failure rate. */
 const RATE_SHARE_MAX = 0.25;
-
-/**
- * The passes that need neither a trace nor deterministic runs. Those that remove the most come
- * first.
- */
-const PASSES = [
-  dropFaultKinds,
-  removeParts,
-  removeNoise,
-  simplifyCluster,
-  reduceReplicas,
-  removePipelining,
-  resetOperationOptions,
-  simplifyCrashes,
-  reduceClients,
-  resetFirstReplicas,
-  reduceKeys,
-  resetRunOptions,
-  simplifyValues,
-];
 
 /**
  * Options for `shrinkFlaky`. A run counts as a reproduction only if its failure matches
@@ -141,14 +99,6 @@ function smallestConflicts({ conflicts }: ShrinkState): Scenario[] {
     .slice(0, CONFLICTS_MAX);
 }
 
-async function runPassesToFixpoint(state: ShrinkState, passes: typeof PASSES): Promise<void> {
-  let before: Scenario;
-  do {
-    before = state.current;
-    for (const pass of passes) if (!isBudgetExhausted(state)) await pass(state);
-  } while (state.current !== before && !isBudgetExhausted(state));
-}
-
 /**
  * Returns the smallest accepted candidate that fails again in new runs. New runs are needed because
  * a candidate may have been accepted through luck, so its earlier runs overestimate its failure
@@ -187,7 +137,7 @@ async function reduce(
   if (isRealTime !== true || state.lastFailedRun === null) {
     state.decide = createSequentialTest(failureRate, times);
     await tryCandidates(state, smallestConflicts(state));
-    return runPassesToFixpoint(state, PASSES);
+    return runSequence(state);
   }
   const bestRate = await selectBestReproduction(state, state.lastFailedRun);
   state.decide = createSequentialTest(bestRate, times);
@@ -197,7 +147,8 @@ async function reduce(
     state,
     smallestConflicts(state).filter((candidate) => sizeOf(candidate).operations < operations),
   );
-  await runPassesToFixpoint(state, REAL_TIME_PASSES);
+  state.repetition = 'real-time';
+  await runSequence(state);
   dropIdleClients(state);
 }
 
@@ -218,6 +169,7 @@ export async function shrinkFlaky(request: FlakyShrinkRequest): Promise<FlakyShr
     operations,
     shrinking,
   );
+  state.repetition = 'varying';
   state.matchesTarget = (actual) => mayBeSameFailure(actual, signature);
   const initialRuns = Math.min(times, runsMax);
   const knownFailure = isRealTime ? (request.failed ?? null) : null;

@@ -139,14 +139,11 @@ function variationOf(scenario: Scenario, attempt: number, shrinking: ShrinkHooks
  * Performs a random walk over variations that reproduce the failure and are no larger. The current
  * scenario changes only if a smaller variation is found.
  */
-export async function searchNearby(
-  state: ShrinkState,
-  targetParts = SMALL_ENOUGH_PARTS,
-): Promise<void> {
+export async function searchNearby(state: ShrinkState): Promise<void> {
   if (state.current.replicas < REPLICAS_MIN) return;
   let smallest = state.current;
   let attempts = 0;
-  while (countParts(smallest) > targetParts && !isBudgetExhausted(state)) {
+  while (countParts(smallest) > SMALL_ENOUGH_PARTS && !isBudgetExhausted(state)) {
     if (attempts++ >= Math.min(ATTEMPTS_MAX, ATTEMPTS_PER_PART * countParts(smallest))) break;
     await tryCandidate(state, variationOf(state.current, attempts, state.shrinking));
     if (countParts(state.current) >= countParts(smallest)) continue;

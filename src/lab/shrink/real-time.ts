@@ -3,13 +3,13 @@
 
 import { sessionMapping } from '../run/guarantees.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { simplifyCrashes, removePipelining } from './cluster.ts';
 import { reduceToConflict } from './conflict.ts';
 import { focusOnLongRun } from './focus.ts';
 import { removeUnneeded } from './odds.ts';
 import { withRecordedOrder, withoutProbes } from './order.ts';
 import { countParts, sizeOf } from './parts.ts';
-import { dropFaultKinds, hasManyOperations, removeParts } from './passes.ts';
+import { hasManyOperations } from './passes.ts';
+import { runSequence } from './sequence.ts';
 import type { FailedRun, ShrinkState } from './state.ts';
 import { isBudgetExhausted, runOnce } from './state.ts';
 import { RUNS_TO_ACCEPT_MIN } from './sequential-test.ts';
@@ -27,8 +27,6 @@ export function dropIdleClients(state: ShrinkState): void {
   if (activeClients.length < clients.length)
     state.current = { ...state.current, clients: activeClients };
 }
-
-export const REAL_TIME_PASSES = [dropFaultKinds, removeParts, removePipelining, simplifyCrashes];
 
 /**
  * If the scenario's own clients observed the failure, ignores the reads that linlab adds at the end
@@ -114,5 +112,6 @@ export async function shrinkExcerpt(state: ShrinkState): Promise<void> {
     if (run && isLong(before)) await focusOnLongRun(state, run);
     await removeUnneeded(state, 'real-time');
   } while (state.current !== before && !isReadable());
-  await simplifyCrashes(state);
+  state.repetition = 'excerpt';
+  await runSequence(state);
 }

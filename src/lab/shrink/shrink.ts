@@ -1,9 +1,4 @@
-// Shrinks a failing scenario while preserving its failure signature. fast-check's shrinker runs
-// first, followed by scenario-aware passes until none makes progress.
-//
-// The shrinker also tries scenarios saved from earlier failures ("known") and scenarios that the
-// system predefines ("standard"). These let different cases that hit the same bug shrink to the
-// same result.
+// Shrinks a failing scenario whose runs are identical, while preserving its failure signature.
 
 import type { FaultKind } from '../faults/fault.ts';
 import type { GeneratedCase } from '../generate/generate.ts';
@@ -11,53 +6,15 @@ import type { Operations } from '../run/operations.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import {
-  reduceReplicas,
-  reduceRounds,
-  simplifyCluster,
-  simplifyCrashes,
-  resetOperationOptions,
-  removePipelining,
-} from './cluster.ts';
-import { selectSimilarScenarios, selectSupportedScenarios } from './known.ts';
-import {
-  derandomizeLinkFaults,
-  resetRunOptions,
-  dropFaultKinds,
-  reduceClients,
-  reduceKeys,
-  reduceLinks,
-  convertToOverrides,
-  removeParts,
-  hasManyOperations,
-  removeFaultsUnderLoad,
-  removeIdleClients,
-  removeWithOtherSeeds,
-  removeNoise,
-  resetFirstReplicas,
-} from './passes.ts';
-import { searchNearby } from './nearby.ts';
-import {
-  replaceExpiredWaits,
-  replaceTimesWithTriggers,
-  removeAndAdjustTriggers,
-} from './triggers.ts';
-import { countParts, weightOf } from './parts.ts';
-import { simplifyValues, simplifyServerFaults } from './simplify.ts';
-import { convertDelaysToPauses, rescheduleWithoutNoise } from './schedule.ts';
-import type { ShrinkHooks, StandardTier } from './hooks.ts';
 import { withGuesses } from './guesses.ts';
-import { shrinkOnLowBudget } from './low-budget.ts';
-import { removePreservingTimes } from './times.ts';
+import type { ShrinkHooks } from './hooks.ts';
+import { weightOf } from './parts.ts';
+import { hasManyOperations } from './passes.ts';
+import { runSequence } from './sequence.ts';
+import { simplifyServerFaults } from './simplify.ts';
 import type { Execute, FailedRun, ShrinkState } from './state.ts';
-import {
-  currentRun,
-  findFirstFailing,
-  isBudgetExhausted,
-  newShrinkState,
-  tryCandidate,
-  withinRuns,
-} from './state.ts';
+import { currentRun, isBudgetExhausted, newShrinkState, tryCandidate } from './state.ts';
+import { replaceExpiredWaits } from './triggers.ts';
 
 /**
  * The maximum number of candidates from fast-check's shrinker, which stalls earlier than the
@@ -70,12 +27,6 @@ const INTEGRATED_ATTEMPTS = 60;
  * operations and faults benefit from more.
  */
 export const SHRINK_RUNS_MAX = 3000;
-
-/**
- * The number of runs spent shrinking the original scenario before the system's predefined two-fault
- * scenarios are tried.
- */
-const OWN_RUNS_MAX = 300;
 
 /** Options for `shrink`. */
 export interface ShrinkRequest {
@@ -120,8 +71,8 @@ export interface ShrinkRequest {
   /** The maximum number of runs, apart from those that confirm the result with the full wait. Default: `3000`. */
   readonly runsMax?: number;
   /**
-   * Set this if runs are expensive. The search for alternatives stops once the scenario is small
-   * enough. Default: `false`.
+   * Set this if runs are expensive. Candidates then get a brief wait, and a scenario of at most three
+   * parts skips the passes that need many runs. Default: `false`.
    */
   readonly isThrifty?: boolean;
   /** With `isThrifty`, whether `execute` supports `RunOptions.recording`. Default: `false`. */
@@ -167,182 +118,6 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
   }
 }
 
-type Pass = (state: ShrinkState) => Promise<void>;
-
-const COARSE_PASSES: readonly Pass[] = [
-  removeNoise,
-  simplifyCluster,
-  dropFaultKinds,
-  reduceReplicas,
-  removeFaultsUnderLoad,
-  removeParts,
-  removeIdleClients,
-  rescheduleWithoutNoise,
-  removePreservingTimes,
-  reduceKeys,
-];
-const FINE_PASSES: readonly Pass[] = [
-  removeNoise,
-  simplifyCluster,
-  removePipelining,
-  reduceRounds,
-  resetOperationOptions,
-  simplifyCrashes,
-  reduceReplicas,
-  removeParts,
-  removePreservingTimes,
-  rescheduleWithoutNoise,
-  removeWithOtherSeeds,
-  derandomizeLinkFaults,
-  convertToOverrides,
-  reduceLinks,
-  convertDelaysToPauses,
-  removeParts,
-  rescheduleWithoutNoise,
-  reduceClients,
-  resetFirstReplicas,
-  reduceKeys,
-  resetRunOptions,
-  replaceTimesWithTriggers,
-  removeAndAdjustTriggers,
-  simplifyValues,
-];
-
-async function runPassesToFixpoint(state: ShrinkState): Promise<void> {
-  let before: Scenario;
-  do {
-    before = state.current;
-    for (const pass of FINE_PASSES) if (!isBudgetExhausted(state)) await pass(state);
-  } while (state.current !== before && !isBudgetExhausted(state));
-}
-
-/** Alternates the passes and the local search until neither finds a smaller scenario. */
-async function shrinkToFixpoint(state: ShrinkState, targetParts?: number): Promise<void> {
-  let before: number;
-  do {
-    await runPassesToFixpoint(state);
-    before = countParts(state.current);
-    await searchNearby(state, targetParts);
-  } while (countParts(state.current) < before && !isBudgetExhausted(state));
-}
-
-/**
- * A scenario with at most this many operations, faults and overrides in total cannot get much
- * smaller.
- */
-const MINIMAL_PARTS = 2;
-
-/**
- * A saved or predefined replacement scenario is discarded if it needs more than this many
- * operations, faults and overrides, because it would be no easier to read.
- */
-const ALTERNATIVE_PARTS_MAX = 12;
-
-/**
- * Copies the state in order to shrink a different scenario on the same run budget. Unrelated
- * failures found with the copy are not reported.
- */
-function forkState(state: ShrinkState, current: Scenario): ShrinkState {
-  return { ...state, current, otherFailures: new Map() };
-}
-
-/**
- * Shrinks the alternative scenario that `find` returns. Returns null if there is none or if it
- * stays too large.
- */
-async function shrinkAlternative(
-  state: ShrinkState,
-  find: (fork: ShrinkState) => Promise<Scenario | null>,
-): Promise<Scenario | null> {
-  const fork = forkState(state, state.current);
-  const alternative = await find(fork);
-  if (alternative !== null) {
-    fork.current = alternative;
-    await removeParts(fork);
-    if (countParts(fork.current) <= ALTERNATIVE_PARTS_MAX) await runPassesToFixpoint(fork);
-  }
-  state.runs = fork.runs;
-  state.smallest = fork.smallest;
-  return alternative === null || countParts(fork.current) > ALTERNATIVE_PARTS_MAX
-    ? null
-    : fork.current;
-}
-
-/** The sources of alternative scenarios that may reproduce a failure. */
-interface Alternatives {
-  readonly known: readonly Scenario[];
-  /** The fault kinds that the system's predefined scenarios may use. */
-  readonly faults: readonly FaultKind[];
-}
-
-/**
- * Shrinks the current scenario, and also tries saved and predefined scenarios. One of those
- * replaces the current scenario if it reproduces the failure and is no larger. At equal size, a
- * saved scenario is preferred.
- */
-async function shrinkWithAlternatives(
-  state: ShrinkState,
-  { known, faults }: Alternatives,
-): Promise<void> {
-  const isMinimal = (alternative: Scenario | null): alternative is Scenario =>
-    alternative !== null &&
-    countParts(alternative) <= Math.min(MINIMAL_PARTS, countParts(state.current));
-  const tryStandard = (tier: StandardTier): Promise<Scenario | null> =>
-    shrinkAlternative(state, (fork) => {
-      const failure = { scenario: fork.current, signature: fork.signature, faults };
-      return findFirstFailing(fork, fork.shrinking.standards(failure, tier));
-    });
-  const similar = selectSimilarScenarios(state.current, known, state.shrinking);
-  const knownMatch = await shrinkAlternative(state, (fork) =>
-    findFirstFailing(fork, selectSupportedScenarios(similar, faults)),
-  );
-  const simple = isMinimal(knownMatch) ? null : await tryStandard('simple');
-  for (const alternative of [knownMatch, simple]) {
-    if (!isMinimal(alternative)) continue;
-    state.current = alternative;
-    return;
-  }
-  await withinRuns(state, OWN_RUNS_MAX, runPassesToFixpoint);
-  const currentSize = countParts(state.current);
-  const isLarger = simple === null || countParts(simple) > currentSize;
-  const paired = currentSize > MINIMAL_PARTS && isLarger ? await tryStandard('paired') : null;
-  for (const alternative of [paired, simple, knownMatch]) {
-    if (alternative !== null && countParts(alternative) <= countParts(state.current))
-      state.current = alternative;
-  }
-  await shrinkToFixpoint(state);
-}
-
-/**
- * Repeats `shrinkWithAlternatives` while the scenario gets smaller, because the current scenario
- * determines which predefined scenarios are tried. Repeated candidates are cached and cost no runs.
- */
-async function shrinkRepeatedly(state: ShrinkState, alternatives: Alternatives): Promise<void> {
-  let before: number;
-  do {
-    before = countParts(state.current);
-    await shrinkWithAlternatives(state, alternatives);
-  } while (
-    countParts(state.current) < before &&
-    countParts(state.current) > MINIMAL_PARTS &&
-    !isBudgetExhausted(state)
-  );
-}
-
-/**
- * `searchNearby` takes hundreds of runs. If runs are slow, that search is used only on scenarios
- * with more than this many operations, faults and overrides.
- */
-const LOW_BUDGET_TARGET_PARTS = 6;
-
-async function shrinkThoroughly(state: ShrinkState, request: ShrinkRequest): Promise<void> {
-  const { faults, known = [] } = request;
-  for (const pass of COARSE_PASSES) await pass(state);
-  const hasParts = countParts(state.current) > 0;
-  if (faults !== undefined && hasParts) await shrinkRepeatedly(state, { known, faults });
-  else await shrinkToFixpoint(state, state.isThrifty ? LOW_BUDGET_TARGET_PARTS : undefined);
-}
-
 /**
  * Shrinks a failing scenario deterministically. The order of the candidates does not depend on the
  * budget, and the result is the smallest that failed, so a larger budget never gives a larger result.
@@ -357,18 +132,12 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   state.isOutOfTime = request.shouldStop ?? state.isOutOfTime;
   state.isThrifty = request.isThrifty === true;
   if (failed !== undefined) state.failedRuns.set(state.current, failed);
-  if (state.isThrifty) {
-    await withGuesses(state, () =>
-      shrinkOnLowBudget(state, request.recordsSteps === true, () =>
-        shrinkThoroughly(state, request),
-      ),
-    );
-  } else {
-    await simplifyServerFaults(state);
-    // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
-    if (drawn !== undefined && !hasManyOperations(scenario)) await shrinkDraft(state, drawn);
-    await shrinkThoroughly(state, request);
-  }
+  state.recordsSteps = state.isThrifty && request.recordsSteps === true;
+  if (request.faults) state.alternatives = { faults: request.faults, known: request.known ?? [] };
+  if (!state.isThrifty) await simplifyServerFaults(state);
+  // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
+  if (drawn && !state.isThrifty && !hasManyOperations(scenario)) await shrinkDraft(state, drawn);
+  await (state.isThrifty ? withGuesses(state, () => runSequence(state)) : runSequence(state));
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
   const hasRun = !state.isThrifty || (await currentRun(state)) !== null;

@@ -1,6 +1,7 @@
 // The shrinker's state: the smallest failing scenario so far, the runs used, and any other failures
 // found. A candidate is accepted only if it reproduces the target failure.
 
+import type { FaultKind } from '../faults/fault.ts';
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
@@ -64,6 +65,15 @@ export interface ShrinkState extends TargetFailure {
   runsMax: number;
   /** Whether runs are expensive, so that searches for alternatives must be short. */
   isThrifty: boolean;
+  /** How alike the runs of one scenario are. An `excerpt` is part of a long run in real time. */
+  repetition: 'identical' | 'varying' | 'real-time' | 'excerpt';
+  /** Whether `execute` supports `RunOptions.recording`. */
+  recordsSteps: boolean;
+  /** The scenarios of earlier failures, and the fault kinds that any replacement may use. */
+  alternatives: {
+    readonly known: readonly Scenario[];
+    readonly faults: readonly FaultKind[];
+  } | null;
   /** The smallest scenario that has reproduced the failure. A pass may move on to a larger one. */
   smallest: Scenario;
   /** The candidates that have failed only after a brief wait. Null if candidates get the full wait. */
@@ -104,6 +114,9 @@ export function newShrinkState(
     runs: 0,
     runsMax,
     isThrifty: false,
+    repetition: 'identical',
+    recordsSteps: false,
+    alternatives: null,
     smallest: bare,
     guesses: null,
     failedRuns: new WeakMap(),

@@ -9,7 +9,7 @@ import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate
 import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { selectSupportedScenarios } from '../../../src/lab/shrink/known.ts';
+import { selectSupportedScenarios } from '../../../src/lab/shrink/alternatives.ts';
 import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import type { ShrinkResult } from '../../../src/lab/shrink/shrink.ts';
 import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
