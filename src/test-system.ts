@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { formatDuration, pluralize } from './base/numbers.ts';
 import { formatScenario } from './builtin/formats.ts';
-import { narrateRun } from './builtin/reports.ts';
+import { screenOf } from './builtin/reports.ts';
 import { withDefaultWorkload, KNOWN_FAULTS } from './builtin/systems.ts';
 import { withHandover } from './lab/run/handover.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
@@ -31,6 +31,7 @@ import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
 import { MODULE_PLACEHOLDER } from './report/report.ts';
 import { checkScenarioNames, loadScenario } from './runner/load/load-file.ts';
 import type { Workspace } from './runner/workspace.ts';
+import { terminalWidth } from './runner/workspace.ts';
 import { loadExplainedRun } from './runner/load/saved-cause.ts';
 
 /** The options of `testSystem`. */
@@ -227,6 +228,9 @@ async function saveFailure(
   };
 }
 
+const describeRun = (record: RunRecord): string[] =>
+  screenOf(record, { width: terminalWidth(process.stdout, process.env) });
+
 async function violationError(
   result: CampaignResult,
   options: TestOptions,
@@ -239,25 +243,28 @@ async function violationError(
     firstCase: result.others[0]?.case,
     rate: null,
   };
-  const lines = [
-    `${result.system} failed in case ${String(first.firstCase)} of seed ${String(result.seed)}: ${String(first.anomaly)}`,
-    '',
-  ];
-  if (finding !== undefined) lines.push(...narrateRun(finding.record), '');
-  if (first.rate?.runs) lines.push(`Reproduced in ${describeRate(first.rate)}.`);
+  const problems: string[] = [];
   const { scenario, report } = await saveFailure(result, options, destination).catch(
     (error: unknown) => {
       // A read-only directory must not hide the violation.
-      lines.push(
+      problems.push(
         `The files could not be written (${String(error)}). Choose another directory with \`out\`.`,
+        ...(first.scenario === undefined ? [] : [formatScenario(first.scenario)]),
       );
-      if (first.scenario !== undefined) lines.push(formatScenario(first.scenario));
       return { scenario: null, report: null };
     },
   );
-  if (scenario !== null)
-    lines.push(`Replay: await testSystem(system, { replay: ${JSON.stringify(scenario)} })`);
-  if (report !== null) lines.push(`Report: ${report}`);
+  const lines = [
+    `${result.system} failed in case ${String(first.firstCase)} of seed ${String(result.seed)}: ${String(first.anomaly)}`,
+    '',
+    ...(finding === undefined ? [] : [...describeRun(finding.record), '']),
+    ...(first.rate?.runs ? [`Reproduced in ${describeRate(first.rate)}.`] : []),
+    ...problems,
+    ...(scenario === null
+      ? []
+      : [`Replay: await testSystem(system, { replay: ${JSON.stringify(scenario)} })`]),
+    ...(report === null ? [] : [`Report: ${report}`]),
+  ];
   return new ViolationError(lines.join('\n'), finding?.record ?? null, scenario, report);
 }
 
@@ -290,7 +297,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
     const lines = [
       `${system.name} failed in ${nearby === null ? 'the replay of' : 'a schedule near'} ${file}: ${String(anomaly)}`,
       '',
-      ...narrateRun(record),
+      ...describeRun(record),
     ];
     throw new ViolationError(lines.join('\n'), record, resolve(file), null);
   }

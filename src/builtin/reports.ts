@@ -1,14 +1,14 @@
 // Connects run records to the report plugin of the system that produced them.
 
 import { namingOf } from '../lab/faults/describe.ts';
-import * as cause from '../lab/narrative/cause.ts';
-import * as narrative from '../lab/narrative/narrative.ts';
 import * as summary from '../lab/narrative/summary.ts';
 import { TRANSACTION_WORDING } from '../lab/narrative/transactions.ts';
 import * as report from '../report/report.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
+import type { ScreenOptions } from '../report/outputs/screen.ts';
+import { formatScreen } from '../report/outputs/screen.ts';
 import type { ReportedRun, ReportPlugin } from '../report/plugin.ts';
 import type { CampaignSummary, FindingReport, RunReportOptions } from '../report/report.ts';
 import { STORE_REPORT_PLUGIN } from '../systems/kvpaxos/report/plugin.ts';
@@ -41,24 +41,24 @@ export function replayDetails(
 }
 
 /**
- * Describes a run as lines of text: the setup, a timeline of events, the verdict and any
- * conflicting operations. The timeline is more detailed if the record includes a trace.
+ * Describes a run as lines of text: the verdict, the setup, a timeline of events and any
+ * evidence for the cause. The timeline is more detailed if the record includes a trace.
  *
  * @param record - The run to describe, as returned by `runRecord`.
  * @param linesMax - The number of timeline lines to keep. Omitted lines are replaced with a count.
  * Default: `60`.
- * @param hasVerdict - Whether to include the verdict line. Default: `true`.
+ * @param hasVerdict - Whether to include the verdict and the evidence. Default: `true`.
  * @example
  * ```ts
  * console.log(narrateRun(run).join('\n'));
  * ```
  */
 export function narrateRun(record: RunRecord, linesMax?: number, hasVerdict = true): string[] {
-  return narrative.narrateRun(withPlugin(record), linesMax, hasVerdict);
+  return screenOf(record, { linesMax: linesMax ?? 60, hasVerdict });
 }
 
-/** Names the faults of a failure and gives the evidence for its cause, in at most six lines. */
-export const causeLines = (record: RunRecord): string[] => cause.causeLines(withPlugin(record));
+export const screenOf = (record: RunRecord, options?: ScreenOptions): string[] =>
+  formatScreen(withPlugin(record), options);
 
 /** Summarizes the failure of a run in a few sentences, or explains any other verdict. */
 export const summarizeVerdict = (record: RunRecord): string =>

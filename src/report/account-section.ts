@@ -1,13 +1,12 @@
-// Renders the evidence for the cause of a failure: a sequence diagram of the steps that handled its
-// values, beside their source code. The diagram is a table, so that all of it is text.
+// Renders the account of a run: its story as a sequence diagram, beside the evidence and the source
+// code. The diagram is a table, so that all of it is text.
 
-import { formatTime, pluralize } from '../base/numbers.ts';
+import { pluralize } from '../base/numbers.ts';
 import { joinWithAnd } from '../lab/faults/describe.ts';
-import { describeRepeats, evidenceOf, shortPlace } from '../lab/narrative/cause.ts';
+import type { Account } from '../lab/narrative/account.ts';
+import { describeRepeats, shortPlace } from '../lab/narrative/cause.ts';
 import { showText } from '../lab/narrative/descriptions.ts';
 import type { Line } from '../lab/narrative/lines.ts';
-import { storyLines } from '../lab/narrative/narrative.ts';
-import { skipPrelude } from '../lab/narrative/shorten.ts';
 import type { Cause, CauseStep } from '../lab/run/cause.ts';
 import { placesAround, placesOf, splitPlace } from '../lab/run/cause.ts';
 import type { Markup } from './markup.ts';
@@ -38,10 +37,10 @@ function renderArrow(lanes: readonly string[], step: CauseStep | undefined): Mar
   });
 }
 
-function renderStep(cause: Cause, step: CauseStep, run: number): Markup {
+function renderStep(cause: Cause | undefined, step: CauseStep, run: number): Markup {
   const { text, reply, problem = '', place } = step;
   const link =
-    place === undefined
+    cause === undefined || place === undefined
       ? NOTHING
       : html`<a href="#${anchorOf(cause, run, place)}"
           >${escapeInvisible(shortPlace(cause, place))}</a
@@ -51,28 +50,36 @@ function renderStep(cause: Cause, step: CauseStep, run: number): Markup {
     <strong>${escapeInvisible(problem)}</strong> ${describeRepeats(step)}`;
 }
 
-function renderSequence(record: ReportedRun, cause: Cause, run: number): Markup {
-  const { change = '', passing } = cause.comparison ?? {};
-  const steps = [...cause.steps, ...(passing?.steps ?? [])];
-  const lanes = (record.nodeNames ?? []).filter((name) =>
-    steps.some(({ node, peer }) => name === node || name === peer),
-  );
-  const renderRow = ({ when = '', text = '', step }: Partial<Line>, kind: string): Markup =>
-    html`<tr class="${kind}">
+function renderSequence(
+  { cause, nodeNames = [] }: ReportedRun,
+  story: readonly Line[],
+  run: number,
+): Markup {
+  const steps = story.flatMap(({ step }) => step ?? []);
+  const lanes = [
+    ...new Set([...nodeNames, ...steps.flatMap(({ node, peer = node }) => [node, peer])]),
+  ].filter((name) => steps.some(({ node, peer }) => name === node || name === peer));
+  const kindOf = ({ when, step, isFault, isFailure }: Line): string =>
+    step?.problem
+      ? 'troubled'
+      : isFault
+        ? 'injected'
+        : when === ''
+          ? 'more'
+          : isFailure
+            ? 'decisive'
+            : '';
+  const renderRow = (line: Line): Markup => {
+    const { when, text, step } = line;
+    const route = step && escapeInvisible(step.peer ? `${step.node} → ${step.peer}` : step.node);
+    return html`<tr class="${kindOf(line)}">
       <td class="at">${when}</td>
       ${renderArrow(lanes, step)}
-      <td>${step ? renderStep(cause, step, run) : withCode(escapeInvisible(text))}</td>
+      <td>
+        ${step ? html`<span class="route">${route ?? ''} </span>${renderStep(cause, step, run)}` : withCode(escapeInvisible(text))}
+      </td>
     </tr>`;
-  const kindOf = ({ step, isFault, isFailure }: Line): string =>
-    step?.problem ? 'troubled' : isFault ? 'injected' : isFailure ? 'decisive' : '';
-  const lines = skipPrelude(
-    storyLines(record),
-    ({ text, isFailure }) =>
-      isFailure || cause.values.some((value) => text.includes(showText(value))),
-  );
-  const instead = (passing?.steps ?? []).map((step) =>
-    renderRow({ when: formatTime(step.atMs), step }, 'only-pass'),
-  );
+  };
   return html`<table class="sequence">
     <thead>
       <tr>
@@ -82,9 +89,7 @@ function renderSequence(record: ReportedRun, cause: Cause, run: number): Markup 
       </tr>
     </thead>
     <tbody>
-      ${lines.map((line) => renderRow(line, kindOf(line)))}
-      ${instead.length === 0 ? NOTHING : renderRow({ text: `Instead, in the run that passes ${change}:` }, 'only-pass decisive')}
-      ${instead}
+      ${story.map(renderRow)}
     </tbody>
   </table>`;
 }
@@ -135,46 +140,68 @@ function renderListings(cause: Cause, places: readonly string[], run: number): M
   });
 }
 
-export function renderCauseSection(record: ReportedRun, run: number): Markup {
-  const { cause } = record;
-  if (cause === undefined) return NOTHING;
+function renderSource(cause: Cause, run: number): Markup {
   const places = placesOf(cause);
   const open = places.slice(0, OPEN_PLACES).flatMap(placesAround);
   const rest = places
     .filter((place) => !open.includes(place))
     .flatMap(placesAround)
     .filter((place) => !open.includes(place));
-  const facts = evidenceOf(record).map(
-    ([label, text]) =>
+  const others = html`<details>
+    <summary>Source of the other steps</summary>
+    ${renderListings(cause, rest, run)}
+  </details>`;
+  return html`${open.length === 0 ? NOTHING : html`<h2>Source</h2>`}
+  ${renderListings(cause, open, run)} ${rest.length === 0 ? NOTHING : others}`;
+}
+
+/** `below` follows the story, and `beside` is further evidence. */
+export function renderAccount(
+  record: ReportedRun,
+  { about, setting, story, conflict, order, evidence }: Account,
+  run: number,
+  { below, beside }: Readonly<Record<'below' | 'beside', Markup>>,
+): Markup {
+  const { cause } = record;
+  const facts = evidence.map(
+    ({ label, text }) =>
       html`<dt>${label}</dt>
         <dd>${withCode(text)}</dd>`,
   );
-  const subject =
-    cause.values.length === 0
-      ? NOTHING
-      : html` to <span>${joinWithAnd(cause.values.map(showText))}</span>`;
+  const values = cause?.values.map(showText) ?? [];
+  const omitted = cause?.omitted ? `${pluralize(cause.omitted, 'more step')} did not fit. ` : '';
+  const notes = [
+    ...order,
+    ...(story.some(({ step }) => step)
+      ? [`${omitted}Routine steps are left out. The timeline below has all messages.`]
+      : []),
+  ];
   return html`<div class="cause">
     <div>
-      <h2>Evidence</h2>
-      <dl class="evidence">${facts}</dl>
-      <h2>What happens${subject}</h2>
-      ${renderSequence(record, cause, run)}
-      <p class="note">
-        ${cause.omitted === 0 ? '' : `${pluralize(cause.omitted, 'more step')} did not fit.`}
-        Polling, handshakes and repeated final reads are left out. The timeline below has all
-        messages.
-      </p>
-    </div>
-    <div>
-      ${open.length === 0 ? NOTHING : html`<h2>Source</h2>`} ${renderListings(cause, open, run)}
+      <h2>
+        What happens${values.length === 0 ? NOTHING : html` to <span>${joinWithAnd(values)}</span>`}
+      </h2>
+      ${about === null ? NOTHING : html`<p class="about">${escapeInvisible(about)}</p>`}
+      <p class="setting">${escapeInvisible(setting.join(' '))}</p>
+      ${renderSequence(record, story, run)}
       ${
-        rest.length === 0
+        conflict.length === 0
           ? NOTHING
-          : html`<details>
-              <summary>Source of the other steps</summary>
-              ${renderListings(cause, rest, run)}
-            </details>`
+          : html`<h3>Conflicting operations</h3>
+              <ul class="conflict">
+                ${conflict.map((line) => html`<li>${escapeInvisible(line)}</li>`)}
+              </ul>`
       }
+      ${notes.map((note) => html`<p class="setting">${escapeInvisible(note)}</p>`)} ${below}
+    </div>
+    <div class="known">
+      ${
+        facts.length === 0
+          ? NOTHING
+          : html`<h2>Evidence</h2>
+              <dl class="evidence">${facts}</dl>`
+      }
+      ${beside} ${cause ? renderSource(cause, run) : NOTHING}
     </div>
   </div>`;
 }

@@ -20,7 +20,6 @@ import {
 } from './campaign/sections.ts';
 import { unanalyzedFailuresSection } from './campaign/unanalyzed-failures.ts';
 import { unknownsSection } from './campaign/unknowns.ts';
-import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts';
 import { summarizeVerdict } from '../lab/narrative/summary.ts';
 import { describeRate } from '../lab/run/rate.ts';
 import type { CampaignFinding, CampaignSummary, ReportedFinding } from './campaign-summary.ts';
@@ -29,7 +28,8 @@ import { describeStopReason } from './stop-reason.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING, withCode } from './markup.ts';
 import type { Fact, RunReportOptions } from './run-section.ts';
-import { commandBox, factList, runSection, renderDoubts } from './run-section.ts';
+import { formatFindingSize } from './campaign/findings.ts';
+import { describeRunSize, commandBox, factList, runSection, renderDoubts } from './run-section.ts';
 import {
   formatSummarySentence,
   explainAnomaly,
@@ -221,21 +221,8 @@ function coverageSection(campaign: CampaignSummary): Markup {
     ${facts}${discoverySection(campaign)}${coveragePointsSection(campaign)}`;
 }
 
-function describeShrunkSize({ shrunk }: CampaignFinding, report: ReportedFinding | null): string {
-  if (report !== null && isStandalone(report.record.scenario))
-    return scenarioCounts(report.record.scenario).join(', ');
-  const nodeNoun = report?.record.plugin.naming?.noun ?? 'replica';
-  const { operations, faults, overrides, replicas, clients } = shrunk;
-  const parts = [
-    [operations, 'operation'],
-    [faults, 'fault'],
-    [overrides, 'override'],
-    [replicas, nodeNoun],
-    [clients, 'client'],
-  ] as const;
-  const nonZero = parts.filter(([amount]) => amount > 0);
-  return nonZero.map(([amount, noun]) => pluralize(amount, noun)).join(', ');
-}
+const describeShrunkSize = (finding: CampaignFinding, report: ReportedFinding | null): string =>
+  report === null ? formatFindingSize(finding) : describeRunSize(report.record);
 
 function findingFacts(finding: CampaignFinding, report: ReportedFinding | null): Markup {
   const confirmed = Object.entries(finding.confirmed).map(
@@ -329,6 +316,7 @@ export function campaignSection(
   campaign: CampaignSummary,
   findings: readonly (ReportedFinding | null)[],
   extra: Pick<RunReportOptions, 'command' | 'version'>,
+  example?: ReportedFinding,
 ): Markup {
   let run = 0;
   const findingSections = sortFindings(campaign.findings).map((indexed, position) => {
@@ -386,5 +374,11 @@ export function campaignSection(
       </div>
     </div>
     ${renderGuaranteeTable(campaign)}${corpusSection(campaign.corpus ?? [])}
+    ${
+      example
+        ? html`<h2>One passing case</h2>
+            ${runSection(example.record, example.extra, run, 'h3').markup}`
+        : NOTHING
+    }
     ${renderStatistics(campaign)}`;
 }

@@ -63,8 +63,12 @@ export async function renderCampaignReport(
   campaign: CampaignSummary,
   findings: readonly (ReportedFinding | null)[],
   extra: Pick<RunReportOptions, 'command' | 'version'>,
+  example?: ReportedFinding,
 ): Promise<string> {
   const title = `campaign: ${escapeInvisible(campaign.system)}`;
-  return renderDocument(title, html`<main>${campaignSection(campaign, findings, extra)}</main>`);
+  return renderDocument(
+    title,
+    html`<main>${campaignSection(campaign, findings, extra, example)}</main>`,
+  );
 }
 export { describeMeasurements } from './measurements.ts';

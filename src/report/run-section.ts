@@ -3,11 +3,10 @@
 
 import { pluralize } from '../base/numbers.ts';
 import type { BrokenRule } from './view/broken-rule.ts';
-import { isStandalone, scenarioCounts } from '../lab/narrative/scenario-size.ts';
-import { splitExplanation } from '../lab/narrative/transactions.ts';
-import { summarizeVerdict } from '../lab/narrative/summary.ts';
-import { buildNarrative, explainViolation } from '../lab/narrative/narrative.ts';
-import { describeLosses } from '../lab/narrative/untraced.ts';
+import { isStandalone, memberCounts } from '../lab/narrative/scenario-size.ts';
+import type { Account } from '../lab/narrative/account.ts';
+import { accountOf } from '../lab/narrative/account.ts';
+import { describeTally, tallyOf } from '../lab/narrative/departures.ts';
 import { latencyMarkup } from './charts/latency.ts';
 import { embedRunData } from './data-script.ts';
 import { guaranteesMarkup } from './guarantees-section.ts';
@@ -15,7 +14,6 @@ import { renderLegend } from './legend.ts';
 import type { Markup } from './markup.ts';
 import { html, NOTHING, withCode } from './markup.ts';
 import { violatedRuleSection, divergenceSection } from './divergence-section.ts';
-import { renderNarrative } from './narrative-section.ts';
 import { renderRunTables } from './tables.ts';
 import {
   asSentence,
@@ -33,7 +31,7 @@ import type { ReportedRun } from './plugin.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 import { describeNoise } from '../lab/narrative/descriptions.ts';
-import { renderCauseSection } from './cause-section.ts';
+import { renderAccount } from './account-section.ts';
 import type { Doubt } from '../lab/run/doubts.ts';
 
 /** Information that a run report displays in addition to the run record. */
@@ -118,6 +116,12 @@ function formatStepCount({ steps }: ReportedRun, { travel }: RunView): string {
 const isRealTimeRun = ({ host, traceHash, messages }: RunRecord): boolean =>
   host === 'live' || (traceHash === null && messages !== undefined);
 
+/** Lists the parts and members of a run, as in `2 operations, 1 fault, 3 nodes, 2 clients`. */
+export const describeRunSize = (record: ReportedRun): string =>
+  [describeTally(tallyOf(record)), ...memberCounts(record.scenario, record.plugin.naming)].join(
+    ', ',
+  );
+
 function runFacts(
   record: ReportedRun,
   extra: Pick<RunReportOptions, 'version'>,
@@ -133,7 +137,7 @@ function runFacts(
   return [
     ['System', escapeInvisible(record.system)],
     ['Host', record.host],
-    ['Scenario', scenarioCounts(scenario, record.plugin.naming).join(', ')],
+    ['Scenario', describeRunSize(record)],
     ...(clusterSettings === '' ? [] : [['Cluster', clusterSettings] as const]),
     ...origin,
     [
@@ -189,18 +193,6 @@ function explainUnknownVerdict({ isCutShort, undecided }: ReportedRun): string {
   return undecided === undefined ? CHECK_INCOMPLETE_NOTE : LIVENESS_UNKNOWN_NOTE;
 }
 
-/**
- * Repeats the cause of the failure in the header, so readers do not have to search the narrative
- * for it.
- */
-function renderCause(record: ReportedRun): Markup {
-  const lines = [...explainViolation(record), ...describeLosses(record)];
-  if (lines.length === 0) return NOTHING;
-  return html`<ul class="why">
-    ${lines.map((line) => html`<li>${escapeInvisible(line)}</li>`)}
-  </ul>`;
-}
-
 /** The summary of a failure names at most this many faults and disturbed messages. */
 const NAMED_FAULTS_MAX = 3;
 
@@ -224,17 +216,15 @@ function describeFaults({ judgement, scenario }: RunRecord, view: RunView): stri
 export const renderDoubts = (doubts: readonly Doubt[]): Markup[] =>
   doubts.map((doubt) => html`<p class="gist">${withCode(doubtSentence(doubt))}</p>`);
 
-function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: string): Markup {
+function verdictMarkup(
+  record: ReportedRun,
+  { gist, details, doubts, tally }: Account,
+  headingLevel: HeadingLevel,
+): Markup {
   const { verdict, anomaly, explanation } = record.judgement;
   const meaning =
     verdict === 'unknown' ? html`<p class="meaning">${explainUnknownVerdict(record)}</p>` : NOTHING;
   const sentence = verdictSentence(record);
-  // The heading already names a rule.
-  const gist = formatSummarySentence(summarizeVerdict(record)).replace(
-    /^The rule ".*?" is violated: /,
-    '',
-  );
-  const [, ...details] = splitExplanation(record.judgement);
   const name =
     anomaly === null ? NOTHING : html` <span class="anomaly">${escapeInvisible(anomaly)}</span>`;
   const otherFailures = record.failures
@@ -244,15 +234,13 @@ function verdictMarkup(record: ReportedRun, headingLevel: HeadingLevel, faults: 
         html`<p class="explanation">Also, ${kind} at ${atMs} ms: ${asSentence(detail)}</p>`,
     );
   const { sign, tone, suffix } = markOf(verdict, record.doubts);
-  const doubts = verdict === 'violation' ? [] : (record.doubts ?? []);
   return html`<p class="badge ${tone}">
       <span aria-hidden="true">${sign}</span>
       ${verdictLabel(verdict, record.property)}${suffix}${name}
     </p>
+    <span class="tally">${describeTally(tally)}</span>
     ${headingLevel === 'h1' ? html`<h1>${sentence}</h1>` : html`<h3>${sentence}</h3>`} ${meaning}
-    <p class="gist">${withCode(gist)}</p>
-    ${faults === '' ? NOTHING : html`<p class="faults">${withCode(faults)}</p>`}
-    ${renderCause(record)}
+    <p class="gist">${withCode(formatSummarySentence(gist))}</p>
     ${details.length === 0 ? NOTHING : html`<pre class="script">${details.join('\n')}</pre>`}
     ${otherFailures}${renderDoubts(doubts)}`;
 }
@@ -322,22 +310,13 @@ function renderStepper({ travel }: RunView): Markup {
 const runLabelSuffix = (run: number, headingLevel: HeadingLevel): string =>
   run === 0 && headingLevel === 'h1' ? '' : `, run ${String(run)} of the page`;
 
-interface TimelineOptions {
-  /** The narrative, displayed below the diagram. */
-  readonly narrative: Markup;
-  /**
-   * If this run shows unmodified kvpaxos for comparison with a mutant, the index of the mutant's
-   * run on the page. Otherwise an empty string.
-   */
-  readonly baselineFor: string;
-}
-
+/** For a run of unmodified kvpaxos, `baselineFor` is the index of the mutant's run on the page. */
 function timelineMarkup(
   record: ReportedRun,
   view: RunView,
   run: number,
   labelSuffix: string,
-  { narrative, baselineFor }: TimelineOptions,
+  baselineFor = '',
 ): Markup {
   const link = (item: string): string => (run === 0 ? `#${item}` : `#run=${String(run)}&${item}`);
   const { markup, initialView } = embedRunData(view);
@@ -355,7 +334,7 @@ function timelineMarkup(
         is truncated. The tables below contain the same data.
       </p>
     </div>
-    ${renderStepper(view)} ${narrative} ${renderLegend(view)} ${renderLongestPrefix(view)}
+    ${renderStepper(view)} ${renderLegend(view)} ${renderLongestPrefix(view)}
     ${latencyMarkup(view, link, labelSuffix)} ${renderRunTables(view, link, labelSuffix)} ${markup}
   </section>`;
 }
@@ -374,10 +353,7 @@ function renderBaselineRun(
         ${baseline.judgement.verdict}</span
       >
     </summary>
-    ${timelineMarkup(baseline, view, run, runLabelSuffix(run, 'h3'), {
-      narrative: NOTHING,
-      baselineFor: String(run - 1),
-    })}
+    ${timelineMarkup(baseline, view, run, runLabelSuffix(run, 'h3'), String(run - 1))}
   </details>`;
 }
 
@@ -415,9 +391,8 @@ function ruleMarkup(
   return violatedRuleSection(broken, { ...names, run, turn }, comparison);
 }
 
-/** Returns the line limit for the narrative. Runs without a violation get a shorter narrative. */
-const narrativeLineLimit = ({ judgement }: ReportedRun): number =>
-  judgement.verdict === 'violation' ? 40 : 12;
+/** A run without a violation gets a shorter story. */
+const PASS_STORY_LINES = 12;
 
 /**
  * Renders the complete section for one run. `run` is the run's zero-based index on the page, which
@@ -432,22 +407,17 @@ export function runSection(
   const views = buildRunViews(record, extra, run, headingLevel === 'h1');
   const { view, baselineView } = views;
   const faults = describeFaults(record, view);
-  const narrative = html`<div class="top">
-    <div class="told">
-      ${record.cause ? NOTHING : renderNarrative(buildNarrative(record, narrativeLineLimit(record)))}
-      <h2>Reproduce</h2>
-      ${commandBox(extra.command)} ${nodeFileLinks(extra.nodeFiles)}
-    </div>
-    <div class="known">${ruleMarkup(record, extra, views, run)}</div>
-  </div>`;
+  const isFailure = record.judgement.verdict === 'violation';
+  const account = accountOf(record, isFailure ? undefined : PASS_STORY_LINES);
+  const below = html`<h2>Reproduce</h2>
+    ${commandBox(extra.command)} ${nodeFileLinks(extra.nodeFiles)}`;
   const { tone } = markOf(record.judgement.verdict, record.doubts);
   const markup = html`<header class="verdict ${tone}">
-      ${verdictMarkup(record, headingLevel, record.cause ? '' : faults)}
-      ${renderBudgetAdvice(record, extra.command)}
+      ${verdictMarkup(record, account, headingLevel)} ${renderBudgetAdvice(record, extra.command)}
     </header>
-    ${renderCauseSection(record, run)}
+    ${renderAccount(record, account, run, { below, beside: ruleMarkup(record, extra, views, run) })}
     <h2 class="unseen">Timeline</h2>
-    ${timelineMarkup(record, view, run, runLabelSuffix(run, headingLevel), { narrative, baselineFor: '' })}
+    ${timelineMarkup(record, view, run, runLabelSuffix(run, headingLevel))}
     ${renderBaselineRun(extra.sound && { ...extra.sound, plugin: record.plugin }, baselineView, run + 1)}
     ${guaranteesMarkup(record)}
     <details class="table kept about-run">

@@ -2,8 +2,9 @@
 
 export const CAUSE_STYLE = `
 .cause{display:grid;grid-template-columns:minmax(0,4fr) minmax(0,3fr);gap:0 24px;font-size:13.5px;line-height:1.4}
-.finding:has(.cause)>header h3,.finding[open]:has(.cause)>summary .faults{display:none}
-.finding:has(.cause)>header{border:0;padding:0;margin-bottom:0}.cause h2 span{text-transform:none}
+.finding>header :is(h3,.tally),.finding[open]>summary .faults{display:none}
+.finding>header{border:0;padding:0;margin-bottom:0}.cause h2 span{text-transform:none}
+.cause:has(>.known:not(:has(*))){grid-template-columns:minmax(0,110ch)}
 .cause h2{margin:10px 0 5px}.cause summary{padding:4px 0}
 .evidence{display:grid;grid-template-columns:max-content minmax(0,1fr);gap:3px 12px;margin:0}
 .evidence dt{font-weight:650}.evidence dd{margin:0}.evidence code{background:var(--lane);border-radius:3px;padding:0 2px}
@@ -15,6 +16,7 @@ export const CAUSE_STYLE = `
 .sequence td.track{--west:transparent;--east:transparent;text-align:center;font-size:11px;background:linear-gradient(90deg,var(--west) 50%,var(--east) 50%) center/100% 1.5px no-repeat,linear-gradient(var(--life),var(--life)) center/1px 100% no-repeat}
 .sequence td.west{--west:currentColor}.sequence td.east{--east:currentColor}
 .sequence a{float:right;margin-left:10px;font-size:12px}.sequence .reply{color:var(--dim)}
+.sequence .route{display:none}.sequence .more td:last-child{color:var(--dim);padding-left:1.4em}
 .troubled :is(.track,strong){color:var(--bad)}.decisive{font-weight:650}
 .cause .injected{background:var(--doubt-fill)}.cause .only-pass{background:var(--good-fill)}.cause .only-failure{background:var(--bad-fill)}.cause .stepped{background:var(--lane)}
 .listing{margin:0 0 10px;border:1px solid var(--rule);border-radius:7px;background:var(--card);overflow:hidden;font-size:13px}
@@ -23,4 +25,4 @@ export const CAUSE_STYLE = `
 .listing li::before{content:attr(value);flex:0 0 34px;text-align:right;color:var(--dim);font-size:11px}
 .listing code{flex:1;white-space:pre-wrap}.listing em{font-size:11px}
 .listing .resumed{border-top:1px dashed var(--life)}.listing :target{outline:2px solid var(--accent);outline-offset:-2px}
-@media (max-width:900px){.cause,.evidence{grid-template-columns:minmax(0,1fr)}.sequence a{float:none;display:block;margin:0}.sequence th.node{min-width:0;padding:2px 0;writing-mode:vertical-rl}}`;
+@media (max-width:900px){.cause,.evidence{grid-template-columns:minmax(0,1fr)}.sequence a{float:none;display:block;margin:0}.sequence :is(.node,.track){display:none}.sequence .route{display:inline}.sequence .at{white-space:normal;min-width:5em}}`;

@@ -38,16 +38,12 @@ p,dd,li,code{overflow-wrap:anywhere}td code{overflow-wrap:break-word}
 .badge .anomaly::before{content:"· "}
 .meaning{font-size:16.5px;max-width:75ch}
 .verdict .gist{font-size:17px;line-height:1.45;max-width:85ch;margin:.2em 0 0}
-.verdict .why{color:var(--dim);line-height:1.45;max-width:95ch;margin:.3em 0 0;padding-left:1.2em}
+.tally{color:var(--dim);margin-left:8px}
 .script{white-space:pre-wrap;overflow-wrap:anywhere;background:var(--lane);border-radius:7px;padding:8px 10px}
 .explanation{color:var(--dim);max-width:95ch}
 .top{display:grid;grid-template-columns:minmax(0,3fr) minmax(0,2fr);gap:0 40px}
 .about{font-size:16px;max-width:75ch}.setting{color:var(--dim);font-size:13.5px;max-width:95ch}
-.story{list-style:none;margin:8px 0;padding:0;max-width:95ch;font-size:14px;line-height:1.45;display:grid;grid-template-columns:minmax(5.4em,max-content) minmax(0,1fr);gap:2px 14px}
-.story li{display:grid;grid-column:1/-1;grid-template-columns:subgrid}
-.story .when{color:var(--dim);text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
-.story .more{display:block;color:var(--dim);padding-left:1.2em}
-.told h3{font-size:13.5px;color:var(--dim);font-weight:600;margin:8px 0 0}.conflict{margin:2px 0;padding-left:1.3em;font-size:14px}
+.cause h3{font-size:13.5px;color:var(--dim);font-weight:600;margin:8px 0 0}.conflict{margin:2px 0;padding-left:1.3em;font-size:14px}
 .verdict .command{margin-top:8px}
 .command{display:flex;gap:8px;align-items:stretch;max-width:720px;margin:0}
 .command span{display:inline-block}.verdict h3{font-size:19px}
@@ -228,7 +224,7 @@ details.finding>table{width:calc(100% - 32px)}
 details.finding>header{margin-top:0;margin-bottom:8px}.finding .size{color:var(--dim);font-weight:400;margin-left:10px}.explains{margin-left:10px}
 .unknowns{list-style:none;margin:10px 0 0;padding:0;display:grid;gap:12px}.unknowns p{max-width:95ch}
 .kept .gist{color:var(--dim);font-weight:400;margin-left:5px}.finding>summary :is(.gist,.faults){display:block;font-weight:400;margin-top:3px}
-.finding>header :is(.badge,.gist,.faults){display:none}p.faults{margin:4px 0 0}
+.finding>header :is(.badge,.gist){display:none}
 .scroll{overflow:auto;max-height:70vh;border-top:1px solid var(--rule)}
 table{border-collapse:collapse;width:100%;font-size:13.5px}
 th{position:sticky;top:0;background:var(--card);text-align:left;font-weight:600;color:var(--dim);font-size:12.5px}
@@ -249,7 +245,7 @@ const NARROW = `
 .panel{contain:none;position:sticky;top:auto;bottom:8px;max-height:38vh;min-height:0;box-shadow:0 2px 14px #0003}.panel.empty,.panel.tells{display:none}
 .stage,.names{--names:44px}.stage{grid-template-columns:44px minmax(0,1fr)}.names{width:44px}
 .search input[type=search]{flex:1 1 100%}.search select{flex:1 1 40%}.named{flex:1 1 40%}
-th,td{padding:5px 9px}.story{grid-template-columns:5.4em minmax(0,1fr);gap:2px 10px}.story .when{white-space:normal}.command{flex-wrap:wrap}.command code{flex-basis:100%}}
+th,td{padding:5px 9px}.command{flex-wrap:wrap}.command code{flex-basis:100%}}
 @media screen and (min-width:901px){.run:has(.signs) .legend{visibility:hidden}}
 @media screen and (max-width:900px){.scroll table{width:max-content;min-width:100%}td{max-width:24ch}}`;
 
@@ -260,7 +256,7 @@ const PRINT = `
 h1{font-size:20px}h2{margin-top:18px;font-size:11px}h1,h2,h3,h4,summary,thead{break-after:avoid}
 .meaning,.parting .moment{font-size:12.5px}.rules .question{font-size:12.5px}.said,.rule-note{font-size:10.5px}
 table,.legend,.note,.status{font-size:10.5px}th{position:static;font-size:10.5px}th,td{padding:3px 8px}
-.top{grid-template-columns:minmax(0,1fr)}.story li{break-inside:avoid}.command code{border-radius:4px}
+.top,.cause{grid-template-columns:minmax(0,1fr)}.command code{border-radius:4px}
 .desk{grid-template-columns:1fr}.stage{break-inside:avoid}.plot{height:auto}.names{display:none}.plot .paper-name{display:inline;font-weight:700}.stage{grid-template-columns:1fr}
 .scroll{max-height:none;overflow:visible}details.table,details.finding,details.sound{border:0}summary{padding:9px 0 4px}tr{break-inside:avoid}
 td{overflow-wrap:anywhere;min-width:0}

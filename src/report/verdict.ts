@@ -184,6 +184,14 @@ export function describeAnomaly(anomaly: string): string {
   return findAnomalyPhrase(anomaly) ?? 'was not linearizable';
 }
 
+/** Returns the words that precede the summary of a violation, unless that summary names the check itself. */
+export function introduceAnomaly(anomaly: string): string {
+  const isNamed =
+    anomaly.startsWith(RULE_PREFIX) ||
+    (anomaly.startsWith('invariant:') && !(anomaly.slice(10) in INVARIANT_PHRASES));
+  return isNamed ? '' : `${describeAnomaly(anomaly)}: `;
+}
+
 function guaranteeNames({ judgement }: RunRecord): string {
   return (judgement.guarantees ?? []).map(({ guarantee }) => guarantee).join(', ');
 }

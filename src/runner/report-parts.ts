@@ -19,7 +19,7 @@ export { MODULE_PLACEHOLDER };
  * Builds the replay command for any run, adding a flag for each setting that the scenario file
  * omits or sets differently.
  */
-function replayCommandForRun(
+export function replayCommandForRun(
   io: Pick<Workspace, 'command'>,
   path: string,
   record: RunRecord,

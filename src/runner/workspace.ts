@@ -20,3 +20,9 @@ export interface Workspace {
 export function warn({ stderr }: Workspace, text: string): void {
   stderr.write(`${printable(text)}\n`);
 }
+
+/** Returns the columns that output should fit. A file or a pipe has no limit, unless `COLUMNS` sets one. */
+export const terminalWidth = (
+  stream: { readonly columns?: number },
+  env: Readonly<Record<string, string | undefined>>,
+): number => stream.columns || Number(env['COLUMNS']) || Infinity;

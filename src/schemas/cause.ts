@@ -27,6 +27,12 @@ const window = z.strictObject({
   before: z.exactOptional(step),
 });
 
+export const leaderChangeSchema = z.strictObject({
+  atMs: z.number(),
+  replica: count('The new leader, or null if there is none.').nullable(),
+  isExact: z.exactOptional(z.literal(true)).describe('The time is not that of a later poll.'),
+});
+
 export const causeSchema = z.strictObject({
   values: z.array(z.string()).describe('Generated values that the failure concerns.'),
   steps: z.array(step).describe('Steps that handled these values.'),
@@ -46,6 +52,9 @@ export const causeSchema = z.strictObject({
       }),
     )
     .describe('Differences from a similar run that passes.'),
+  leaders: z
+    .exactOptional(z.array(leaderChangeSchema))
+    .describe('Changes of leader, with more precise times than the polls have.'),
   source: z.record(z.string(), z.string()).describe('Source text, by file:line.'),
   digests: z
     .exactOptional(z.record(z.string(), z.string()))

@@ -12,7 +12,7 @@ import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { assertSameType, traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
 import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
-import { causeSchema } from './cause.ts';
+import { causeSchema, leaderChangeSchema } from './cause.ts';
 import { doubtsSchema } from './doubts.ts';
 
 const locationFields = {
@@ -142,11 +142,6 @@ const logLineSchema = z.strictObject({
   replica: count('Node that printed the line.'),
   atMs: z.number().describe('Time at which linlab received the line, in milliseconds.'),
   text: z.string(),
-});
-
-const leaderChangeSchema = z.strictObject({
-  atMs: z.number(),
-  replica: count('The new leader, or null if there is none.').nullable(),
 });
 
 const stateChangeSchema = z.strictObject({

@@ -34,7 +34,7 @@ describe('a job queue that can dequeue a job twice', () => {
   it('replay reports a queue-specific anomaly that was shrunk to three operations', async () => {
     const { code, stdout } = await cli.run('replay', scenarioPath, ...JOBS);
     expect(code).toBe(1);
-    expect(stdout).toContain('jobs on sim: 2 clients and 3 operations;');
+    expect(stdout).toContain('✗ violation: dequeued-twice (3 operations)');
     expect(stdout).toContain('✗ violation: dequeued-twice');
     expect(stdout).toContain('matches the recorded result');
   });

@@ -37,16 +37,17 @@ describe('the replay of a passing kvpaxos scenario', () => {
     const after = { event: 'leads', nth: 2 };
     const faults = [{ kind: 'crash', target: 'leader', after, atMs: 0, forMs: 100 }];
     expect(screenOf(await replay({ faults }))).toMatchInlineSnapshot(`
-      "kvpaxos on sim: 3 replicas, 1 client, 2 operations and 1 fault; no random network noise.
+      "✓ linearizable (2 operations, 0 of 1 fault)
+        Every operation took effect atomically between its call and its return.
+
+        kvpaxos on sim: 3 replicas and 1 client.
            skipped  the crash fault did not occur: it waits until a replica becomes leader for the second time
              24 ms  r0 becomes leader with ballot 1.0
         100–144 ms  c0: put x = "a" → r0 returns: ok
         244–264 ms  c0: get x → r0 returns: x is "a"
-      A valid order of operations: put x = "a" (c0), get x (c0).
-      trace HASH
+        A valid order of operations: put x = "a" (c0), get x (c0).
 
-      ✓ linearizable
-        Every operation took effect atomically between its call and its return.
+        trace HASH
       "
     `);
   });
@@ -54,16 +55,17 @@ describe('the replay of a passing kvpaxos scenario', () => {
   it('names an operation that stops waiting for its event', async () => {
     const operations = [put, { ...get, after: { event: 'leads', nth: 2 } }];
     expect(screenOf(await replay({ clients: [{ operations }] }))).toMatchInlineSnapshot(`
-      "kvpaxos on sim: 3 replicas, 1 client and 2 operations; no random network noise.
+      "✓ linearizable (2 operations, 1 expired wait)
+        Every operation took effect atomically between its call and its return.
+
+        kvpaxos on sim: 3 replicas and 1 client.
              24 ms  r0 becomes leader with ballot 1.0
         100–144 ms  c0: put x = "a" → r0 returns: ok
             744 ms  c0 has waited 600 ms until a replica becomes leader for the second time, and continues without that event
         744–764 ms  c0: get x → r0 returns: x is "a"
-      A valid order of operations: put x = "a" (c0), get x (c0).
-      trace HASH
+        A valid order of operations: put x = "a" (c0), get x (c0).
 
-      ✓ linearizable
-        Every operation took effect atomically between its call and its return.
+        trace HASH
       "
     `);
   });
@@ -77,7 +79,11 @@ describe('the replay of a passing kvpaxos scenario', () => {
     const faults = [0, 1].map((target) => ({ kind: 'crash', target, atMs: 0, forMs: 100_000 }));
     const result = await replay({ faults });
     expect(screenOf(result)).toMatchInlineSnapshot(`
-      "kvpaxos on sim: 3 replicas, 1 client, 2 operations and 2 faults; no random network noise.
+      "! linearizable, but 1 doubt (2 operations, 2 faults)
+        Doubt: no operation succeeded, so the history had no result to check. End the faults earlier, or start an operation after them.
+        0 of 2 operations succeeded.
+
+        kvpaxos on sim: 3 replicas and 1 client.
            0 ms  r0 crashes, for 100 s
            0 ms  r1 crashes, for 100 s
          100 ms  c0 invokes put x = "a" at r0
@@ -86,11 +92,8 @@ describe('the replay of a passing kvpaxos scenario', () => {
         1200 ms  c0 invokes get x at r0
         1330 ms  c0 retries at r1 (14 attempts until 2160 ms)
         2200 ms  c0 gives up on get x: no response; it may have taken effect
-      trace HASH
 
-      ! linearizable, but 1 doubt
-        Doubt: no operation succeeded, so the history had no result to check. End the faults earlier, or start an operation after them.
-        0 of 2 operations succeeded.
+        trace HASH
       "
     `);
     expect(result.code).toBe(0);

@@ -71,7 +71,7 @@ it('the narrative explains the clients that make the final reads', () => {
     ...event,
     process: FIRST_PROBE_PROCESS + event.process,
   }));
-  expect(narrateRun({ ...record, history }).join(' ')).toContain('final-r0 make the final reads');
+  expect(narrateRun({ ...record, history }).join(' ')).toContain('final-r0 makes a final read');
 });
 
 it('the report of a live run shows real time', () => {

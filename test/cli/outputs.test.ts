@@ -221,7 +221,7 @@ describe('GitHub Actions annotations', () => {
     const errors = lines.filter((line) => line.startsWith('::error'));
     expect(errors.length).toBe(findings.length);
     expect(errors[0]).toMatch(/^::error title=kvpaxos%3Ano-dedup%3A non-linearizable::/);
-    expect(errors[0]).toMatch(/%0Anpx linlab replay mutant\/findings\/\S+$/);
+    expect(errors[0]).toMatch(/%0Areplay: npx linlab replay mutant\/findings\/\S+$/);
     expect(githubResult.stdout.trimEnd().split('\n').slice(-lines.length)).toEqual(lines);
   });
 

@@ -74,9 +74,9 @@ describe('replay', () => {
     const mutantResult = await cli.run('replay', 'plain.json', ...SIM, '--system', MUTANT);
     expect(mutantResult.code).toBe(1);
     expect(mutantResult.stdout).toContain(`✗ violation: ${readExpectation().signature}`);
-    // The output ends with the violation, the observed values and the cause.
+    // The output starts with the violation and the observed values, and ends with the cause.
     expect(mutantResult.stdout).toMatch(
-      /✗ violation: .+\n {2}c\d .+\n {2}A retried request is executed again\.\n$/,
+      /^✗ violation: .+\n {2}.+: c\d [^]+\n {2}Violated rule: a retried request is executed again/,
     );
   });
 

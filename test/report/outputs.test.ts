@@ -170,7 +170,7 @@ describe('GitHub annotations', () => {
     ]);
     expect(others).toEqual([]);
     expect(line).toMatch(/^::error title=kvpaxos%3Ano-dedup%3A duplicated-append::/);
-    expect(line).toMatch(/%0Alinlab replay x\.json$/);
+    expect(line).toMatch(/%0Areplay: linlab replay x\.json$/);
     expect(line).not.toContain('\n');
     expect(formatGitHubAnnotations(PASSING_CAMPAIGN, [])).toEqual([]);
     const [warning] = formatGitHubAnnotations(

@@ -35,7 +35,7 @@ it(
     expect(error).toBeInstanceOf(ViolationError);
     const [scenarioPath, reportPath] = [String(error.scenarioPath), String(error.reportPath)];
     expect(error.message).toMatch(
-      /failed in case \d+ of seed 1: [\w-]+\n[^]*Conflicting operations/,
+      /failed in case \d+ of seed 1: [\w-]+\n\n✗ violation: [^]*c\d invokes/,
     );
     expect(error.message).toContain(
       `Replay: await testSystem(system, { replay: ${JSON.stringify(scenarioPath)} })\nReport: ${reportPath}`,

@@ -60,7 +60,7 @@ function addReplay(program: Command, context: Context): void {
     .option('--report <file>', 'also write an HTML report of the run')
     .option(
       '--logs',
-      "print the nodes' output and messages, whatever the verdict; with --json, only the output, to stderr",
+      "also print the nodes' output, their messages and a longer story; with --json, only the output, to stderr",
     )
     .addOption(
       timesFlag(

@@ -4,26 +4,14 @@ import { resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import type { ReplayResult } from '../../lab/replay/replay.ts';
 import { replayScenario } from '../../lab/replay/replay.ts';
-import { isPass, isSavedFailure } from '../../lab/replay/search.ts';
+import { isSavedFailure } from '../../lab/replay/search.ts';
 import { mayStrikeElsewhere } from '../../lab/replay/substitutes.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
-import type { BrokenRule } from '../../report/view/broken-rule.ts';
-import {
-  causeLines,
-  summarizeVerdict,
-  narrateRun,
-  renderRunReport,
-  explainBrokenRule,
-  formatBrokenRule,
-  withPlugin,
-} from '../../builtin/reports.ts';
-import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
-import { splitExplanation } from '../../lab/narrative/transactions.ts';
-import { formatSummarySentence, extractRuleDescription } from '../../report/verdict.ts';
+import { renderRunReport, explainBrokenRule, formatBrokenRule } from '../../builtin/reports.ts';
 import { CliError } from '../../runner/errors.ts';
 import { formatLargerBudgetFlag, exhaustedBudgetOf } from '../../runner/replay-command.ts';
 import type { ReplayOutput } from '../../schemas/output.ts';
@@ -38,15 +26,14 @@ import { isSameFile, readText, displayPath, writeText } from '../../runner/files
 import type { Budget } from '../arguments/flags.ts';
 import { selectHost } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
-import { colorsFor, print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
+import { print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
 import { logLines } from '../output/log-lines.ts';
 import { messageLines } from '../output/message-lines.ts';
 import { detectFileKind, loadScenario, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { describeNearby } from '../output/nearby.ts';
 import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts';
 import { withExpected, withSchedule, expectationOf } from '../scenario/update-expected.ts';
-import { formatGuaranteeResults, colorVerdict, doubtLines } from '../output/format.ts';
-import { verdictLabel } from '../../lab/run/check-run.ts';
+import { printRun } from '../output/print-run.ts';
 import { stopPointOf } from '../../lab/faults/fault.ts';
 import { loadExplainedRun } from '../../runner/load/saved-cause.ts';
 
@@ -108,63 +95,33 @@ function replayOutput(
   };
 }
 
-/**
- * Returns the cause of a failure: the protocol rule that a mutant violated, if known, or else the
- * reason why a response was incorrect. Returns null if neither is known.
- */
-function explainFailure(record: RunRecord, broken: BrokenRule | null): string | null {
-  const { what = null } = broken ?? {};
-  return what === null
-    ? (findIncorrectResponse(withPlugin(record))?.why ?? null)
-    : extractRuleDescription(what);
-}
+/** With `--logs`, the story is not limited to a screen. */
+const LONG_STORY_LINES = 200;
 
-/**
- * Prints the run's events first, then the verdict and its cause, so that the verdict does not
- * scroll off the screen.
- */
 function printReplay(
-  io: Io,
-  system: SystemUnderTest,
+  { io, system, flags }: Replay,
   record: RunRecord,
   { expected }: Scenario,
-  hasLogs: boolean,
 ): void {
-  const colors = colorsFor(io, io.stdout);
-  const { verdict, anomaly, guarantees = [] } = record.judgement;
-  const broken = explainBrokenRule(system, record);
-  const narrative = narrateRun(record, undefined, false);
-  const messages = hasLogs || !isPass(verdict) ? messageLines(record) : [];
-  for (const line of [...narrative, ...messages, ...formatBrokenRule(broken)]) print(io, line);
   const mismatches = expected === undefined ? [] : describeMismatches(expected, record);
   const isExpected = expected !== undefined && mismatches.length === 0;
-  const trace = record.traceHash === null ? [] : [`trace ${record.traceHash}`];
-  const notes = [...trace, ...(isExpected ? ['matches the recorded result'] : [])];
-  if (notes.length > 0) print(io, notes.join(', '));
-  const anomalySuffix = anomaly === null ? '' : `: ${anomaly}`;
-  print(
-    io,
-    `\n${colorVerdict(colors, verdict, verdictLabel(verdict, record.property) + anomalySuffix, record.doubts)}`,
-  );
-  if (verdict !== 'violation')
-    for (const line of doubtLines(colors, record.doubts)) print(io, line);
-  print(io, `  ${formatSummarySentence(summarizeVerdict(record))}`);
-  for (const line of splitExplanation(record.judgement).slice(1)) print(io, `  ${line}`);
-  for (const line of record.cause ? causeLines(record) : []) print(io, `  ${line}`);
-  const reason = explainFailure(record, broken);
-  if (reason !== null) print(io, `  ${formatSummarySentence(reason)}`);
-  const isStated = record.cause !== undefined && guarantees.length === 1;
-  for (const line of isStated ? [] : formatGuaranteeResults(colors, guarantees))
-    print(io, `  ${line}`);
-  const exhaustedBudget = exhaustedBudgetOf(record);
-  if (exhaustedBudget !== null)
-    print(
-      io,
-      `  a larger budget may produce a verdict: ${formatLargerBudgetFlag(exhaustedBudget)}`,
-    );
-  for (const line of mismatches) print(io, colors.yellow(line));
-  const hashWarning = expected === undefined ? null : whyHashNotCompared(expected, record);
-  if (hashWarning !== null) print(io, colors.yellow(hashWarning));
+  const trace = [
+    ...(record.traceHash === null ? [] : [`trace ${record.traceHash}`]),
+    ...(isExpected ? ['matches the recorded result'] : []),
+  ];
+  const budget = exhaustedBudgetOf(record);
+  for (const line of flags.logs ? messageLines(record) : []) print(io, line);
+  printRun(io, record, {
+    linesMax: flags.logs && LONG_STORY_LINES,
+    notes: [
+      ...formatBrokenRule(explainBrokenRule(system, record)),
+      ...(budget === null
+        ? []
+        : [`a larger budget may produce a verdict: ${formatLargerBudgetFlag(budget)}`]),
+      ...(trace.length === 0 ? [] : [trace.join(', ')]),
+    ],
+    warnings: [...mismatches, (expected && whyHashNotCompared(expected, record)) ?? []].flat(),
+  });
 }
 
 /**
@@ -312,7 +269,7 @@ function updateObstacle(
 
 /** Applies `--update` and prints the result. */
 async function finishReplay(replay: Replay, result: ReplayResult): Promise<ReplayOutput> {
-  const { io, file, flags, scenario, system } = replay;
+  const { io, file, flags, scenario } = replay;
   const { exact, record: displayedRun, rate, signatures, broken } = result;
   const failure = displayedRun === exact ? null : displayedRun;
   const obstacle = updateObstacle(replay, result);
@@ -331,11 +288,9 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
   if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });
   else {
     printReplay(
-      io,
-      system,
+      replay,
       { ...displayedRun, doubts: result.doubts },
       updated ?? displayedRun.scenario,
-      flags.logs === true,
     );
     if (flags.times !== undefined) {
       print(io, `reproduced in ${describeRate(rate)}`);

@@ -14,6 +14,7 @@ import { quoteArgument } from '../../runner/replay-command.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { parseRun } from '../../builtin/formats.ts';
 import { RERUN_FILE, readCampaignCounts } from '../../runner/campaign/folder.ts';
+import { EXAMPLE_FILE } from '../../runner/campaign/run-path.ts';
 import { renderCampaignPage } from '../../runner/campaign/page.ts';
 import { rebaseCampaignPaths } from '../../runner/campaign/summary.ts';
 import { withCommit } from '../../runner/commit.ts';
@@ -78,7 +79,7 @@ async function buildCampaignPage(
   folder: string,
   savedCampaign: CampaignOutput,
 ): Promise<Page> {
-  const campaign = rebaseCampaignPaths(io, folder, savedCampaign);
+  const campaign = { ...rebaseCampaignPaths(io, folder, savedCampaign), out: folder };
   const systemGiven = campaign.systemGiven ?? MODULE_PLACEHOLDER;
   const records: (RunRecord | null)[] = [];
   for (const { scenario } of campaign.findings) {
@@ -86,11 +87,16 @@ async function buildCampaignPage(
   }
   const rerunCommand = await loadRerunCommand(io, folder, campaign);
   const counts = await readCampaignCounts(io, folder);
+  const examplePath = join(folder, EXAMPLE_FILE);
   return {
     html: await renderCampaignPage(io, {
       campaign,
       counts,
       records,
+      example: await readText(io, examplePath).then(
+        (text) => parseRun(text, examplePath),
+        () => undefined,
+      ),
       rerunCommand,
       systemGiven,
     }),

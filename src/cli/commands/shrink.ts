@@ -18,7 +18,6 @@ import { CliError } from '../../runner/errors.ts';
 import { makeInterruptible } from '../../runner/event-loop-yield.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { ShrinkOutput } from '../../schemas/output.ts';
-import { narrateRun } from '../../builtin/reports.ts';
 import type { Context } from '../io/context.ts';
 import { guaranteesFor, withGuarantees } from '../../lab/replay/execute.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
@@ -26,9 +25,10 @@ import { fileNameFor, readText, displayPath, writeText } from '../../runner/file
 import type { Budget } from '../arguments/flags.ts';
 import { selectHost } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
-import { print, printJson, printStderr } from '../io/io.ts';
+import { printJson, printStderr } from '../io/io.ts';
 import { loadScenario, loadScenarioSystem } from '../../runner/load/load-file.ts';
-import { describeSize, describeConfirmed } from '../output/format.ts';
+import { describeSize } from '../output/format.ts';
+import { printFinding } from '../output/print-run.ts';
 
 export interface ShrinkFlags {
   readonly system?: string;
@@ -103,28 +103,22 @@ const describeRunLimit = (runs: number, out: string): string =>
   `shrinking reached its limit of ${pluralize(runs, 'run')}, so the scenario may not be minimal. To continue, run linlab shrink ${out}`;
 
 function printShrunk(io: Io, finding: Finding, output: ShrinkOutput, flags: HostedFlags): void {
-  const { anomaly, scenario, record, rate, rateBefore, shrunkToTheEnd } = finding;
-  const size = `${describeSize(scenario)}, after ${pluralize(output.shrinkRuns, 'run')}`;
-  if (rate === null) {
-    for (const line of narrateRun(record)) print(io, line);
-    print(io, `\n${size}; ${describeConfirmed(finding)}\n${output.scenario}`);
-  } else {
-    print(
-      io,
-      `${anomaly}: ${size}${shrunkToTheEnd ? '' : '; the budget ran out before shrinking finished'}`,
-    );
-    const before =
-      rateBefore === undefined ? '' : `; before shrinking: ${describeRate(rateBefore)}`;
-    print(io, describeConfirmed(finding) + before);
-    const guarantees = record.judgement.guarantees?.map(({ guarantee }) => guarantee).join(',');
-    const options = `--host ${flags.host} --times ${String(Math.max(1, rate.runs))}${guarantees === undefined ? '' : ` --guarantee ${guarantees}`}`;
-    print(
-      io,
-      `${io.command} replay ${quoteArgument(output.scenario)} --system ${quoteArgument(flags.system ?? record.system)} ${options}`,
-    );
-  }
-  for (const other of output.others)
-    print(io, `also found while shrinking: ${other.signature}: ${other.scenario}`);
+  const { record, rate, rateBefore } = finding;
+  const guarantees = record.judgement.guarantees?.map(({ guarantee }) => guarantee).join(',');
+  const repeats =
+    rate &&
+    ` --host ${flags.host} --times ${String(Math.max(1, rate.runs))}${guarantees === undefined ? '' : ` --guarantee ${guarantees}`}`;
+  const replay = `${io.command} replay ${quoteArgument(output.scenario)} --system ${quoteArgument(flags.system ?? record.system)}`;
+  printFinding(io, finding, {
+    notes: rate && rateBefore ? [`Before shrinking: ${describeRate(rateBefore)}.`] : [],
+    commands: [
+      ['replay', replay + (repeats ?? '')],
+      ...output.others.map(
+        ({ signature, scenario }) =>
+          ['also found while shrinking', `${signature}: ${scenario}`] as const,
+      ),
+    ],
+  });
 }
 
 function nothingToShrinkError(
@@ -191,7 +185,7 @@ export async function shrinkCommand(
       ? earlyInterruptError(file)
       : nothingToShrinkError(file, original, system, flags);
   const output = saveResult(io, file, out, finding, others);
-  if (finding.parting !== null)
+  if (finding.parting !== null && flags.json === true)
     printStderr(io, `${system.name} is not deterministic: ${finding.parting}`);
   if (finding.rate === null && !finding.shrunkToTheEnd && !signal.aborted)
     printStderr(io, describeRunLimit(finding.shrinkRuns, out));

@@ -8,7 +8,6 @@ import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { HostName } from '../../lab/run/system.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
-import { narrateRun } from '../../builtin/reports.ts';
 import type { KvpaxosSystem } from '../../systems/kvpaxos/testing/system.ts';
 import { CORRECT_STORE, SYSTEMS } from '../../systems/kvpaxos/testing/registry.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
@@ -21,7 +20,8 @@ import { EXIT } from '../../runner/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
 import { formatReplayCommand } from '../../runner/replay-command.ts';
-import { describeConfirmed, describeSize, colorVerdict, verdictCounts } from '../output/format.ts';
+import { colorVerdict, verdictCounts } from '../output/format.ts';
+import { printFinding } from '../output/print-run.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { newProgressView } from '../output/progress.ts';
 import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
@@ -111,18 +111,17 @@ function printPhase(io: Io, passed: boolean, { result, folder, broken }: Finishe
   for (const line of describeHostErrors(broken)) print(io, `  ${line}`);
 }
 
-function printFinding(io: Io, { folder, output, closeResult }: FinishedCampaign): void {
+function printFirstFinding(io: Io, { folder, output, closeResult }: FinishedCampaign): void {
   const [finding] = folder.findings;
   const path = output.findings[0]?.scenario;
   if (finding === undefined || path === undefined) return;
-  const runs = pluralize(finding.shrinkRuns, 'run');
-  print(io, `  ${finding.anomaly}, ${describeConfirmed(finding)}`);
-  print(io, `  shrunk in ${runs} to ${describeSize(finding.scenario)}\n`);
-  for (const line of narrateRun(finding.record)) print(io, line);
-  print(
-    io,
-    `\nreport:  ${closeResult.report ?? 'could not be written'}\nreplay:  ${formatReplayCommand(io, path, finding.record, folder.systemGiven)}`,
-  );
+  print(io, '');
+  printFinding(io, finding, {
+    commands: [
+      ['replay', formatReplayCommand(io, path, finding.record, folder.systemGiven)],
+      ['report', closeResult.report ?? 'could not be written'],
+    ],
+  });
 }
 
 function mutantSystem(): KvpaxosSystem {
@@ -197,7 +196,7 @@ async function runPhases(io: Io, flags: DemoFlags): Promise<DemoResults> {
   });
   const caught = isCaught(mutated);
   if (printsText) print(io, caught ? `✓ ${mutant.name}: caught` : `✗ ${mutant.name}: NOT caught`);
-  if (printsText) printFinding(io, mutated);
+  if (printsText) printFirstFinding(io, mutated);
   return { unmodified, deployed, mutated, interrupted: signal.aborted };
 }
 

@@ -18,6 +18,7 @@ import type { Colors } from '../io/io.ts';
 import { formatDecimal, formatPercent, formatShare, pluralize } from '../../base/numbers.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
 import type { Doubt } from '../../lab/run/doubts.ts';
+import { describeGuarantee } from '../../report/outputs/screen.ts';
 import { doubtSentence, markOf } from '../../report/verdict.ts';
 
 export function describeSize(scenario: Scenario): string {
@@ -58,6 +59,9 @@ export function verdictCounts({
 export const doubtLines = (colors: Colors, doubts: readonly Doubt[] = []): string[] =>
   doubts.map((doubt) => colors.yellow(`  ${doubtSentence(doubt)}`));
 
+export const inTone = (colors: Colors, tone: Verdict, line: string): string =>
+  colors[tone === 'violation' ? 'red' : tone === 'unknown' ? 'yellow' : 'green'](line);
+
 export function colorVerdict(
   colors: Colors,
   verdict: Verdict,
@@ -65,34 +69,14 @@ export function colorVerdict(
   doubts?: readonly Doubt[],
 ): string {
   const { sign, tone, suffix } = markOf(verdict, doubts);
-  const line = `${sign} ${text}${suffix}`;
-  switch (tone) {
-    case 'linearizable':
-    case 'holds':
-      return colors.green(line);
-    case 'violation':
-      return colors.red(line);
-    case 'unknown':
-      return colors.yellow(line);
-  }
+  return inTone(colors, tone, `${sign} ${text}${suffix}`);
 }
 
 /** Formats one line with the result of each guarantee. */
-export function formatGuaranteeResults(
+export const formatGuaranteeResults = (
   colors: Colors,
   results: readonly Omit<GuaranteeResult, 'core'>[],
-): string[] {
-  return results.map(({ guarantee, verdict, explanation }) => {
-    const reason = verdict === 'holds' ? '' : `: ${explanation}`;
-    return colorVerdict(colors, verdict, `${guarantee} ${GUARANTEE_LABELS[verdict]}${reason}`);
-  });
-}
-
-const GUARANTEE_LABELS = {
-  holds: 'holds',
-  violation: 'is violated',
-  unknown: 'is undecided',
-} as const;
+): string[] => results.map((result) => inTone(colors, result.verdict, describeGuarantee(result)));
 
 /** Formats one line per guarantee with the number of cases for each verdict. */
 export function formatGuaranteeCounts({

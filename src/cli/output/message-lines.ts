@@ -33,8 +33,7 @@ function formatMessage(
 
 export function messageLines(record: RunRecord): string[] {
   const { messages = [] } = record;
-  // The story of a failure with a cause already has the messages that matter.
-  if (messages.length === 0 || record.cause !== undefined) return [];
+  if (messages.length === 0) return [];
   const rest = messages.length - MESSAGES_MAX;
   return [
     'Messages (arrival times in parentheses):',

@@ -9,16 +9,18 @@ import {
   doubtsOf,
 } from '../../lab/campaign/verdict.ts';
 import {
-  describeAnomaly,
   describeMeasurements,
   describeStopReason,
   describeStatus,
   sortFindings,
 } from '../../report/report.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
-import { splitExplanation } from '../../lab/narrative/transactions.ts';
+import { wrapText } from '../../base/wrap-text.ts';
+import type { Finding } from '../../lab/campaign/finding.ts';
+import type { Verdict } from '../../lab/run/check-run.ts';
+import { terminalWidth } from '../../runner/workspace.ts';
+import { printFinding } from './print-run.ts';
 import { findSystem } from '../../builtin/systems.ts';
-import { causeLines, summarizeVerdict } from '../../builtin/reports.ts';
 import { describeHostErrors } from '../../runner/campaign/host-errors.ts';
 import type { FinishedCampaign } from '../../runner/campaign/campaign.ts';
 import type { Io } from '../io/io.ts';
@@ -32,62 +34,66 @@ import {
 import { describeUnknowns } from '../../runner/campaign/unknown-cases.ts';
 import {
   coverageLine,
-  describeConfirmed,
-  summarizeScenario,
   formatGuaranteeCounts,
-  colorVerdict,
+  inTone,
   strategyLines,
   verdictCounts,
-  doubtLines,
 } from './format.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
-import { RULE_PREFIX } from '../../lab/run/custom-violation.ts';
 import { withoutOrigin } from '../../lab/run/signature.ts';
-import { markOf } from '../../report/verdict.ts';
+import { doubtSentence, markOf } from '../../report/verdict.ts';
 
-const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+/** The story of each finding after the first has at most this many lines. */
+const FURTHER_STORY_LINES = 12;
 
-/**
- * Prints one finding. `index` is its index in the campaign, which determines the file name, and
- * `position` is its index in the printed list.
- */
-function printFinding(io: Io, finished: FinishedCampaign, index: number, position: number): void {
-  const { folder, output } = finished;
-  const finding = folder.findings[index];
-  if (finding === undefined) return;
-  const colors = colorsFor(io, io.stdout);
-  const { anomaly, signature, scenario, record } = finding;
-  const name =
-    withoutOrigin(signature) === anomaly || anomaly === 'lost-write' ? '' : ` (${signature})`;
-  // The summary of a rule already starts with its name.
-  const title = anomaly.startsWith(RULE_PREFIX)
-    ? ''
-    : `${capitalize(describeAnomaly(anomaly))}${name}: `;
-  print(io, `\n  ${String(position + 1)}. ${title}${summarizeVerdict(record)}`);
-  for (const line of [...splitExplanation(record.judgement).slice(1), ...causeLines(record)])
-    print(io, `     ${line}`);
-  const isUnshrunk = finding.shrinkRuns === 0;
-  const shrinkNote = finding.shrunkToTheEnd ? '' : `, not ${isUnshrunk ? '' : 'fully '}shrunk`;
-  print(io, `     ${summarizeScenario(scenario)}${shrinkNote}; ${describeConfirmed(finding)}`);
-  if (finding.parting !== null) {
-    print(io, colors.yellow(`     the system is not deterministic: ${finding.parting}`));
-  }
-  const path = output.findings[index]?.scenario ?? '';
-  const { system, host } = record;
-  const target = { system, host, isFlaky: finding.rate !== null };
-  print(io, `     ${formatReplayCommand(io, path, target, folder.systemGiven)}`);
+/** Prints a line of a campaign's result, within the width of the terminal. */
+function say(io: Io, text: string, tone?: Verdict): void {
+  const [colors, indent = ''] = [colorsFor(io, io.stdout), /^ *(?:[✓✗!?] )?/.exec(text)?.[0]];
+  for (const line of wrapText(indent, text.slice(indent.length), terminalWidth(io.stdout, io.env)))
+    print(io, tone === undefined ? line : inTone(colors, tone, line));
+}
+
+function commandsFor(io: Io, finding: Finding, path: string, given: string): [string, string][] {
+  const {
+    record: { system, host },
+    rate,
+    confirmed,
+    shrinkRuns,
+  } = finding;
+  const replay = (isFlaky: boolean): string =>
+    formatReplayCommand(io, path, { system, host, isFlaky }, given);
+  const commands: [string, string][] = [['replay', replay(rate !== null)]];
+  const condition = confirmed.liveSkipped === 'no-settle-time' ? ', set `settleMs` and run' : '';
   if (isTooSlowToConfirm(finding))
-    print(
-      io,
-      `     to confirm it${finding.confirmed.liveSkipped === 'no-settle-time' ? ', set `settleMs` and run' : ''}: ${formatReplayCommand(io, path, { system, host }, folder.systemGiven)} --host live --exact`,
-    );
-  if (!isUnshrunk) return;
-  const flags =
-    formatSystemFlag(system, folder.systemGiven) + (host === 'sim' ? '' : ` --host ${host}`);
-  print(io, `     to shrink it: ${io.command} shrink ${quoteArgument(path)}${flags}`);
+    commands.push([`to confirm it${condition}`, `${replay(false)} --host live --exact`]);
+  const flags = formatSystemFlag(system, given) + (host === 'sim' ? '' : ` --host ${host}`);
+  if (shrinkRuns === 0)
+    commands.push(['to shrink it', `${io.command} shrink ${quoteArgument(path)}${flags}`]);
+  return commands;
+}
+
+function printFindings(io: Io, { folder, output }: FinishedCampaign): void {
+  for (const [
+    position,
+    {
+      index,
+      finding: { scenario: path },
+    },
+  ] of sortFindings(output.findings).entries()) {
+    const finding = folder.findings[index];
+    if (finding === undefined) continue;
+    const { anomaly, signature } = finding;
+    const isPlain = withoutOrigin(signature) === anomaly || anomaly === 'lost-write';
+    print(io, '');
+    printFinding(io, finding, {
+      linesMax: position === 0 ? undefined : FURTHER_STORY_LINES,
+      notes: isPlain ? [] : [`Signature: ${signature}.`],
+      commands: commandsFor(io, finding, path, folder.systemGiven),
+    });
+  }
 }
 
 function printCorpus(io: Io, output: CampaignOutput): void {
@@ -103,20 +109,18 @@ function printCorpus(io: Io, output: CampaignOutput): void {
   );
   const searchText =
     passed === 0 ? '' : `; ${pluralize(passed, 'variation')} of saved failures passed`;
-  print(
+  say(
     io,
     `  corpus: ${pluralize(corpus.length, 'scenario')}, ${failedText}${unknownText}${searchText}`,
   );
-  const colors = colorsFor(io, io.stdout);
   for (const { scenario, signature, status, nearby } of failing) {
     const nearbyNote =
       nearby === undefined ? '' : ' in a nearby schedule (replay --update saves it)';
     const statusNote = status === undefined ? '' : `; ${describeStatus(status)}`;
-    print(io, colors.red(`    ✗ ${scenario}: ${signature ?? ''}${nearbyNote}${statusNote}`));
+    say(io, `    ✗ ${scenario}: ${signature ?? ''}${nearbyNote}${statusNote}`, 'violation');
   }
   for (const { scenario, nearby } of corpus)
-    if (nearby?.warning !== undefined)
-      print(io, colors.yellow(`    ! ${scenario}: ${nearby.warning}`));
+    if (nearby?.warning !== undefined) say(io, `    ! ${scenario}: ${nearby.warning}`, 'unknown');
   for (const { scenario, broken, nearby, unapplied } of undecided) {
     const reason =
       nearby === undefined
@@ -126,7 +130,7 @@ function printCorpus(io: Io, output: CampaignOutput): void {
           : 'no nearby schedule reached a verdict';
     const [line = ''] = (broken?.message ?? nearby?.undecided ?? reason).split('\n');
     const detail = broken === undefined ? line : `${broken.code}: ${line}`;
-    print(io, colors.yellow(`    ? ${scenario}: ${detail}`));
+    say(io, `    ? ${scenario}: ${detail}`, 'unknown');
   }
 }
 
@@ -168,16 +172,14 @@ const GAPS_MAX = 3;
 function printEvidence(io: Io, output: CampaignOutput): void {
   const { evidence, verdicts, allowInconclusive = false } = output;
   if (verdicts.violation > 0) return;
-  if (evidence !== undefined) print(io, `  evidence: ${describeEvidence(evidence)}`);
-  for (const exit of describeExits(evidence?.reach).slice(0, GAPS_MAX))
-    print(io, `  note: ${exit}`);
+  if (evidence !== undefined) say(io, `  evidence: ${describeEvidence(evidence)}`);
+  for (const exit of describeExits(evidence?.reach).slice(0, GAPS_MAX)) say(io, `  note: ${exit}`);
   if (evidence?.plan && describePartialPass(output) !== null)
     print(io, '  to finish the plan, use --until plan in place of other limits');
   for (const item of evidence ? describeUncovered(evidence).slice(0, GAPS_MAX) : [])
-    print(io, `  not covered: ${item}`);
-  const { yellow } = colorsFor(io, io.stdout);
+    say(io, `  not covered: ${item}`);
   const label = allowInconclusive ? 'inconclusive (allowed)' : 'inconclusive';
-  for (const gap of describeGaps(output)) print(io, yellow(`  ${label}: ${gap}`));
+  for (const gap of describeGaps(output)) say(io, `  ${label}: ${gap}`, 'unknown');
   if (campaignVerdict(output) !== campaignVerdict({ ...output, allowInconclusive: true })) {
     print(io, '  to accept this result, add --allow-inconclusive');
   }
@@ -192,48 +194,47 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const { system, host, cases, casesPerSecond, operations, virtualMs } = result;
   const findingCount = folder.findings.length;
   const verdict = campaignVerdict(finished.output);
-  const colors = colorsFor(io, io.stdout);
-  const rate = `${formatDecimal(casesPerSecond)} cases/s`;
+  const rate =
+    casesPerSecond >= 1 || casesPerSecond === 0
+      ? `${formatDecimal(casesPerSecond)} cases/s`
+      : `${formatDuration(Math.round(1000 / casesPerSecond))} each`;
   const totals = `${pluralize(operations, 'operation')}, ${formatDuration(virtualMs)} ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
   const counts = `${system} on ${host}: ${verdictCounts(result)}; ${pluralize(findingCount, 'finding')}`;
   const headline = findingCount === 0 ? counts : failureLine(finished);
   const partial = describePartialPass(finished.output);
   const doubts = doubtsOf(finished.output);
-  const { sign, suffix } = markOf(verdict, doubts);
-  print(
+  const { sign, tone, suffix } = markOf(verdict, doubts);
+  say(
     io,
-    partial === null
-      ? colorVerdict(colors, verdict, headline, doubts)
-      : colors.yellow(`${sign} ${headline}${suffix}; ${partial}`),
+    `${sign} ${headline}${suffix}${partial === null ? '' : `; ${partial}`}`,
+    partial === null ? tone : 'unknown',
   );
-  for (const line of doubtLines(colors, doubts)) print(io, line);
+  for (const doubt of doubts) say(io, `  ${doubtSentence(doubt)}`, 'unknown');
   const rule = findingCount === 0 ? null : describeMutantBug(system);
-  if (rule !== null) print(io, colors.red(`  ${rule}`));
-  sortFindings(finished.output.findings).forEach(({ index }, position) => {
-    printFinding(io, finished, index, position);
-  });
+  if (rule !== null) say(io, `  ${rule}`, 'violation');
+  printFindings(io, finished);
   if (findingCount > 0) print(io, `\n  ${verdictCounts(result)}`);
-  print(io, `  ${pluralize(cases, 'case')} (${rate}), ${totals}`);
+  say(io, `  ${pluralize(cases, 'case')} (${rate}), ${totals}`);
   for (const [label, text] of describeMeasurements(finished.output.measurements))
-    print(io, `  ${label.toLowerCase()}: ${text}`);
-  if (result.ended !== null) print(io, `  ended: ${describeStopReason(result.ended, cases)}`);
+    say(io, `  ${label.toLowerCase()}: ${text}`);
+  if (result.ended !== null) say(io, `  ended: ${describeStopReason(result.ended, cases)}`);
   const hasFaults = Object.values(finished.output.evidence?.faults ?? {}).some(
     (count) => count > 0,
   );
-  print(io, `  ${coverageLine(result.coverage, cases, finished.marks, hasFaults)}`);
-  for (const line of strategyLines(result)) print(io, `  ${line}`);
-  for (const line of formatGuaranteeCounts(result)) print(io, `  ${line}`);
+  say(io, `  ${coverageLine(result.coverage, cases, finished.marks, hasFaults)}`);
+  for (const line of strategyLines(result)) say(io, `  ${line}`);
+  for (const line of formatGuaranteeCounts(result)) say(io, `  ${line}`);
   printCorpus(io, finished.output);
   const { shard } = result;
   if (shard.of > 1) {
     const shardLabel = `shard ${String(shard.index)} of ${String(shard.of)}`;
-    print(
+    say(
       io,
       `  ${shardLabel}: run linlab merge on all shards to check whether the campaign is conclusive`,
     );
   }
   printEvidence(io, finished.output);
-  for (const line of describeHostErrors(finished.broken)) print(io, `  ${colors.yellow(line)}`);
+  for (const line of describeHostErrors(finished.broken)) say(io, `  ${line}`, 'unknown');
   printUnknowns(io, finished);
   const others = describeOtherFailures(io, finished.output.others ?? [], folder.systemGiven);
   others.forEach((line, position) => print(io, `${position === 0 ? '\n' : ''}  ${line}`));

@@ -118,6 +118,8 @@ export interface BatchResult {
   readonly failing: readonly FailingCase[];
   /** The first undecided cases, up to the number that a campaign retains. */
   readonly undecided: readonly UndecidedCase[];
+  /** A short case with a pass, from among the first of a campaign. Default: none. */
+  readonly example?: CheckedRun & { readonly scenario: Scenario };
   /** The artifacts of the last case that had any. */
   readonly artifacts?: RunArtifacts;
   /** For servers: the observation of the batch's case. Only that of a probe has steps. */
@@ -286,6 +288,15 @@ function sumOfBrokenCase(scenario: Scenario, index: number, error: HostError): C
   };
 }
 
+/** Only the first cases may supply the history that a report shows, so later batches carry none. */
+const EXAMPLE_MAX = { index: 16, events: 1000 } as const;
+
+const isExample = (index: number, { outcome: { history }, judgement }: CheckedRun): boolean =>
+  index < EXAMPLE_MAX.index &&
+  history.length <= EXAMPLE_MAX.events &&
+  (judgement.verdict === 'linearizable' || judgement.verdict === 'holds') &&
+  history.some(({ type }) => type === 'ok');
+
 /**
  * Executes the cases with the given indices and checks them against `guarantees`. A host error is
  * recorded as a broken case. Any other error rejects the promise.
@@ -308,6 +319,7 @@ export async function executeBatch(
   const failing = new Map<string, FailingCase>();
   const undecided: UndecidedCase[] = [];
   let artifacts: RunArtifacts | undefined;
+  let example: BatchResult['example'];
   let waitHint: string | undefined;
   let feedback: Pick<BatchResult, 'observation' | 'missedPoint'> = {};
   for (const [position, index] of cases.entries()) {
@@ -327,6 +339,8 @@ export async function executeBatch(
       const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
       artifacts = outcome.artifacts ?? artifacts;
+      if (!example?.scenario.faults.length && isExample(index, judged))
+        example = { ...judged, scenario };
       waitHint ??= waitHintFor(outcome);
       recordFeatures(sum.mix, generator.settings.features?.(scenario) ?? []);
       sum = recordCase(sum, generatedCase, scenario, index, judged);
@@ -349,6 +363,7 @@ export async function executeBatch(
     undecided,
     ...feedback,
     ...(artifacts && { artifacts }),
+    ...(example && { example }),
     ...(waitHint && { waitHint }),
   };
 }

@@ -59,6 +59,7 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
     onProgress: ignore,
     onFailure: ignore,
     onArtifacts: ignore,
+    onExample: ignore,
     onFinding: ignore,
     onUnknown: ignore,
     onState: ignore,

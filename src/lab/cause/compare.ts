@@ -132,7 +132,15 @@ function compareSteps(trail: Trail, runs: ComparedRuns, untilMs: number): Sides<
   // The failure may have taken all steps of the pass, but later.
   const { node, atMs = Infinity } = extra[0]?.step ?? {};
   const next = passing.filter(({ step }) => step.node === node && step.atMs >= atMs);
-  return { failing: firstSteps(own), passing: firstSteps(lacking.length > 0 ? lacking : next) };
+  // A file call from a line that both runs use is merely the next one.
+  const isTelling = (others: readonly Row[], { kind, step }: Row): boolean =>
+    kind !== 'file' || !others.some((other) => other.step.place === step.place);
+  return {
+    failing: firstSteps(own.filter((row) => isTelling(passing, row))),
+    passing: firstSteps(
+      (lacking.length > 0 ? lacking : next).filter((row) => isTelling(failing, row)),
+    ),
+  };
 }
 
 function compareLines(

@@ -21,9 +21,10 @@ import {
   PASSES_MIN,
   withoutFault,
 } from './compare.ts';
+import { timeLeaderChanges } from './leaders.ts';
 import { foldRepeats, limitRows, toRows } from './rows.ts';
 import type { RecordedRun } from './trail.ts';
-import { isSmall, Trail, valuesOf } from './trail.ts';
+import { isSmall, Trail, valuesOf, violatedMsOf } from './trail.ts';
 import { findWindow } from './window.ts';
 import type { Fault } from '../faults/fault.ts';
 
@@ -186,6 +187,8 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
     timingOf(failing.outcome) !== timingOf(record)
   )
     return record;
+  // These few runs have a budget of their own.
+  const leaders = await timeLeaderChanges(scenario, failing, new Experiments(subject).run);
   const passes = await findPasses(experiments, scenario, failing);
   const runs = [failing, ...passes.map(({ run }) => run)];
   const trail = new Trail(valuesOf(failing), runs);
@@ -214,8 +217,20 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
   const [comparison] = passes.flatMap(
     ({ run, change }) => compareRuns(trail, { ...compared, passing: run, change }) ?? [],
   );
-  const rows = foldRepeats(toRows(trail, trail.stepsOf(failing)));
-  const steps = limitRows(rows);
+  const violatedMs = violatedMsOf(failing);
+  const rows = foldRepeats(
+    toRows(
+      trail,
+      trail.stepsOf(failing).filter(({ atMs }) => atMs <= violatedMs),
+    ),
+  );
+  const steps = limitRows(
+    rows,
+    windows.flatMap(({ after, before }) => [after ?? [], before ?? []].flat()),
+    failing.outcome.faultPeriods.some(
+      ({ losses, point }) => losses?.length || (point?.call ?? 'send') !== 'send',
+    ),
+  );
   if (steps.length + windows.length === 0 && comparison === undefined) return record;
   const evidence = {
     values: trail.values,
@@ -223,6 +238,7 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
     omitted: rows.length - steps.length,
     windows,
     ...(comparison && { comparison }),
+    ...(leaders.length > 1 && { leaders }),
   };
   const digests = Object.fromEntries(
     [...experiments.failures, ...experiments.passes, ...movedPasses].flatMap(({ recording }) => [

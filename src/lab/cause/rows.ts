@@ -2,55 +2,31 @@
 
 import { formatDuration } from '../../base/numbers.ts';
 import type { CauseStep } from '../run/cause.ts';
-import type { RecordedStep, Transfer } from '../run/recording.ts';
+import type { RecordedStep } from '../run/recording.ts';
 import { CLIENTS } from '../run/recording.ts';
+import { excerptOf } from './excerpt.ts';
 import type { Trail } from './trail.ts';
-import { blur, indexOfValue } from './trail.ts';
+import { blur, kindOf, RARE_MAX } from './trail.ts';
 
-const TEXT_MAX = 72;
-const TAIL_LENGTH = 28;
 /** A healthy network is much faster than this. */
 const LATE_MS = 50;
 /** Two equal steps are shown in full, because the second one may be the bug. */
 const REPEATS_MIN = 3;
-const ROWS_MAX = 24;
+/** With the operations and faults of a shrunk failure, this many steps fill a screen. */
+const ROWS_MAX = 14;
 
 export interface Row {
   readonly step: CauseStep;
   /** It is the same for steps that did the same with the followed values, in any run. */
   readonly key: string;
   readonly carries: boolean;
+  /** The kind of the step, and how often its run has that kind. */
+  readonly kind: string;
+  readonly count: number;
   /** Whether a request was delivered, but no reply arrived. */
   readonly isUnanswered: boolean;
   /** The whole text of the step and of its reply. */
   readonly content: string;
-}
-
-function toLine({ label, text }: Transfer): string {
-  const isRedundant = /^(?:TCP|UDP|ZeroMQ)$/.test(label) || text.includes(`"${label}"`);
-  return `${isRedundant ? '' : label} ${text}`
-    .replace(/[\s\p{Cc}\uFFFD]+/gu, ' ')
-    .replace(/"(\w+)":/g, '$1:')
-    .replace(/\b([\da-f]{4})[\da-f-]{28,}/g, '$1…')
-    .trim();
-}
-
-/** Keeps the start of the text, and either its first change since `previous` or a followed value. */
-function excerptOf(trail: Trail, transfer: Transfer, previous?: Transfer): string {
-  const [line, old] = [toLine(transfer), previous && toLine(previous)];
-  const [value] = trail.valuesIn(line);
-  const change =
-    old === undefined ? -1 : line.split('').findIndex((character, at) => character !== old[at]);
-  const valueEnd = value === undefined ? 0 : indexOfValue(line, value) + value.length + 2;
-  const end = Math.min(
-    line.length,
-    Math.max(TEXT_MAX, change < 0 ? valueEnd : change + TAIL_LENGTH - 10),
-  );
-  const kept =
-    end <= TEXT_MAX
-      ? line.slice(0, end)
-      : `${line.slice(0, TEXT_MAX - TAIL_LENGTH)}…${line.slice(end - TAIL_LENGTH, end)}`;
-  return end < line.length ? `${kept}…` : kept;
 }
 
 const isUnanswered = ({ kind, arrivedMs, reply }: RecordedStep): boolean =>
@@ -68,7 +44,7 @@ function problemOf(step: RecordedStep): string | null {
   return replyMs >= LATE_MS ? `reply ${formatDuration(replyMs)} late` : null;
 }
 
-/** `previous` is the node's last file call of the same kind. */
+/** `previous` is the node's last step of the same kind. */
 export function toRow(trail: Trail, recorded: RecordedStep, previous?: RecordedStep): Row {
   const { atMs, node, peer, label, text, reply } = recorded;
   const [place, problem] = [trail.placeOf(recorded), problemOf(recorded)];
@@ -96,6 +72,8 @@ export function toRow(trail: Trail, recorded: RecordedStep, previous?: RecordedS
     step,
     key,
     carries: values.flat().length > 0,
+    kind: kindOf(recorded),
+    count: trail.countOf(recorded),
     isUnanswered: isUnanswered(recorded),
     content: `${label} ${text} ${reply?.text ?? ''}`,
   };
@@ -133,7 +111,7 @@ export function toRows(trail: Trail, steps: readonly RecordedStep[]): Row[] {
     .filter(({ node, peer }) => node !== CLIENTS && peer !== CLIENTS && node !== peer)
     .map((step) => {
       const row = toRow(trail, step, latest.get(step.node + step.label));
-      if (step.kind === 'file') latest.set(step.node + step.label, step);
+      latest.set(step.node + step.label, step);
       return row;
     });
 }
@@ -151,27 +129,47 @@ export function foldRepeats(rows: readonly Row[]): Row[] {
   });
 }
 
-/** Messages of one type have the same words, even if their numbers and IDs differ. */
-const wordsOf = ({ step, content }: Row): string =>
-  step.peer === undefined ? '' : [...new Set(blur(content).match(/[a-z]{2,}/gi))].join();
+/** The factors by which each property of a step raises or lowers its claim to a row. */
+const WEIGHTS = { carries: 8, undelivered: 1 / 4, file: 1 / 32, copy: 1 / 3 } as const;
 
 /**
- * Keeps the rows that fit in a report. A step that only repeats its kind is routine, even if it carries a
- * followed value, as every save of a whole log does. Of the others, those with a value come first, then
- * messages, and then problems.
+ * Keeps the rows that fit on a screen. If they do not all fit, the rarest kinds stay, and steps that only
+ * repeat an earlier one go. `needed` steps always stay. File calls are routine unless
+ * `filesMatter`, or they alone show the followed value.
  */
-export function limitRows(rows: readonly Row[]): CauseStep[] {
-  const counts = new Map<string, number>();
-  const ranked = rows.map((row) => {
-    const [kind, isMessage] = [row.key + wordsOf(row), row.step.peer !== undefined];
-    const earlier = counts.get(kind) ?? 0;
-    counts.set(kind, earlier + 1);
+export function limitRows(
+  rows: readonly Row[],
+  needed: readonly CauseStep[] = [],
+  filesMatter = false,
+): CauseStep[] {
+  const seen = new Map<string, number>();
+  const countEarlier = (...key: unknown[]): number => {
+    const count = seen.get(key.join()) ?? 0;
+    seen.set(key.join(), count + 1);
+    return count;
+  };
+  const isSent = rows.some(({ step, carries }) => carries && step.peer !== undefined);
+  const weightOf = ({ step, key, kind, count, carries, content }: Row): number => {
+    const { node, peer, atMs, problem, reply } = step;
+    const [earlier, copies] = [countEarlier(key, kind), countEarlier(node, atMs, content)];
+    if (needed.some((other) => other.atMs === atMs && other.node === node && other.peer === peer))
+      return Infinity;
+    const isFile = peer === undefined && !filesMatter;
     // A second message may be the bug, as in a duplicate.
-    const isNew = earlier < (isMessage ? 2 : 1);
-    const signs = [isNew, row.carries, isMessage, 'problem' in row.step];
-    return { row, rank: signs.reduce((rank, sign) => 2 * rank + Number(sign), 0) };
-  });
-  ranked.sort((left, right) => right.rank - left.rank);
+    const allowed = isFile ? Number(carries && !isSent) : carries || count <= RARE_MAX ? 2 : 1;
+    if (kind === 'connect' || earlier >= allowed) return 0;
+    return (
+      ((carries ? WEIGHTS.carries : 1) *
+        (problem !== undefined && reply === undefined ? WEIGHTS.undelivered : 1) *
+        (isFile ? WEIGHTS.file : 1) *
+        WEIGHTS.copy ** copies) /
+      (Math.sqrt(count) * (1 + earlier))
+    );
+  };
+  const ranked = rows
+    .map((row) => ({ row, weight: weightOf(row) }))
+    .filter(({ weight }) => weight > 0 || rows.length <= ROWS_MAX)
+    .sort((left, right) => right.weight - left.weight || 0);
   const kept = new Set(ranked.slice(0, ROWS_MAX).map(({ row }) => row));
   return rows.filter((row) => kept.has(row)).map(({ step }) => step);
 }

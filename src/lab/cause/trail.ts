@@ -7,6 +7,8 @@ import { CLIENTS } from '../run/recording.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { countPlannedOperations, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { FailedRun } from '../shrink/state.ts';
+import type { Field } from './fields.ts';
+import { fieldsOf, isTag } from './fields.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
 import { isStatementSite } from '../run/activity.ts';
 
@@ -16,6 +18,8 @@ export interface RecordedRun extends FailedRun {
 
 /** An exchange that recurs this often without a followed value is polling. */
 const POLLS_MIN = 3;
+/** A kind of step that a run has more often than this is routine. */
+export const RARE_MAX = 12;
 /** A step this close to one with a followed value belongs to the same work, as a commit does. */
 const NEIGHBOR_MS = 10;
 
@@ -73,12 +77,37 @@ export function valuesOf({ outcome, judgement }: FailedRun): string[] {
   return [...new Set([...ids, ...sent])];
 }
 
+/** Returns the time at which a violation became visible, or infinity if only the end of the run shows it. */
+export function violatedMsOf({ outcome: { history, failures }, judgement }: FailedRun): number {
+  const operations = operationsOf(history);
+  const timesMs = [
+    ...judgement.core.map((index) => history[operations[index]?.return ?? -1]?.time ?? Infinity),
+    ...failures.map(({ atMs }) => atMs),
+  ];
+  const isAtEnd = timesMs.length === 0 || judgement.anomaly?.startsWith(RULE_PREFIX) === true;
+  return isAtEnd ? Infinity : timesMs.reduce((latest, ms) => Math.max(latest, ms));
+}
+
 /** Hides random IDs and timestamps, which differ between repetitions of a step. */
 export const blur = (text: string): string =>
   text.replace(/[\w:+-]{6,}(?:\.\d+)?/g, (word) => (/\d/.test(word) ? '…' : word));
 
+/** Steps of one kind have the same fields and words, even if their numbers and IDs differ. */
+export function kindOf({ kind, label, text }: RecordedStep): string {
+  if (kind === 'connect' || kind === 'file') return kind;
+  const fields = fieldsOf(text).filter(({ isInList }) => !isInList);
+  const words =
+    fields.length > 0
+      ? fields.map((field) => field.path + (isTag(field) ? field.value : ''))
+      : (blur(text).match(/[a-z]{2,}/gi) ?? []);
+  return [blur(label), ...new Set(words)].join();
+}
+
 const hasFailed = ({ kind, peer, arrivedMs, reply }: RecordedStep): boolean =>
   peer !== undefined && (kind === 'request' ? reply?.arrivedMs : arrivedMs) === undefined;
+
+/** A node that is cut off repeats its requests, which does not make a delivered one routine. */
+const fateOf = (step: RecordedStep): string => `${kindOf(step)} ${String(hasFailed(step))}`;
 
 /** A poll with an unusual reply has found work, which it may name only by an ID. */
 const replyShapeOf = ({ reply }: RecordedStep): string =>
@@ -142,8 +171,17 @@ export class Trail {
   /** The distinct stacks that have each innermost frame. */
   readonly #stacks = new Map<string, Map<string, readonly string[]>>();
 
+  /** The number of steps of each kind in the first run. */
+  readonly #counts = new Map<string, number>();
+  /** The first value of each field from each node, and the fields that have had another one since. */
+  readonly #firstValues = new Map<string, string>();
+  readonly #varying = new Set<string>();
+  /** The number of fields with each path, and with each path and value. */
+  readonly #fieldCounts = new Map<string, number>();
+
   constructor(values: readonly string[], runs: readonly RecordedRun[]) {
     this.values = values;
+    for (const step of runs[0]?.recording.steps ?? []) this.#count(step);
     this.#firstMs = Math.min(
       ...runs.flatMap(({ recording, outcome }) => [
         recording.steps.find((step) => step.atMs >= 0 && this.carries(step))?.atMs ?? 0,
@@ -164,6 +202,31 @@ export class Trail {
           this.#polls.add(shape).add(this.#shapeOf(step)).add(this.#originOf(step));
       }
     }
+  }
+
+  #count(step: RecordedStep): void {
+    if (step.atMs >= 0) this.#counts.set(fateOf(step), this.countOf(step, 0) + 1);
+    for (const { path, value } of fieldsOf(step.text)) {
+      const key = [step.node, step.peer, path].join();
+      for (const each of [path, path + value])
+        this.#fieldCounts.set(each, (this.#fieldCounts.get(each) ?? 0) + 1);
+      if ((this.#firstValues.get(key) ?? value) !== value) this.#varying.add(path);
+      else this.#firstValues.set(key, value);
+    }
+  }
+
+  /** Returns how many steps of this kind the first run has. */
+  countOf(step: RecordedStep, otherwise = 1): number {
+    return this.#counts.get(fateOf(step)) ?? otherwise;
+  }
+
+  /** Returns whether a field tells steps apart. Those of an envelope, such as the sender or a format, do not. */
+  isTelling(field: Field): boolean {
+    const { path, value } = field;
+    const [same = 0, all = 0] = [path + value, path].map((key) => this.#fieldCounts.get(key));
+    return value.startsWith('"') && isTag(field)
+      ? 2 * same < all
+      : isTag(field) || this.#varying.has(path);
   }
 
   readonly #originOf = (step: RecordedStep): string =>

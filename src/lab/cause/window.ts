@@ -9,6 +9,7 @@ import { isPass } from '../replay/search.ts';
 import { anchorsOf, withAnchor } from './anchor.ts';
 import { toRow } from './rows.ts';
 import type { RecordedRun, Trail } from './trail.ts';
+import { RARE_MAX } from './trail.ts';
 
 /**
  * Returns a distance from 1 to `last` at which `fails` is false, although it is true one step nearer.
@@ -39,7 +40,15 @@ export interface WindowSearch {
 
 const identityOf = ({ node, point }: RecordedStep): string => JSON.stringify([node, point]);
 
-/** `passing` is the run without the fault of `period`. Returns null if moving the fault shows no limit. */
+/** Most faults must precede some file call or heartbeat, so such a limit alone says nothing about the bug. */
+const isTelling = (trail: Trail, limits: readonly RecordedStep[]): boolean =>
+  limits.some((step) =>
+    step.kind === 'file'
+      ? limits.length === 2
+      : trail.carries(step) || trail.countOf(step) <= RARE_MAX,
+  );
+
+/** `passing` is the run without the fault of `period`. Returns null if moving the fault shows no telling limit. */
 export async function findWindow(
   { trail, scenario, failing, run }: WindowSearch,
   period: FaultPeriod,
@@ -73,14 +82,17 @@ export async function findWindow(
   const earlier = await findEdge(start + 1, (distance) => failsAfter(start - distance));
   // If every move ends the failure, it depends on chance, and the passes show no limit.
   if (!hasRecurred && (start < 0 || (await failsAfter(start)) !== true)) return null;
-  const [after, before] = [
-    earlier === null ? -1 : start - earlier + 1,
-    later === null ? -1 : start + later,
-  ].map((position) => {
-    const step = anchors[position];
-    return step && toRow(trail, step).step;
-  });
-  return (after ?? before)
-    ? { fault: period.fault, ...(after && { after }), ...(before && { before }) }
-    : null;
+  const limits = [
+    anchors[earlier === null ? -1 : start - earlier + 1],
+    anchors[later === null ? -1 : start + later],
+  ];
+  if (
+    !isTelling(
+      trail,
+      limits.filter((step) => step !== undefined),
+    )
+  )
+    return null;
+  const [after, before] = limits.map((step) => step && toRow(trail, step).step);
+  return { fault: period.fault, ...(after && { after }), ...(before && { before }) };
 }

@@ -2,20 +2,15 @@
 
 import { escapeInvisible } from '../../base/escape-invisible.ts';
 import { formatTime } from '../../base/numbers.ts';
+import { selectMessages } from '../cause/messages.ts';
+import { joinWithAnd } from '../faults/describe.ts';
 import type { Cause, CauseStep, FaultWindow } from '../run/cause.ts';
 import { nameFault, splitPlace } from '../run/cause.ts';
 import type { RunEvent } from './events.ts';
 import type { NarratedRun } from './narrator.ts';
-import { describeFault, describeNoise } from './descriptions.ts';
-import { faultEvents } from './untraced.ts';
+import { endpointName } from './names.ts';
 
-const CODE_MAX = 76;
-const FAULTS_MAX = 6;
-
-function quote(text: string): string {
-  const short = text.length > CODE_MAX ? `${text.slice(0, CODE_MAX)}…` : text;
-  return short.includes('`') ? `\`\` ${short} \`\`` : `\`${short}\``;
-}
+const quote = (text: string): string => (text.includes('`') ? `\`\` ${text} \`\`` : `\`${text}\``);
 
 /** Leaves out the directory, unless another file in the evidence has the same name. */
 export function shortPlace({ source }: Cause, place: string): string {
@@ -27,15 +22,15 @@ export function shortPlace({ source }: Cause, place: string): string {
     : nameOf(place);
 }
 
-export const describeRepeats = ({ repeats }: CauseStep): string =>
+export const describeRepeats = ({ atMs, repeats }: CauseStep): string =>
   repeats === undefined
     ? ''
-    : `${String(repeats.times)} times until ${formatTime(repeats.untilMs)}`;
+    : `${String(repeats.times)} times${repeats.untilMs - atMs < 1 ? '' : ` until ${formatTime(repeats.untilMs)}`}`;
 
-const locate = (cause: Cause, { place }: CauseStep): string =>
-  place === undefined ? '' : ` (${shortPlace(cause, place)})`;
+const locate = (cause: Cause | undefined, { place }: CauseStep): string =>
+  cause === undefined || place === undefined ? '' : ` (${shortPlace(cause, place)})`;
 
-function describeStep(cause: Cause, step: CauseStep): string {
+function describeStep(cause: Cause | undefined, step: CauseStep): string {
   const { node, peer, text, reply, problem } = step;
   const actors = peer === undefined ? node : `${node} → ${peer}`;
   const exchange = quote(text) + (reply ? ` ⇒ ${quote(reply)}` : '');
@@ -43,10 +38,13 @@ function describeStep(cause: Cause, step: CauseStep): string {
   return escapeInvisible(`${actors} ${notes.join(', ')}${locate(cause, step)}`);
 }
 
-/** Returns the steps that handled the values of the failure, as events of its story. */
-export function stepEvents({ cause }: NarratedRun): RunEvent[] {
-  if (cause === undefined) return [];
-  return cause.steps.map((step) => ({
+/** Returns the steps of the programs in a failure, as events of its story. */
+export function stepEvents(record: NarratedRun): RunEvent[] {
+  const { cause, judgement } = record;
+  if (judgement.verdict !== 'violation') return [];
+  const nameOf = (id: string): string | null =>
+    /^c\d+$/.test(id) ? null : endpointName(record, id);
+  return (cause?.steps ?? selectMessages(record, nameOf)).map((step) => ({
     kind: 'other',
     atMs: step.atMs,
     text: describeStep(cause, step),
@@ -55,69 +53,69 @@ export function stepEvents({ cause }: NarratedRun): RunEvent[] {
   }));
 }
 
-function describeWindow(record: NarratedRun, cause: Cause, window: FaultWindow): string {
+/** One labeled fact about a failure. */
+export interface Evidence {
+  readonly label: string;
+  readonly text: string;
+  /** The lines of source that the fact points at. */
+  readonly places: readonly string[];
+}
+
+function describeLimits(cause: Cause, window: FaultWindow): string {
   const limits = (['after', 'before'] as const).flatMap((side) => {
     const step = window[side];
     if (step === undefined) return [];
     const name = quote(step.text).replace(/^(`+ ?)(reply to )/, '$2$1');
     return `${side} ${step.node}'s ${name}${locate(cause, step)}`;
   });
+  return limits.join(' and ');
+}
+
+/** Faults with the same limits share a window. With several faults, no single line is the suspect. */
+function describeWindows(record: NarratedRun, cause: Cause): Evidence[] {
   const { scenario } = record;
-  const name = scenario.faults.length > 1 ? nameFault(scenario, record, window.fault) : 'fault';
-  return `the ${name} must start ${limits.join(' and ')}`;
+  const isAlone = scenario.faults.length === 1;
+  return [...new Set(cause.windows.map((window) => describeLimits(cause, window)))].map(
+    (limits) => {
+      const windows = cause.windows.filter((window) => describeLimits(cause, window) === limits);
+      const names = windows.map(
+        ({ fault }) => `the ${isAlone ? 'fault' : nameFault(scenario, record, fault)}`,
+      );
+      const places = windows.flatMap(({ after, before }) =>
+        [after?.place ?? [], before?.place ?? []].flat(),
+      );
+      const text = `${joinWithAnd(names)} must start ${limits}`;
+      return { label: 'Window', text, places: isAlone ? places : [] };
+    },
+  );
 }
 
-function describeFaults(record: NarratedRun): string[] {
-  const { scenario, plugin, trace } = record;
-  const faults =
-    trace === null
-      ? faultEvents(record).flatMap((event) => (event.kind === 'other' ? event.text : []))
-      : scenario.faults.map((fault) => describeFault(plugin, fault));
-  const more = faults.length > FAULTS_MAX ? [`and ${String(faults.length - FAULTS_MAX)} more`] : [];
-  if (faults.length > 0 || record.cause === undefined)
-    return [...faults.slice(0, FAULTS_MAX), ...more];
-  return [scenario.noise === null ? 'none' : `none, but ${describeNoise(scenario.noise, false)}`];
-}
-
-type Evidence = readonly [label: string, text: string];
-
-function describeComparison(cause: Cause): Evidence[] {
-  if (cause.comparison === undefined) return [];
-  const { change, failing, passing, underFault = [] } = cause.comparison;
-  const steps = (list: readonly CauseStep[]): string =>
-    list.map((step) => describeStep(cause, step)).join(', then ');
-  const lines = (places: readonly string[]): string =>
-    places
-      .map(
-        (place) =>
-          shortPlace(cause, place) +
-          (cause.source[place] ? ` ${quote(cause.source[place].trim())}` : ''),
-      )
-      .join(', ');
-  return [
-    ['First difference', steps(failing.steps.slice(0, 1))],
-    [
-      'A run passes',
-      change + (passing.steps.length === 0 ? '' : `, and has ${steps(passing.steps)}`),
-    ],
-    ['Only the failure ran', lines(failing.places)],
-    ['Ran only under the fault', lines(underFault)],
-    ['Only the pass ran', lines(passing.places)],
-  ];
-}
-
-/** Returns labeled facts about a failure. The first ones name its faults. */
+/** Returns the facts about a failure, the most telling first. */
 export function evidenceOf(record: NarratedRun): Evidence[] {
-  const { cause, judgement } = record;
-  if (judgement.verdict !== 'violation') return [];
-  const facts: Evidence[] = describeFaults(record).map((text) => ['Fault', text]);
-  if (cause !== undefined) {
-    for (const window of cause.windows)
-      facts.push(['Window', describeWindow(record, cause, window)]);
-    facts.push(...describeComparison(cause));
-  }
-  return facts.flatMap(([label, text]) => (text === '' ? [] : [[label, escapeInvisible(text)]]));
+  const { cause, scenario } = record;
+  if (cause === undefined) return [];
+  const { change, failing, passing, underFault } = cause.comparison ?? {};
+  const ran = (label: string, places: readonly string[] = []): Evidence => ({
+    label,
+    text: places.map((place) => shortPlace(cause, place)).join(', '),
+    places,
+  });
+  const steps = (list: readonly CauseStep[] = []): string =>
+    list.map((step) => describeStep(cause, step)).join(', then ');
+  // A shrunk failure needs each of its faults, and a run without one of several soon goes its own way.
+  const instead = scenario.faults.length > 1 ? '' : steps(passing?.steps);
+  const pass =
+    instead === ''
+      ? scenario.faults.length > 0
+        ? ''
+        : (change ?? '')
+      : `${String(change)}, and has ${instead}`;
+  return [
+    ran('Only the failure ran', failing?.places),
+    ran('Ran only under the fault', underFault),
+    ...describeWindows(record, cause),
+    { label: 'First difference', text: steps(failing?.steps.slice(0, 1)), places: [] },
+    { label: 'A run passes', text: pass, places: [] },
+    ran('Only the pass ran', passing?.places),
+  ].flatMap((fact) => (fact.text === '' ? [] : { ...fact, text: escapeInvisible(fact.text) }));
 }
-
-export const causeLines = (record: NarratedRun): string[] =>
-  evidenceOf(record).map(([label, text]) => `${label}: ${text}`);

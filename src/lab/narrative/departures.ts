@@ -1,11 +1,16 @@
-// Describes where a run departed from its scenario. Every story has these events, whichever narrator
-// supplies the others.
+// Compares a run with its scenario. Every story has the events for a departure from it, whichever
+// narrator supplies the others.
 
+import { pluralize } from '../../base/numbers.ts';
+import type { RunRecord } from '../run/record.ts';
 import { faultPeriodsOf } from '../run/record.ts';
+import type { Override } from '../scenario/scenario.ts';
+import { countPlannedOperations, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import { describeTrigger } from './descriptions.ts';
 import type { RunEvent } from './events.ts';
 import { clientName } from './names.ts';
 import type { NarratedRun } from './narrator.ts';
+import { summarizeOverrides } from './scenario-size.ts';
 import { describeUnstartedFault } from './unapplied.ts';
 
 export const untimedEvent = (timeLabel: string, text: string): RunEvent => ({
@@ -16,10 +21,56 @@ export const untimedEvent = (timeLabel: string, text: string): RunEvent => ({
   isFailure: false,
 });
 
+/** Returns the indices of the faults that started, or undefined if the host does not report them. */
+const begunFaults = (record: RunRecord): number[] | undefined =>
+  record.trace?.flatMap((entry) => (entry.kind === 'fault' ? entry.fault : [])) ??
+  faultPeriodsOf(record)?.map(({ fault }) => fault);
+
+interface Share {
+  readonly planned: number;
+  readonly done: number;
+}
+
+/** The parts of a scenario, and how many of them a run had. */
+export interface Tally {
+  /** The operations that the scenario's clients invoked. Retries and final reads do not add to the plan. */
+  readonly operations: Share;
+  readonly faults: Share;
+  readonly overrides: readonly Override[];
+  readonly expiredWaits: number;
+}
+
+export function tallyOf(record: RunRecord): Tally {
+  const { scenario, history, expiredWaits = [], unusedOverrides = [] } = record;
+  const planned = countPlannedOperations(scenario);
+  const invoked = history.filter(
+    ({ type, process }) => type === 'invoke' && process < FIRST_PROBE_PROCESS,
+  );
+  return {
+    operations: { planned, done: Math.min(planned, invoked.length) },
+    faults: {
+      planned: scenario.faults.length,
+      done: new Set(begunFaults(record) ?? scenario.faults.keys()).size,
+    },
+    overrides: scenario.overrides.filter((_, index) => !unusedOverrides.includes(index)),
+    expiredWaits: expiredWaits.length,
+  };
+}
+
+/** Words a tally, as in `2 of 3 operations, 1 fault, 1 lost reply`. */
+export function describeTally({ operations, faults, overrides, expiredWaits }: Tally): string {
+  const share = ({ planned, done }: Share, noun: string): string =>
+    (done < planned ? `${done.toLocaleString('en')} of ` : '') + pluralize(planned, noun);
+  return [
+    share(operations, 'operation'),
+    ...(faults.planned > 0 ? [share(faults, 'fault')] : []),
+    ...summarizeOverrides(overrides),
+    ...(expiredWaits > 0 ? [pluralize(expiredWaits, 'expired wait')] : []),
+  ].join(', ');
+}
+
 function skippedFaults(record: NarratedRun): RunEvent[] {
-  const begun =
-    record.trace?.flatMap((entry) => (entry.kind === 'fault' ? entry.fault : [])) ??
-    faultPeriodsOf(record)?.map(({ fault }) => fault);
+  const begun = begunFaults(record);
   // A fault that did not occur plays no part in a violation.
   if (begun === undefined || record.judgement.verdict === 'violation') return [];
   return record.scenario.faults

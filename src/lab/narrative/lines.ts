@@ -25,12 +25,16 @@ export interface Line {
    */
   readonly isFailure: boolean;
   readonly isFault?: true;
+  /** Marks incorrect behavior that may cause a failure much later. */
+  readonly isClue?: true;
+  /** The client whose operation the text describes. */
+  readonly process?: number;
   /** The step of a program that the text describes. */
   readonly step?: CauseStep;
 }
 
 /** The prefix of a line that explains the preceding line. */
-export const DETAIL_INDENT = '  ';
+const DETAIL_INDENT = '  ';
 
 type Invocation = RunEvent & { readonly kind: 'ask' };
 type Completion = RunEvent & { readonly kind: 'end' };
@@ -229,6 +233,7 @@ export function formatEventLines(
     return {
       when,
       text: text + suffix,
+      process: event.operation.process,
       isImportant: isCore || stall.has(event.operation),
       isFailure: isCore && isEnd,
     };

@@ -4,7 +4,6 @@ import { printable } from 'linlab/porcupine';
 import { REPLICAS } from '../faults/describe.ts';
 import type { Override, Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
-import { countPlannedOperations } from '../scenario/size.ts';
 import { pluralize } from '../../base/numbers.ts';
 
 const OVERRIDE_LABELS: Readonly<Record<string, string>> = {
@@ -33,21 +32,12 @@ export function summarizeOverrides(overrides: readonly Override[]): string[] {
 export const isStandalone = ({ format, replicas }: Scenario): boolean =>
   (format as string) === SYSTEM_SCENARIO_FORMAT && replicas === 1;
 
-/** Lists the counts that apply to a scenario, such as `2 clients` and `1 fault`. */
-export function scenarioCounts(scenario: Scenario, { noun } = REPLICAS): string[] {
-  const { replicas, cluster, clients, faults, overrides } = scenario;
-  const unlessZero = (count: number, noun: string): string[] =>
-    count > 0 ? [pluralize(count, noun)] : [];
-  const workload = [
-    pluralize(clients.length, 'client'),
-    pluralize(countPlannedOperations(scenario), 'operation'),
-    ...unlessZero(faults.length, 'fault'),
-  ];
-  if (isStandalone(scenario)) return [...workload, ...summarizeOverrides(overrides)];
+/** Lists the members of a scenario, such as `3 nodes` and `2 clients`. */
+export function memberCounts(scenario: Scenario, { noun } = REPLICAS): string[] {
+  const { replicas, cluster: { spares = 0 } = {}, clients } = scenario;
   return [
-    pluralize(replicas, noun),
-    ...unlessZero(cluster?.spares ?? 0, 'spare'),
-    ...workload,
-    ...unlessZero(overrides.length, 'override'),
+    ...(isStandalone(scenario) ? [] : [pluralize(replicas, noun)]),
+    ...(spares > 0 ? [pluralize(spares, 'spare')] : []),
+    pluralize(clients.length, 'client'),
   ];
 }

@@ -37,22 +37,21 @@ function keepLines(lines: readonly Line[], isKept: (line: Line, index: number) =
 const EPILOGUE_MAX = 4;
 
 /**
- * Keeps at most `max` lines, plus one line for each gap. Important lines take priority, and within
- * each priority the lines closest to the last failure are kept.
+ * Keeps at most `max` lines, plus one line for each gap. The failure, its clues and a few faults
+ * come first, and then other important lines. Within each priority, the lines closest to the last failure are kept.
  */
 export function shortenNarrative(lines: readonly Line[], max: number): Line[] {
   const failureIndex = lines.findLastIndex(({ isFailure }) => isFailure);
   const anchor = failureIndex < 0 ? lines.length - 1 : failureIndex;
   const isTruncated = failureIndex >= 0 && lines.length - 1 - failureIndex > EPILOGUE_MAX;
   const candidates = isTruncated ? lines.slice(0, failureIndex + 1) : lines;
+  const hasFewFaults = candidates.filter(({ isFault }) => isFault).length <= max / 4;
+  const rankOf = ({ isImportant, isFailure, isClue, isFault }: Line): number =>
+    Number(isImportant) +
+    Number(isFailure || isClue === true || (hasFewFaults && isFault === true));
   const ranked = candidates
-    .map((line, index) => ({ line, index, distance: Math.abs(anchor - index) }))
-    .sort((left, right) => {
-      return (
-        Number(right.line.isImportant) - Number(left.line.isImportant) ||
-        left.distance - right.distance
-      );
-    });
+    .map((line, index) => ({ rank: rankOf(line), index, distance: Math.abs(anchor - index) }))
+    .sort((left, right) => right.rank - left.rank || left.distance - right.distance);
   const kept = new Set(ranked.slice(0, max).map(({ index }) => index));
   const result = keepLines(candidates, (_, index) => kept.has(index));
   if (!isTruncated) return result;

@@ -15,10 +15,11 @@ import {
   describeTriggerTime,
 } from './descriptions.ts';
 import { nodeName } from './names.ts';
-import { faultPeriodsOf } from '../run/record.ts';
+import { faultPeriodsOf, leadersOf } from '../run/record.ts';
 import { faultAsApplied } from '../run/unapplied.ts';
 import { describeUnusedOverride } from './unapplied.ts';
 import type { FaultPeriod } from '../run/outcome.ts';
+import { stateEvents } from './states.ts';
 import { untimedEvent } from './departures.ts';
 
 function clientEvents(record: NarratedRun, operations: readonly RunOperation[]): RunEvent[] {
@@ -53,7 +54,7 @@ function withNamedSend({ cause }: NarratedRun, period: FaultPeriod): FaultPeriod
   return { ...period, point: { ...point, stack: [`\`${step.text}\``] } };
 }
 
-export function faultEvents(record: NarratedRun): RunEvent[] {
+function faultEvents(record: NarratedRun): RunEvent[] {
   const { scenario, virtualMs } = record;
   const [size, { naming }] = [clusterSize(scenario), record.plugin];
   const toEvent = (
@@ -103,25 +104,13 @@ export function faultEvents(record: NarratedRun): RunEvent[] {
   });
 }
 
-/** Each fault of a long scenario may have lost something, which the story shows. */
-const LOSSES_MAX = 3;
-
-/** Returns a sentence for each loss on a disk that preceded a violation. */
-export function describeLosses(record: NarratedRun): string[] {
-  const sentences = (record.faultPeriods ?? []).flatMap(({ fault, replica, losses = [] }) =>
-    losses.map(
-      (loss) =>
-        `The ${String(record.scenario.faults[fault]?.kind)} fault strikes ${nodeName(record, replica ?? 0)}, and ${loss}.`,
-    ),
-  );
-  return record.judgement.verdict === 'violation' ? sentences.slice(0, LOSSES_MAX) : [];
-}
-
 function leaderEvents(record: NarratedRun): RunEvent[] {
-  return (record.leaders ?? []).map(({ atMs, replica }, nth) => {
+  return leadersOf(record).flatMap(({ atMs, replica, isExact }, nth) => {
+    // A fault or the next election shows that a leader is gone.
+    if (replica === null && isExact) return [];
     const leader = replica === null ? 'no node' : nodeName(record, replica);
-    // The change happened at some time since the previous poll.
-    const text = nth === 0 ? `${leader} is the leader` : `a poll shows ${leader} as the leader`;
+    const change = `${leader} ${nth === 0 ? 'is' : 'becomes'} the leader`;
+    const text = nth === 0 || isExact ? change : `a sample shows ${leader} as the leader`;
     return { kind: 'other', atMs, text, isFailure: false };
   });
 }
@@ -153,6 +142,7 @@ export function eventsFromHistory(
     ...steps,
     ...faultEvents(record),
     ...leaderEvents(record),
+    ...stateEvents(record),
     ...clientEvents(record, operations),
     ...failureEvents(record),
   ].sort((left, right) => left.atMs - right.atMs);

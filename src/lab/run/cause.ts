@@ -2,6 +2,7 @@
 
 import { formatTime } from '../../base/numbers.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { LeaderChange } from './observations.ts';
 import type { RunOutcome } from './outcome.ts';
 
 /** One step of a program, as a report shows it. */
@@ -55,6 +56,8 @@ export interface Cause {
   readonly omitted: number;
   readonly windows: readonly FaultWindow[];
   readonly comparison?: Comparison;
+  /** The changes of leader, with more precise times than the run's polls have. */
+  readonly leaders?: readonly LeaderChange[];
   /** The source text of each place above and of the lines around it. */
   readonly source: Readonly<Record<string, string>>;
   /** The digest of each program file that ran. A replay reuses the evidence while they match. */

@@ -14,6 +14,8 @@ export interface StateChange {
 export interface LeaderChange {
   readonly atMs: number;
   readonly replica: number | null;
+  /** Present if `atMs` is known to be within 2 ms of the change, and is not the time of a later poll. */
+  readonly isExact?: true;
 }
 
 /** An operation that started although the event in its `after` field had not occurred. */

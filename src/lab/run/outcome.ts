@@ -8,7 +8,7 @@ import type { RecordedMessage } from './recorded-message.ts';
 import type { CustomViolation } from './custom-violation.ts';
 import type { RunLog } from './log.ts';
 import type { AnyModel } from './operations.ts';
-import type { Observations } from './observations.ts';
+import type { LeaderChange, Observations } from './observations.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Recording } from './recording.ts';
 import type { CrashOrigin } from './signature.ts';
@@ -185,6 +185,8 @@ export interface RunOutcome extends RunLog, Observations {
   readonly messages?: readonly RecordedMessage[];
   /** The steps of the programs, if they were requested and the host can record them. */
   readonly recording?: Recording | undefined;
+  /** The leader at each time in `RunOptions.leaderAtMs` at which `leader` returned promptly. */
+  readonly leaderSamples?: readonly LeaderChange[];
   /** The failures in order of detection, at most one of each kind. */
   readonly failures: readonly RunFailure[];
   /**
@@ -251,6 +253,8 @@ export interface RunOptions {
   readonly trace?: boolean;
   /** Records the steps and source lines of simulated servers, which is slow. Default: `false`. */
   readonly recording?: boolean;
+  /** The times at which the simulator also calls `leader`, for `RunOutcome.leaderSamples`. Default: none. */
+  readonly leaderAtMs?: readonly number[];
   /** Copies the logs and data of servers to `nodeFiles` if the run fails. Default: the value of `trace`. */
   readonly keepsFiles?: boolean;
   /** Marks a run whose verdict is not reported. Real servers are replaced unless it passes. Default: `false`. */

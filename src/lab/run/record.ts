@@ -10,7 +10,7 @@ import type { RunCheckResult } from './check-run.ts';
 import type { RunLog } from './log.ts';
 import { truncateRunLog } from './log.ts';
 import type { HostName, SystemUnderTest } from './system.ts';
-import type { Observations } from './observations.ts';
+import type { LeaderChange, Observations } from './observations.ts';
 import { observationsOf } from './observations.ts';
 import { versionOf } from './system.ts';
 import { listsFaults, periodsWithEffect, unusedOverrides } from './unapplied.ts';
@@ -136,6 +136,10 @@ export function runRecord(
 /** Releases up to 0.4.0 left out the periods of servers if no fault had started. */
 export const faultPeriodsOf = ({ faultPeriods, nodeNames }: RunRecord): RunRecord['faultPeriods'] =>
   faultPeriods ?? (nodeNames && []);
+
+/** The evidence for a failure has the changes of leader with more precise times. */
+export const leadersOf = ({ cause, leaders = [] }: RunRecord): readonly LeaderChange[] =>
+  cause?.leaders ?? leaders;
 
 export function recordOf(
   system: SystemUnderTest,

@@ -54,3 +54,8 @@ export function describeFailingCases(
     ? `all ${pluralize(failing, 'failing case')}`
     : `${cases.toLocaleString('en')} of ${pluralize(failing, 'failing case')}`;
 }
+
+export function formatFindingSize({ shrunk }: CampaignFinding): string {
+  const { operations, faults, overrides } = shrunk;
+  return `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(overrides, 'override')}`;
+}

@@ -14,7 +14,7 @@ import {
   pairFindingsWithReports,
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
-import { causeLines } from '../../lab/narrative/cause.ts';
+import { formatScreen } from './screen.ts';
 import { doubtSentence } from '../verdict.ts';
 
 /** Escapes the characters that have a special meaning in a workflow command. */
@@ -36,13 +36,14 @@ export function formatGitHubAnnotations(
 ): string[] {
   const errors = pairFindingsWithReports(campaign, reports).map((entry) => {
     const title = escapeProperty(escapeInvisible(`${campaign.system}: ${entry.finding.anomaly}`));
-    const { record, extra } = entry.report ?? {};
-    const lines = [
-      explainFinding(entry),
-      ...(record?.cause ? causeLines(record) : []),
-      ...(extra ? [escapeInvisible(extra.command)] : []),
-    ];
-    return `::error title=${title}::${escapeMessage(lines.join('\n'))}`;
+    const { report } = entry;
+    const lines =
+      report === null
+        ? [explainFinding(entry)]
+        : formatScreen(report.record, {
+            commands: [['replay', report.extra.command]],
+          });
+    return `::error title=${title}::${escapeMessage(lines.map(escapeInvisible).join('\n'))}`;
   });
   const warnings = [
     ...doubtsOf(campaign).map(doubtSentence),

@@ -35,11 +35,6 @@ export function formatCampaignHeadline(campaign: CampaignSummary): string {
   return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${suffix}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
 }
 
-export function formatFindingSize({ shrunk }: CampaignFinding): string {
-  const { operations, faults, overrides } = shrunk;
-  return `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(overrides, 'override')}`;
-}
-
 export function explainFinding({ finding, report }: FindingWithReport): string {
   return report === null
     ? escapeInvisible(finding.anomaly)

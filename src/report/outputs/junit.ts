@@ -8,7 +8,6 @@ import {
   overallResult,
   doubtsOf,
 } from '../../lab/campaign/verdict.ts';
-import { narrateRun } from '../../lab/narrative/narrative.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { countPassedCases } from '../campaign-section.ts';
 import type { CorpusSummary } from '../corpus-section.ts';
@@ -19,6 +18,7 @@ import {
   pairFindingsWithReports,
   formatCampaignHeadline,
 } from './campaign-text.ts';
+import { formatScreen } from './screen.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { doubtSentence } from '../verdict.ts';
 
@@ -35,7 +35,10 @@ const isFailure = ({ outcome }: Test): boolean => outcome.startsWith('<failure')
 function findingTest(entry: FindingWithReport): Test {
   const { finding, report } = entry;
   const { anomaly, firstCase, signature } = finding;
-  const narrative = report === null ? [] : [...narrateRun(report.record), '', report.extra.command];
+  const narrative =
+    report === null
+      ? []
+      : formatScreen(report.record, { commands: [['replay', report.extra.command]] });
   const message = xmlText(explainFinding(entry));
   return {
     name: `${signature}, first in case ${String(firstCase)}`,

@@ -4,7 +4,8 @@ import { printable } from 'linlab/porcupine';
 import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
 import { corpusResultsWith, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
-import { narrateRun } from '../../lab/narrative/narrative.ts';
+import { formatFindingSize } from '../campaign/findings.ts';
+import { formatScreen } from './screen.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
 import { escapeText } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';
@@ -12,7 +13,6 @@ import type { FindingWithReport } from './campaign-text.ts';
 import {
   explainFinding,
   formatCampaignHeadline,
-  formatFindingSize,
   pairFindingsWithReports,
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
@@ -40,7 +40,7 @@ function codeBlock(lines: readonly string[]): string[] {
 
 function findingDetails(entry: FindingWithReport): string[] {
   const { finding, report } = entry;
-  const narrative = report === null ? [] : codeBlock(narrateRun(report.record));
+  const narrative = report === null ? [] : codeBlock(formatScreen(report.record));
   const command =
     report === null ? [] : ['', 'Replay it:', '', ...codeBlock([report.extra.command])];
   const { parting: divergence } = finding;

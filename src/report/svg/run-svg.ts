@@ -1,6 +1,7 @@
 // Renders a shrunk run as a standalone SVG file for use in documents. The diagram shows the lanes,
 // the faults, the failure and the most relevant messages, using the same shapes as the report page.
 
+import { wrapText } from '../../base/wrap-text.ts';
 import { summarizeVerdict } from '../../lab/narrative/summary.ts';
 import type { Layout } from '../draw/layout.ts';
 import { SHOW_EVERYTHING, computeLayout } from '../draw/layout.ts';
@@ -87,23 +88,14 @@ function simplifyView(view: RunView): RunView {
 }
 
 /** Wraps a sentence at word boundaries, and truncates it after `LINES_MAX` lines. */
-function wrapText(sentence: string): string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of sentence.split(' ')) {
-    const longer = line === '' ? word : `${line} ${word}`;
-    if (longer.length > LINE_CHARACTERS && line !== '') {
-      lines.push(line);
-      line = word;
-    } else line = longer;
-  }
-  lines.push(line);
+function wrapSummary(sentence: string): string[] {
+  const lines = wrapText('', sentence, LINE_CHARACTERS);
   if (lines.length <= LINES_MAX) return lines.map((text) => text.slice(0, LINE_CHARACTERS + 20));
   return [...lines.slice(0, LINES_MAX - 1), `${lines[LINES_MAX - 1] ?? ''} …`];
 }
 
 function renderHeader(record: ReportedRun): { readonly text: string; readonly heightPx: number } {
-  const summaryLines = wrapText(formatSummarySentence(summarizeVerdict(record)));
+  const summaryLines = wrapSummary(formatSummarySentence(summarizeVerdict(record)));
   const title = `<text class="told" x="14" y="26">${xmlText(verdictSentence(record))}</text>`;
   const lines = summaryLines.map((line, index) => {
     const y = HEADER_HEIGHT - 4 + index * LINE_HEIGHT;

@@ -2,6 +2,7 @@
 // leaders, log output and messages.
 
 import { pairedOperationsOf } from '../../lab/narrative/events.ts';
+import { leadersOf } from '../../lab/run/record.ts';
 import { findStall } from '../../lab/narrative/stall.ts';
 import type { TraceEntry } from '../../lab/run/outcome.ts';
 import { describeFaultInFull, faultDescriptorOf } from '../../lab/narrative/descriptions.ts';
@@ -36,7 +37,8 @@ export function faultEntries(record: ReportedRun): readonly FaultEntry[] | null 
 
 /** Returns the periods in which nodes were down, paused or leading, and the events on their lanes. */
 function nodeTimelines(record: ReportedRun, endMs: number): Pick<RunView, 'periods' | 'events'> {
-  const { scenario, plugin, faultPeriods = [], log = [], leaders = [], failures } = record;
+  const { scenario, plugin, faultPeriods = [], log = [], failures } = record;
+  const leaders = leadersOf(record);
   const periods: Omit<PeriodView, 'id'>[] = [];
   const events: Omit<EventView, 'id'>[] = [];
   for (const [nth, { atMs: fromMs, replica }] of leaders.entries()) {

@@ -228,7 +228,7 @@ function runHandlers(
   folder: CampaignFolder,
   view: ProgressView,
   live: LiveFile,
-): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onFinding' | 'onUnknown'> {
+): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onExample' | 'onFinding' | 'onUnknown'> {
   return {
     onFailure(index, explanation, run, scenario) {
       const saved = scenario && addUnshrunk(io, folder, scenario);
@@ -241,6 +241,9 @@ function runHandlers(
     onArtifacts(artifacts) {
       folder.measurements = artifacts.measurements;
       saveArtifacts(io, folder.path, artifacts, printsLogs).forEach(view.log);
+    },
+    onExample(run) {
+      if (!folder.example?.scenario.faults.length) folder.example = run;
     },
     onFinding(finding) {
       view.log(saveFinding(io, folder, finding));

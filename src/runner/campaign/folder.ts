@@ -35,7 +35,8 @@ import { keepPreviousFindings } from './previous.ts';
 import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
 import { removeUnshrunk } from './unshrunk.ts';
-import { runPathOf } from './run-path.ts';
+import type { RunRecord } from '../../lab/run/record.ts';
+import { EXAMPLE_FILE, runPathOf } from './run-path.ts';
 
 export interface CampaignFolder extends UnshrunkFiles {
   /** The directory path as the user typed it. */
@@ -53,6 +54,8 @@ export interface CampaignFolder extends UnshrunkFiles {
   readonly unsavedUnknowns: Set<number>;
   /** The measurements of the last run that had any. */
   measurements?: Readonly<Record<string, number>>;
+  /** A run that passed, with a fault if an early case had one. */
+  example?: RunRecord;
 }
 
 /** The file that describes the cases in which the host (the test environment) failed. */
@@ -159,7 +162,7 @@ function removePreviousFiles(io: Workspace, path: string, previous: CampaignOutp
   for (const { scenario } of previous.others ?? []) files.push(otherFailurePath(path, scenario));
   for (const { scenario } of previous.broken ?? [])
     files.push(join(path, 'broken', basename(scenario)));
-  for (const file of [...files, join(path, HOST_ERRORS_FILE)]) {
+  for (const file of [...files, join(path, HOST_ERRORS_FILE), join(path, EXAMPLE_FILE)]) {
     rmSync(resolve(io.cwd, file), { force: true, recursive: true });
   }
 }
@@ -429,6 +432,8 @@ export async function closeFolder(
     const written = tryWrite(runPathOf(path, file), formatRun(withCommit(io, finding.record)));
     if (written && !lost.includes(index)) unsaved.delete(index);
   }
+  const example = campaign.verdicts.violation === 0 ? folder.example : undefined;
+  if (example) tryWrite(join(path, EXAMPLE_FILE), formatRun(example));
   if (problem === null) removeUnshrunk(io, folder);
   // Import the report modules lazily so that they do not delay the first case.
   const { formatGitHubAnnotations, formatJUnit, formatCampaignMarkdown } =
@@ -436,7 +441,7 @@ export async function closeFolder(
   const { renderCampaignPage, buildReportData } = await import('./page.ts');
   const report = join(path, 'report.html');
   const records = findings.map(({ record }) => withCommit(io, record));
-  const page = { campaign, counts, records, rerunCommand, systemGiven };
+  const page = { campaign, counts, records, example, rerunCommand, systemGiven };
   const reportData = buildReportData(io, page);
   tryWrite(
     join(path, 'summary.md'),

@@ -1,12 +1,15 @@
 // Converts a campaign and its findings to report data and renders the HTML report.
 
+import { join } from 'node:path';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { CampaignSummary, ReportedFinding } from '../../report/report.ts';
-import { renderCampaignReport } from '../../builtin/reports.ts';
+import { renderCampaignReport } from '../../report/report.ts';
+import { EXAMPLE_FILE } from './run-path.ts';
 import type { CampaignCounters } from '../../schemas/counts.ts';
 import type { FindingOutput, CampaignOutput } from '../../schemas/output.ts';
 import { formatReplayCommand } from '../replay-command.ts';
-import { findingReport } from '../report-parts.ts';
+import { withPlugin } from '../../builtin/reports.ts';
+import { findingReport, replayCommandForRun } from '../report-parts.ts';
 import type { Workspace } from '../workspace.ts';
 import { listNodeFiles } from './node-files.ts';
 import { formatRetryCommand } from './unknown-cases.ts';
@@ -22,6 +25,8 @@ export interface CampaignPage {
    * missing.
    */
   readonly records: readonly (RunRecord | null)[];
+  /** A run that passed. Default: none. */
+  readonly example?: RunRecord | undefined;
   /** The command that reruns the campaign. */
   readonly rerunCommand: string;
   /** The `--system` argument as the user typed it. */
@@ -75,5 +80,18 @@ export function buildReportData(io: Workspace, page: CampaignPage): CampaignRepo
 
 export async function renderCampaignPage(io: Workspace, page: CampaignPage): Promise<string> {
   const { campaign, findings } = buildReportData(io, page);
-  return renderCampaignReport(campaign, findings, { command: page.rerunCommand, version: VERSION });
+  const path = join(page.campaign.out, EXAMPLE_FILE);
+  const example = page.example && {
+    record: withPlugin(page.example),
+    extra: {
+      command: replayCommandForRun(io, path, page.example, page.systemGiven, undefined),
+      version: VERSION,
+    },
+  };
+  return renderCampaignReport(
+    campaign,
+    findings,
+    { command: page.rerunCommand, version: VERSION },
+    example,
+  );
 }

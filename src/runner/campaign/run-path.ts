@@ -4,3 +4,6 @@ import { basename, join } from 'node:path';
 export function runPathOf(folder: string, scenarioPath: string): string {
   return join(folder, 'runs', `${basename(scenarioPath, '.json')}.run.json`);
 }
+
+/** The run that the report of a campaign without a violation shows. */
+export const EXAMPLE_FILE = 'passing.run.json';

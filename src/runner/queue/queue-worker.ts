@@ -127,7 +127,8 @@ class QueueWorker {
     this.#resetIdleTimer();
     try {
       await this.#checkCompatibility(job);
-      return await this.#execute(job.data);
+      const { example: _, ...result } = await this.#execute(job.data);
+      return result;
     } finally {
       this.#inFlight--;
       this.#resetIdleTimer();

@@ -85,7 +85,7 @@ function toSerializable<T extends { readonly judged: CheckedRun | null }>(result
 export async function executeTask(task: CaseTask): Promise<BatchResult> {
   const { running, generator } = await runnerFor(task);
   const { seed, cases, guarantees, plans, statesMax } = task;
-  const { failing, undecided, ...batch } = await executeBatch(
+  const { failing, undecided, example, ...batch } = await executeBatch(
     running,
     generator,
     seed,
@@ -96,6 +96,7 @@ export async function executeTask(task: CaseTask): Promise<BatchResult> {
   );
   return {
     ...batch,
+    ...(example && { example: { ...example, ...toSerializable({ judged: example }).judged } }),
     failing: failing.map(toSerializable),
     undecided: undecided.map(toSerializable),
   };

@@ -107,6 +107,20 @@ export class ClusterObserver {
     }
   }
 
+  /** Calls `leader` once more at each time. The returned list grows as the calls return. */
+  sampleLeader(timesMs: readonly number[]): LeaderChange[] {
+    const samples: LeaderChange[] = [];
+    const sample = async (atMs: number): Promise<void> => {
+      await sleep(atMs - this.#clock.nowMs());
+      const replica = this.#isStopped ? undefined : await this.#cluster.probeLeader();
+      // A slow call may have read the state at any time since its start.
+      if (replica !== undefined && this.#clock.nowMs() - atMs <= PROMPT_MS)
+        samples.push({ atMs, replica, isExact: true });
+    };
+    for (const atMs of timesMs) sample(atMs).catch(() => undefined);
+    return samples;
+  }
+
   async #watchState(fetchState: FetchState, awaitsSlowNodes: boolean): Promise<void> {
     const { nowMs } = this.#clock;
     while (!this.#isStopped) {

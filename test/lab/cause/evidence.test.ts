@@ -110,8 +110,45 @@ it('a long story keeps a rare message rather than further saves of the followed 
     return { ...step, kind: 'file', label: 'write' };
   });
   const steps = limitRows(toRows(trailOf(), [...saves, message(5000, 'voted')]));
-  expect(steps).toHaveLength(24);
-  expect(steps.at(-1)?.text).toContain('voted');
+  expect(steps.map(({ text }) => text)).toEqual(['write log 1. term 0', 'voted']);
+});
+
+describe('the text of a step', () => {
+  const textsOf = (...steps: RecordedStep[]): string[] =>
+    toRows(trailOf(runOf(steps)), steps).map(({ step }) => step.text);
+
+  it('has the fields that differ, and not the envelope', () => {
+    const inEnvelope = (term: number, id: string): string =>
+      `coaty/3/-/CHN:raft.Message/${id} ` +
+      JSON.stringify({
+        objectId: id.repeat(4),
+        objectType: 'raft.Message',
+        coreType: 'CoatyObject',
+        sourceName: 'replica.example',
+        payload: JSON.stringify({ term, granted: true }),
+      });
+    const [, second] = textsOf(
+      message(1, inEnvelope(1, 'aaaa1111')),
+      message(2, inEnvelope(2, 'bbbb2222')),
+    );
+    expect(second).toMatch(/ term:2 granted:true …$/);
+    expect(second).not.toMatch(/coaty\/|bbbb/);
+  });
+
+  it('keeps a followed value from JSON that is cut off', () => {
+    const padding = Array.from({ length: 20 }, (_, nth) => `"field${String(nth)}":0`).join();
+    expect(textsOf(message(1, `{${padding},"log":[{"value":"1."},{"val`))[0]).toContain(
+      'value:"1."',
+    );
+  });
+
+  it('has only the readable parts of binary data', () => {
+    const bytes = Buffer.concat([
+      Buffer.from([0, 200, 65, 7, 36, 255]),
+      Buffer.from('term\u00021.'),
+    ]);
+    expect(textsOf(message(1, bytes.toString()))).toEqual(['term 1.']);
+  });
 });
 
 it('a fault can follow the reply to an operation, but not a poll for the leader', () => {
@@ -166,6 +203,23 @@ it.each([
   expect({
     window: await findWindow(search, { fault: 0, fromMs: 15, toMs: 16 }, run),
   }).toMatchObject({ window });
+});
+
+it('a fault has no window that only names the next file call', async () => {
+  const { peer: _, ...write } = message(20, 'state.json', { kind: 'file', label: 'write' });
+  const run = { ...runOf([write]), outcome: { ...EMPTY_OUTCOME, nodeNames: ['n0'] } };
+  const execute = async (moved: Scenario) => ({
+    outcome: scriptedOutcome(moved, false),
+    judgement: { verdict: (moved.faults[0]?.atMs ?? 0) < 20 ? 'violation' : 'holds' },
+  });
+  const faults = [{ kind: 'restart', target: 0, atMs: 15, forMs: 1 }] as const;
+  const search = {
+    trail: trailOf(run),
+    scenario: scenario([], faults),
+    failing: run,
+    run: execute as never,
+  };
+  expect(await findWindow(search, { fault: 0, fromMs: 15, toMs: 16, replica: 0 }, run)).toBeNull();
 });
 
 it('a diagram skips the ordinary operations before the followed value', () => {

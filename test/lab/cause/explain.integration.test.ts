@@ -6,14 +6,16 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { system as jobs } from '../../../examples/jobs.ts';
 import { formatScenario, parseRun, parseScenario } from '../../../src/builtin/formats.ts';
 import {
-  causeLines,
   narrateRun,
   renderRunReport,
+  screenOf,
   summarizeVerdict,
+  withPlugin,
 } from '../../../src/builtin/reports.ts';
 import type { RunRecord, Scenario, SystemUnderTest } from '../../../src/index.ts';
 import { defineSystem, fresh } from '../../../src/index.ts';
 import { withCause } from '../../../src/lab/cause/explain.ts';
+import { evidenceOf } from '../../../src/lab/narrative/cause.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { shrink } from '../../../src/lab/shrink/shrink.ts';
@@ -29,6 +31,9 @@ import { createCliHarness } from '../../cli/cli-harness.ts';
 const explain = async (system: SystemUnderTest, scenario: Scenario): Promise<RunRecord> =>
   (await replayScenario({ system, scenario, host: 'sim', isExact: true, needsCause: true })).record;
 
+const causeLines = (record: RunRecord): string[] =>
+  evidenceOf(withPlugin(record)).map(({ label, text }) => `${label}: ${text}`);
+
 const add = (element: string) => ({ kind: 'add', element });
 
 describe('a worker that crashes during an acknowledged job', () => {
@@ -43,16 +48,8 @@ describe('a worker that crashes during an acknowledged job', () => {
   let record: RunRecord;
   beforeAll(async () => void (record = await explain(jobs, scenario)));
 
-  it('has a window and a comparison that name its own lines', () => {
-    expect(causeLines(record)).toEqual([
-      expect.stringMatching(/^Fault: worker0 crashes/),
-      "Window: the fault must start after worker0's `POST /ack/1.` (jobs-worker.mjs:16) and before worker0's `POST /record/1.` (jobs-worker.mjs:18)",
-      expect.stringMatching(
-        /^A run passes: without the crash fault, and has worker0 → n0 `POST \/record\/1\.`/,
-      ),
-      expect.stringMatching(/^Only the pass ran: jobs-worker.mjs:18 `` await call/),
-    ]);
-    expect(narrateRun(record)).toEqual(expect.arrayContaining(causeLines(record)));
+  it('has a window and a comparison that name its own lines, and fits a terminal', () => {
+    expect(screenOf(record, { width: 100 }).join('\n')).toMatchInlineSnapshot();
   });
 
   it('is announced before the search for its cause, and survives an interrupt of it', async () => {
@@ -77,7 +74,7 @@ describe('a worker that crashes during an acknowledged job', () => {
       cli.write('runs/01.run.json', formatRun(saved));
       const args = ['replay', file, '--system', 'examples/jobs.ts', '--exact'];
       const { stdout, stderr } = await cli.runWith({ cwd: process.cwd() }, ...args);
-      expect(stdout).toContain(causeLines(record)[1]);
+      expect(stdout).toContain(causeLines(record)[0]);
       return stderr.includes('looking for the cause');
     };
     const cause = record.cause as NonNullable<RunRecord['cause']>;
@@ -137,17 +134,16 @@ describe('a worker that crashes during an acknowledged job', () => {
     expect(shown).not.toContain('jobs-server');
   });
 
-  it('gives each fault its own line', () => {
+  it('names the fault of a window if there are several, and then frames no line of it', () => {
     const twice = {
       ...record,
       scenario: { ...scenario, faults: [...scenario.faults, ...scenario.faults] },
       faultPeriods: [0, 1].map((fault) => ({ fault, fromMs: 30 + fault, toMs: 99, replica: 1 })),
     };
-    expect(causeLines(twice).slice(0, 3)).toEqual([
-      expect.stringMatching(/^Fault: /),
-      expect.stringMatching(/^Fault: /),
-      expect.stringMatching(/^Window: the crash fault of worker0 at 30 ms must start/),
-    ]);
+    expect(evidenceOf(withPlugin(twice))[0]).toMatchObject({
+      text: expect.stringMatching(/^the crash fault of worker0 at 30 ms must start/),
+      places: [],
+    });
   });
 
   it('has the same trace hash while it is recorded', async () => {
@@ -263,9 +259,9 @@ describe('replicas of a list', () => {
       { kind: 'partition', shape, point, connections: 'reset', atMs: 0, forMs: 100 },
     ] as const;
     const record = await explain(systemOf('list.mjs'), { ...outage, faults, backgroundMs: 100 });
-    const [[fault, window], { cause: _, ...unexplained }] = [causeLines(record), record];
+    const [[window], { cause: _, ...unexplained }] = [causeLines(record), record];
     expect(summarizeVerdict(unexplained)).not.toContain('crashed');
-    expect(fault).toContain('just after `POST /sync 1.`');
+    expect(narrateRun(record).join()).toContain('just after `POST /sync 1.`');
     expect(window).toContain("before n1's reply to `POST /sync 1.` (list.mjs:29)");
   });
 
@@ -277,7 +273,7 @@ describe('replicas of a list', () => {
       scenarioWith([add('1.'), { ...add('2.'), afterMs: 50 }], { replicas: 2 }),
     );
     expect(record.cause).toMatchObject({ values: ['2.'], steps: [{ text: 'POST /sync 2.' }] });
-    expect(causeLines(record)).toEqual(['Fault: none']);
+    expect(causeLines(record)).toEqual([]);
   });
 
   it('get no verdict from a shortened wait on real processes', async () => {

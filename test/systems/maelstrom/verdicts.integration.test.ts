@@ -70,7 +70,7 @@ it.each([
     'ids-from-first-node',
     '-w unique-ids --node-count 2 --nemesis partition --availability total',
     1,
-    /--availability is total.*\n +Fault: .*\n +1 operation, 1 fault/,
+    /\(1 operation, 1 fault.*\n.*--availability is total/,
   ],
   ['ignores-topology', '-w broadcast --node-count 2', 1, /n0 did not respond to `topology`/],
   ['forgets-commits', '-w kafka --node-count 1', 1, /was acknowledged, but no node listed/],

@@ -223,7 +223,7 @@ describe('triggers', () => {
     expect(outcome.leaders?.map(({ replica }) => replica)).toEqual([0, 1]);
     expect(outcome.faultsBegun).toBe(1);
     expect(narrateRun(runRecord(ENVIRONMENT, plan, outcome, judgement)).join('\n')).toContain(
-      'a poll shows app1 as the leader',
+      'a sample shows app1 as the leader',
     );
   });
 });

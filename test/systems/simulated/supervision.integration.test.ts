@@ -6,8 +6,7 @@ import type { CustomFault } from '../../../src/index.ts';
 import { runCampaign, testSystem } from '../../../src/index.ts';
 import { describeExits, reachOf } from '../../../src/lab/campaign/reach.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
-import { describeLosses } from '../../../src/lab/narrative/untraced.ts';
-import { withPlugin } from '../../../src/builtin/reports.ts';
+import { narrateRun } from '../../../src/builtin/reports.ts';
 import { around, AT, fragile, runOn, TOTAL_LOSS } from '../process/fragile.ts';
 
 const PAUSE: Fault = { kind: 'pause', ...AT };
@@ -118,7 +117,9 @@ describe('damage', () => {
   it('exposes a node that serves damaged data', async () => {
     const { record } = await runOn('sim', fragile('safe', { nodes: 3 }), around(damages));
     expect(record.judgement.anomaly).toBe('value-never-written');
-    expect(describeLosses(withPlugin(record))).toHaveLength(1);
+    const losses = record.faultPeriods?.flatMap(({ losses = [] }) => losses) ?? [];
+    expect(losses).toHaveLength(1);
+    expect(narrateRun(record).join()).toContain(losses[0]);
   });
 
   it('has no effect on a single node', async () => {

@@ -1,11 +1,13 @@
 // Summarizes the bytes of a message for the report.
 
+import { readableText } from '../../../base/readable-text.ts';
 import type { WebSocketMessage } from '../http/websocket-frames.ts';
 import { OPCODE, WebSocketDecoder } from '../http/websocket-frames.ts';
 
 type Description = readonly [type: string, excerpt: string];
 
-const EXCERPT_BYTES = 400;
+/** An envelope may take several hundred bytes before the fields that matter. */
+const EXCERPT_BYTES = 1200;
 const TYPE_MAX = 60;
 const HEADER_BYTES_MAX = 2 ** 14;
 const BACKLOG_BYTES_MAX = 2 ** 20;
@@ -28,16 +30,18 @@ export function describeMessage(parts: readonly Buffer[], protocol: string): Des
       : Buffer.concat(parts)
           .toString('utf8', 0, HEADER_BYTES_MAX)
           .replace(/^[^]*?\r\n\r\n/, '');
-  const excerpt = body
-    .slice(0, parts.length * 2 * EXCERPT_BYTES)
-    .replace(/[\p{Cc}\uFFFD]+/gu, ' ')
+  const excerpt = readableText(body.slice(0, parts.length * 2 * EXCERPT_BYTES))
+    .replace(/\p{Cc}+/gu, ' ')
     .trim()
     .slice(0, EXCERPT_BYTES);
   if (httpType !== undefined) return [httpType.replace(/\/1\.\d/, '').slice(0, TYPE_MAX), excerpt];
   const isBinary = (text.match(/[\p{Cc}\uFFFD]/gu)?.length ?? 0) > text.length / 4;
   const bytes = parts.reduce((sum, { length }) => sum + length, 0);
   const type = (SOCKET_IO_EVENT.exec(text) ?? TYPE_FIELD.exec(text))?.[1];
-  return [type ?? protocol, isBinary ? `${String(bytes)} bytes` : excerpt];
+  return [
+    type ?? protocol,
+    isBinary || (excerpt === '' && text.trim() !== '') ? `${String(bytes)} bytes` : excerpt,
+  ];
 }
 
 function describeWebSocketMessage({ opcode, payload }: WebSocketMessage): Description {

@@ -35,6 +35,8 @@ const FIRST_EPHEMERAL_PORT = 32_768;
 
 /** A report cannot show more messages than this. */
 const MESSAGES_MAX = 20_000;
+/** A trace keeps this many characters of each message. */
+const CONTENT_MAX = 400;
 
 /** Where a socket listens: a port, or the path of a Unix socket or of a ZeroMQ endpoint. */
 export interface Address {
@@ -422,7 +424,8 @@ export class SimulatedNetwork implements Network {
     const [source = '', target = ''] = [from, to].map(
       (id) => `r${String(this.#layout.scenarioIndexOf(id))}`,
     );
-    const [type, content] = describe();
+    const [type, text] = describe();
+    const content = text.slice(0, CONTENT_MAX);
     const arrivals: RecordedMessage['arrivals'][number][] = [{ atMs: nowMs(), lost: 'late' }];
     this.messages.push({ from: source, to: target, type, content, sentMs: nowMs(), arrivals });
     return (lost) =>

@@ -326,8 +326,12 @@ function narrateEntry(narrator: Narrator, entry: TraceEntry): void {
       return narrateReplicaStep(narrator, entry);
     case 'client':
       return narrateClient(narrator, entry);
-    case 'fault':
-      return addEvent(narrator, entry.atMs, narrateFault(narrator.faults, entry));
+    case 'fault': {
+      const [{ atMs, phase }, text] = [entry, narrateFault(narrator.faults, entry)];
+      if (text === null || phase === 'end') return addEvent(narrator, atMs, text);
+      narrator.events.push({ kind: 'other', atMs, text, isFailure: false, isFault: true });
+      return;
+    }
     case 'lost':
       if (entry.because === 'partition') narrator.faults.partitionLosses++;
   }

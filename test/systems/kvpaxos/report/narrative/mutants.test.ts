@@ -7,7 +7,8 @@ import { simulate } from '../../../../../src/systems/kvpaxos/testing/sim/simulat
 import { checkRun } from '../../../../../src/lab/run/check-run.ts';
 import { runRecord } from '../../../../../src/lab/run/record.ts';
 import { parseScenario } from '../../../../../src/builtin/formats.ts';
-import { narrateRun } from '../../../../../src/builtin/reports.ts';
+import { accountOf } from '../../../../../src/lab/narrative/account.ts';
+import { withPlugin } from '../../../../../src/builtin/reports.ts';
 import { MUTANTS } from '../../../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
 import { findSystem } from '../../../../../src/systems/kvpaxos/testing/registry.ts';
 
@@ -21,9 +22,8 @@ function narrateEvents(system: string, name: string): string[] {
   if (code === undefined) throw new Error(`no system ${system}`);
   const outcome = simulate(scenario, code, { trace: true });
   const environment = { system, host: 'sim', protocolVersion: 1 } as const;
-  const lines = narrateRun(runRecord(environment, scenario, outcome, checkRun(outcome)));
-  const verdictIndex = lines.findIndex((line) => line.startsWith('Verdict: '));
-  return lines.slice(0, verdictIndex).filter((line) => line.startsWith('  '));
+  const record = withPlugin(runRecord(environment, scenario, outcome, checkRun(outcome)));
+  return accountOf(record).story.map(({ when, text }) => `  ${when}  ${text}`);
 }
 
 const EXPECTED_PHRASES: Readonly<Record<string, readonly string[]>> = {

@@ -101,9 +101,10 @@ progressBy: quorum
 describe('narrateRun', () => {
   it('describes reconfiguration, leadership transfer and disk faults', () => {
     expect(narrateWithPlaceholders(runYaml('kvpaxos', RECONFIGURATION))).toMatchInlineSnapshot(`
-      "kvpaxos on sim: 3 replicas, 1 spare, 2 clients, 4 operations and 4 faults; no random network noise.
-      Settings: snapshotEverySlots 6, keepSlots 2; clients have up to 2 operations in flight at once.
-      After the last response, a quorum is healed and isolated from the other replicas, and every client must be served again within 5000 ms.
+      "✓ linearizable (4 operations, 4 faults)
+        BECAUSE.
+
+        kvpaxos on sim: 3 replicas, 1 spare and 2 clients. Settings: snapshotEverySlots 6, keepSlots 2; clients have up to 2 operations in flight at once. After the last response, a quorum is healed and isolated from the other replicas, and every client must be served again within 5000 ms.
                24 ms  r0 becomes leader with ballot 1.0
               100 ms  c0 invokes put x = "a" at r0
               110 ms  c1 invokes append "a" to y at r1
@@ -132,8 +133,7 @@ describe('narrateRun', () => {
              1269 ms  r1 becomes leader with ballot 4.1
         1644–1674 ms  c0: get x (follower read) → r0 returns: x is "a"
              1886 ms  r0 becomes leader with ballot 5.0
-      Verdict: linearizable. BECAUSE.
-      A valid order of operations: put x = "a" (c0), append "a" to y (c1), append "b" to y (c2), get x (c0)."
+        A valid order of operations: put x = "a" (c0), append "a" to y (c1), append "b" to y (c2), get x (c0)."
     `);
   });
 
@@ -142,19 +142,17 @@ describe('narrateRun', () => {
       narrateWithPlaceholders(runYaml('kvpaxos:local-reads', STALE_READ)),
     ).toMatchInlineSnapshot(
       `
-      "kvpaxos:local-reads on sim: 3 replicas, 2 clients, 3 operations and 1 fault; no random network noise.
+      "✗ violation: stale-read (3 operations, 1 fault)
+        Returned a stale value: c0 wrote x = "1" and got a response at 344 ms. c1 then wrote x = "2" and got a response at 684 ms. c0 then read x and got "1". Expected "2" or a newer value.
+
+        kvpaxos:local-reads on sim: 3 replicas and 2 clients.
              24 ms  r0 becomes leader with ballot 1.0
         300–344 ms  c0: put x = "1" → r0 returns: ok
             400 ms  the leader, r0, is isolated from r1 and r2, for 1.5 s
             624 ms  r2 becomes leader with ballot 2.2
         630–684 ms  c1: put x = "2" → r2 returns: ok
         694–704 ms  c0: get x → r0 returns: x is "1"
-                      r0 does not confirm that it is still the leader
-      Verdict: violation (stale-read). c0 wrote x = "1" and got a response at 344 ms. c1 then wrote x = "2" and got a response at 684 ms. c0 then read x and got "1". Expected "2" or a newer value.
-      Conflicting operations:
-        c0: put x = "1" → ok (300–344 ms)
-        c1: put x = "2" → ok (630–684 ms)
-        c0: get x → x is "1" (694–704 ms)"
+                      r0 does not confirm that it is still the leader"
     `,
     );
   });
@@ -164,16 +162,14 @@ describe('narrateRun', () => {
       narrateWithPlaceholders({ ...runYaml('kvpaxos:local-reads', STALE_READ), trace: null }),
     ).toMatchInlineSnapshot(
       `
-      "kvpaxos:local-reads on sim: 3 replicas, 2 clients, 3 operations and 1 fault; no random network noise.
+      "✗ violation: stale-read (3 operations, 1 fault)
+        Returned a stale value: c0 wrote x = "1" and got a response at 344 ms. c1 then wrote x = "2" and got a response at 684 ms. c0 then read x and got "1". Expected "2" or a newer value.
+
+        kvpaxos:local-reads on sim: 3 replicas and 2 clients.
         300–344 ms  c0: put x = "1" → ok
             400 ms  the leader is isolated from the other replicas, for 1.5 s
         630–684 ms  c1: put x = "2" → ok
-        694–704 ms  c0: get x → x is "1"
-      Verdict: violation (stale-read). c0 wrote x = "1" and got a response at 344 ms. c1 then wrote x = "2" and got a response at 684 ms. c0 then read x and got "1". Expected "2" or a newer value.
-      Conflicting operations:
-        c0: put x = "1" → ok (300–344 ms)
-        c1: put x = "2" → ok (630–684 ms)
-        c0: get x → x is "1" (694–704 ms)"
+        694–704 ms  c0: get x → x is "1""
     `,
     );
   });
@@ -181,8 +177,11 @@ describe('narrateRun', () => {
   it('describes a retried request that is executed twice', () => {
     expect(narrateWithPlaceholders(runYaml('kvpaxos:no-dedup', LOST_REPLY))).toMatchInlineSnapshot(
       `
-      "Lost reply.
-      kvpaxos:no-dedup on sim: 3 replicas, 1 client, 2 operations and 3 overrides; no random network noise.
+      "✗ violation: duplicated-append (2 operations, 1 lost reply, 1 delayed accept, 1 lost accept)
+        Executed an append twice: c0 appended "a" to x once and then read "aa".
+
+        Lost reply.
+        kvpaxos:no-dedup on sim: 3 replicas and 1 client.
              24 ms  r0 becomes leader with ballot 1.0
             100 ms  c0 invokes append "a" to x at r0
             105 ms  the first accept 1.0 #1 from r0 to r1 is 40 ms late
@@ -192,10 +191,7 @@ describe('narrateRun', () => {
             299 ms  r0 decides slot 3: append "a" to x from c0, again
             304 ms  c0 receives from r0: ok
         314–334 ms  c0: get x → r0 returns: x is "aa"
-            334 ms  unused override: the first accept 1.0 #77 from r0 to r1 is lost
-      Verdict: violation (duplicated-append). c0 appended "a" to x once and then read "aa".
-      Conflicting operations:
-        c0: get x → x is "aa" (314–334 ms)"
+            334 ms  unused override: the first accept 1.0 #77 from r0 to r1 is lost"
     `,
     );
   });
@@ -205,7 +201,10 @@ describe('narrateRun', () => {
       narrateWithPlaceholders(runYaml('kvpaxos:minority-quorum', SLOT_CONFLICT)),
     ).toMatchInlineSnapshot(
       `
-      "kvpaxos:minority-quorum on sim: 3 replicas, 2 clients, 4 operations and 2 faults; no random network noise.
+      "✗ violation: invariant:chosen-once (4 operations, 2 faults)
+        Chose two different commands for the same log slot: at 276 ms slot 1 is assigned no-op, although a session for c0 was already chosen for it.
+
+        kvpaxos:minority-quorum on sim: 3 replicas and 2 clients.
          24 ms  r0 becomes leader with ballot 1.0
          90 ms  the leader, r0, is isolated from r1 and r2, for 3 s
         100 ms  c0 invokes put x = "a" at r0
@@ -217,8 +216,7 @@ describe('narrateRun', () => {
         276 ms  slot 1 has two commands: chosen-once is violated
                   first a session for c0 in ballot 1.0: accepted by r0 alone (of 3 voters); r0 decides it, although the quorum is 2
                   then no-op in ballot 2.1: accepted by r1 alone (of 3 voters); r1 decides it, although the quorum is 2
-                … 9 more lines after that
-      Verdict: violation (invariant:chosen-once)."
+                … 9 more lines after that"
     `,
     );
   });
@@ -226,8 +224,10 @@ describe('narrateRun', () => {
   it('describes a passing run with a crash, a pause and message loss', () => {
     expect(narrateWithPlaceholders(runYaml('kvpaxos', MIXED_FAULTS))).toMatchInlineSnapshot(
       `
-      "kvpaxos on sim: 3 replicas, 1 client, 2 operations, 3 faults and 1 override; no random network noise.
-      After the last response, all faults are healed, and every client must be served again within 5000 ms.
+      "✓ linearizable (2 operations, 3 faults, 1 slow sync)
+        BECAUSE.
+
+        kvpaxos on sim: 3 replicas and 1 client. After the last response, all faults are healed, and every client must be served again within 5000 ms.
                24 ms  r0 becomes leader with ballot 1.0
               100 ms  c0 invokes put x = "a" at r0
               110 ms  the third disk sync of r1 takes 50 ms longer
@@ -240,8 +240,7 @@ describe('narrateRun', () => {
               800 ms  messages are no longer lost
              1034 ms  c0 receives from r0: ok
         1034–1054 ms  c0: get x → r0 returns: x is "a"
-      Verdict: linearizable. BECAUSE.
-      A valid order of operations: put x = "a" (c0), get x (c0)."
+        A valid order of operations: put x = "a" (c0), get x (c0)."
     `,
     );
   });

@@ -1,0 +1,165 @@
+// Snapshots of whole screens, as a terminal of 100 columns shows them.
+
+import { readFileSync } from 'node:fs';
+import { afterAll, expect, it } from 'vitest';
+import { parseRun } from '../../src/builtin/formats.ts';
+import { screenOf } from '../../src/builtin/reports.ts';
+import { createCliHarness } from '../cli/cli-harness.ts';
+
+const cli = createCliHarness();
+afterAll(cli.clear);
+
+const WIDTH = 100;
+const MUTANTS = new URL('../../scenarios/mutants/', import.meta.url).pathname;
+
+/** A shrunk failure of a Raft node that does not save its vote. */
+const VOTE = parseRun(
+  readFileSync(new URL('fixtures/second-vote.run.json', import.meta.url), 'utf8'),
+  'run.json',
+);
+
+it('a node that votes twice shows both votes and both elections, and no routine saves', () => {
+  expect(screenOf(VOTE, { width: WIDTH }).join('\n')).toMatchInlineSnapshot(`
+    "✗ violation: stale-read (1 operation, 4 faults)
+      Returned a stale value: c0 appended "v7." to x (at n0) and got a response at 601 ms. final-n1 then
+      read x and got no value (at n1).
+
+      raft on sim: 3 nodes and 1 client. final-n1 makes a final read, after all faults.
+        0 ms  n2 is the leader
+        1 ms  n2 crashes, for 110 ms
+        1 ms  n0 is isolated from the other nodes (connections are reset), for 300 ms
+      182 ms  n1 → n2 \`vote lastIndex:0 lastTerm:0 term:2 from:1\` (server.mjs:14)
+      182 ms  n2 → n1 \`voted ok:true term:2 from:2\` (server.mjs:14)
+      183 ms  n1 becomes the leader
+      300 ms  n2 crashes, for 70 ms
+      300 ms  n1 is isolated from the other nodes (connections are reset), for 300 ms
+      418 ms  n0 → n2 \`vote lastIndex:0 lastTerm:0 term:2 from:0\`
+      419 ms  n2 → n0 \`voted ok:true term:2 from:2\` (server.mjs:14)
+      420 ms  n0 becomes the leader
+      600 ms  c0 invokes append "v7." to x
+      601 ms  n0 → n2 \`append prev:0 prevTerm:0 key:"x" value:"v7." commit:0 term:2 …\` (server.mjs:14)
+      601 ms  n2 → n0 \`appended ok:true index:1 term:2 from:2\` (server.mjs:14)
+      601 ms  c0 receives from n0: ok
+      601 ms  final-n1 invokes get x
+      602 ms  n0 → n2 \`append prev:1 prevTerm:2 kind:"get" key:"x" commit:1 term:2 …\` (server.mjs:14)
+      603 ms  n0 → n2 \`append prev:1 prevTerm:2 kind:"get" key:"x" commit:1 term:2 …\` (server.mjs:14)
+      620 ms  n0 → n2 \`append prev:3 prevTerm:2 entries:[] commit:3 term:2 from:0\` (server.mjs:14)
+      708 ms  n1 → n2 \`append prev:0 prevTerm:0 kind:"get" key:"x" commit:0 term:2 …\`, 3 times
+      710 ms  final-n1 receives from n1: x is absent
+
+      Window: the crash fault of n2 at 300 ms and the partition fault of n1 at 300 ms must start after
+      n2's \`voted ok:true term:2 from:2\` (server.mjs:14) and before n0's \`vote lastIndex:0 lastTerm:0
+      term:2 from:0\`
+      First difference: n1 → n2 \`append prev:0 prevTerm:0 kind:"get" key:"x" commit:0 term:2 …\`, 3 times"
+  `);
+});
+
+it('a failure without evidence shows its rare messages and changes of state', () => {
+  const { cause: _, ...record } = VOTE;
+  const sample = (atMs: number, fields: Record<string, string | null>) => ({
+    atMs,
+    replica: 1,
+    fields,
+  });
+  const stateChanges = [
+    sample(0, { vote: 'null', uptime: '0' }),
+    ...Array.from({ length: 13 }, (_, nth) => sample(10 + nth, { uptime: String(nth + 1) })),
+    sample(200, { vote: '1' }),
+    sample(300, { vote: null, status: "'no response'" }),
+    sample(400, { vote: 'null', status: null }),
+  ];
+  expect(screenOf({ ...record, stateChanges }, { width: WIDTH }).join('\n')).toMatchInlineSnapshot(`
+    "✗ violation: stale-read (1 operation, 4 faults)
+      Returned a stale value: c0 appended "v7." to x (at n0) and got a response at 601 ms. final-n1 then
+      read x and got no value (at n1).
+
+      raft on sim: 3 nodes and 1 client. final-n2 makes a final read, after all faults.
+        0 ms  n2 is the leader
+        1 ms  n2 crashes, for 110 ms
+        1 ms  n0 is isolated from the other nodes (connections are reset), for 300 ms
+      182 ms  n1 → n2 \`vote lastIndex:0 lastTerm:0 term:2 from:1\`
+      182 ms  n2 → n1 \`voted ok:true term:2 from:2\`
+      200 ms  a sample of n0 shows vote null → 1
+      202 ms  a sample shows n1 as the leader
+      300 ms  n2 crashes, for 70 ms
+      300 ms  n1 is isolated from the other nodes (connections are reset), for 300 ms
+      400 ms  a sample of n0 shows vote 1 → null
+      418 ms  n0 → n2 \`vote lastIndex:0 lastTerm:0 term:2 from:0\`
+      419 ms  n2 → n0 \`voted ok:true term:2 from:2\`
+      600 ms  c0 invokes append "v7." to x
+      601 ms  n0 → n2 \`append prev:0 prevTerm:0 key:"x" value:"v7." commit:0 term:2 …\`
+      601 ms  n2 → n0 \`appended ok:true index:1 term:2 from:2\`
+      601 ms  c0 receives from n0: ok
+      601 ms  final-n2 invokes get x
+      601 ms  final-n0 invokes get x
+      601 ms  final-n1 invokes get x
+      602 ms  n0 → n2 \`append prev:1 prevTerm:2 kind:"get" key:"x" commit:1 term:2 …\`
+      603 ms  n2 → n0 \`appended ok:true index:2 term:2 from:2\`
+      603 ms  n0 → n2 \`append prev:1 prevTerm:2 kind:"get" key:"x" commit:1 term:2 …\`
+      603 ms  n0 → n2 \`append prev:2 prevTerm:2 kind:"get" key:"x" commit:2 term:2 …\`
+      604 ms  final-n0 receives from n0: x is "v7."
+      605 ms  final-n2 receives from n0: x is "v7."
+      607 ms  a sample shows n0 as the leader
+      620 ms  n0 → n2 \`append prev:3 prevTerm:2 entries:[] commit:3 term:2 from:0\`
+      670 ms  n0 → n2 \`append prev:3 prevTerm:2 entries:[] commit:3 term:2 from:0\`
+      708 ms  n1 → n2 \`append prev:0 prevTerm:0 kind:"get" key:"x" commit:0 term:2 …\`, 3 times
+      710 ms  final-n1 receives from n1: x is absent"
+  `);
+});
+
+it('the replay of a mutant fits the terminal', async () => {
+  const env = { COLUMNS: String(WIDTH) };
+  const { stdout } = await cli.runWith(
+    { env },
+    'replay',
+    `${MUTANTS}local-reads.json`,
+    '--host',
+    'sim',
+  );
+  expect(stdout).toMatchInlineSnapshot(`
+    "✗ violation: stale-read (2 operations, 1 fault)
+      Returned a stale value: c1 wrote x = "a" and got a response at 338 ms. c0 then read x and got no
+      value. Expected "a" or a newer value.
+
+      A leader that was replaced, or has not caught up, serves a read from its local state.
+      kvpaxos:local-reads on sim: 3 replicas and 2 clients.
+           24 ms  r0 becomes leader with ballot 1.0
+           24 ms  the leader, r0, is isolated from r1 and r2, for 500 ms, when a replica becomes leader
+                  for the first time
+           24 ms  c1 invokes put x = "a" at r1
+           84 ms  c1 retries at r2 (3 attempts until 294 ms)
+          274 ms  r1 becomes leader with ballot 2.1
+          338 ms  c1 receives from r1: ok
+      338–348 ms  c0: get x → r0 returns: x is absent
+                    r0 does not confirm that it is still the leader
+
+      Violated rule: a leader serves reads from its local state without confirming that it is still the
+      leader (etcd 0.4 #741; Ongaro, Consensus (2014), 6.4).
+      At 343 ms, r0 (rule mayAnswerLocally): May the leader serve a read from its own state without
+      contacting other replicas? Actual: yes. Expected (unmodified kvpaxos): no. If the correct rule is
+      used at this step only, the run has no violation.
+      trace c2e0d5612ba23ff2, matches the recorded result
+    "
+  `);
+});
+
+it('the report of a passing campaign shows a history, also when it is written again', async () => {
+  await cli.run(
+    'run',
+    '--host',
+    'sim',
+    '--cases',
+    '2',
+    '--seed',
+    '1',
+    '--workers',
+    '1',
+    '--out',
+    'pass',
+  );
+  await cli.run('report', 'pass', '--out', 'again.html');
+  for (const file of ['pass/report.html', 'again.html'])
+    expect(cli.read(file)).toMatch(
+      /One passing case[^]*replay<[^]*pass\/passing\.run\.json[^]*id="run-0"/,
+    );
+});
