@@ -50,15 +50,9 @@ function renderStep(cause: Cause | undefined, step: CauseStep, run: number): Mar
     <strong>${escapeInvisible(problem)}</strong> ${describeRepeats(step)}`;
 }
 
-function renderSequence(
-  { cause, nodeNames = [] }: ReportedRun,
-  story: readonly Line[],
-  run: number,
-): Markup {
+function renderSequence({ cause }: ReportedRun, story: readonly Line[], run: number): Markup {
   const steps = story.flatMap(({ step }) => step ?? []);
-  const lanes = [
-    ...new Set([...nodeNames, ...steps.flatMap(({ node, peer = node }) => [node, peer])]),
-  ].filter((name) => steps.some(({ node, peer }) => name === node || name === peer));
+  const lanes = [...new Set(steps.flatMap(({ node, peer = node }) => [node, peer]))].sort();
   const kindOf = ({ when, step, isFault, isFailure }: Line): string =>
     step?.problem
       ? 'troubled'

@@ -29,7 +29,14 @@ import type { Markup } from './markup.ts';
 import { html, NOTHING, withCode } from './markup.ts';
 import type { Fact, RunReportOptions } from './run-section.ts';
 import { formatFindingSize } from './campaign/findings.ts';
-import { describeRunSize, commandBox, factList, runSection, renderDoubts } from './run-section.ts';
+import {
+  describeRunSize,
+  historySection,
+  commandBox,
+  factList,
+  runSection,
+  renderDoubts,
+} from './run-section.ts';
 import {
   formatSummarySentence,
   explainAnomaly,
@@ -374,11 +381,6 @@ export function campaignSection(
       </div>
     </div>
     ${renderGuaranteeTable(campaign)}${corpusSection(campaign.corpus ?? [])}
-    ${
-      example
-        ? html`<h2>One passing case</h2>
-            ${runSection(example.record, example.extra, run, 'h3').markup}`
-        : NOTHING
-    }
+    ${example ? historySection(example.record, example.extra) : NOTHING}
     ${renderStatistics(campaign)}`;
 }

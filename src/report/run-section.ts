@@ -391,6 +391,14 @@ function ruleMarkup(
   return violatedRuleSection(broken, { ...names, run, turn }, comparison);
 }
 
+/** Renders only the history of a run, as an example in the report of a campaign that has no findings. */
+export function historySection(record: ReportedRun, extra: RunReportOptions): Markup {
+  const { view } = buildRunViews(record, extra, 0, false);
+  return html`<h2>One passing case</h2>
+    <p>${describeRunSize(record)}</p>
+    ${commandBox(extra.command)} ${timelineMarkup(record, view, 0, '')}`;
+}
+
 /** A run without a violation gets a shorter story. */
 const PASS_STORY_LINES = 12;
 

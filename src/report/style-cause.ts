@@ -4,7 +4,6 @@ export const CAUSE_STYLE = `
 .cause{display:grid;grid-template-columns:minmax(0,4fr) minmax(0,3fr);gap:0 24px;font-size:13.5px;line-height:1.4}
 .finding>header :is(h3,.tally),.finding[open]>summary .faults{display:none}
 .finding>header{border:0;padding:0;margin-bottom:0}.cause h2 span{text-transform:none}
-.cause:has(>.known:not(:has(*))){grid-template-columns:minmax(0,110ch)}
 .cause h2{margin:10px 0 5px}.cause summary{padding:4px 0}
 .evidence{display:grid;grid-template-columns:max-content minmax(0,1fr);gap:3px 12px;margin:0}
 .evidence dt{font-weight:650}.evidence dd{margin:0}.evidence code{background:var(--lane);border-radius:3px;padding:0 2px}
@@ -25,4 +24,4 @@ export const CAUSE_STYLE = `
 .listing li::before{content:attr(value);flex:0 0 34px;text-align:right;color:var(--dim);font-size:11px}
 .listing code{flex:1;white-space:pre-wrap}.listing em{font-size:11px}
 .listing .resumed{border-top:1px dashed var(--life)}.listing :target{outline:2px solid var(--accent);outline-offset:-2px}
-@media (max-width:900px){.cause,.evidence{grid-template-columns:minmax(0,1fr)}.sequence a{float:none;display:block;margin:0}.sequence :is(.node,.track){display:none}.sequence .route{display:inline}.sequence .at{white-space:normal;min-width:5em}}`;
+@media (max-width:900px){.cause,.evidence{grid-template-columns:minmax(0,1fr)}.sequence a{float:none;margin:0 6px 0 0}.sequence :is(.node,.track){display:none}.sequence .route{display:inline}.sequence .at{white-space:normal;min-width:5em}}`;

@@ -38,13 +38,13 @@ p,dd,li,code{overflow-wrap:anywhere}td code{overflow-wrap:break-word}
 .badge .anomaly::before{content:"· "}
 .meaning{font-size:16.5px;max-width:75ch}
 .verdict .gist{font-size:17px;line-height:1.45;max-width:85ch;margin:.2em 0 0}
-.tally{color:var(--dim);margin-left:8px}
+.tally{display:inline-block;color:var(--dim);margin-left:8px}
 .script{white-space:pre-wrap;overflow-wrap:anywhere;background:var(--lane);border-radius:7px;padding:8px 10px}
 .explanation{color:var(--dim);max-width:95ch}
 .top{display:grid;grid-template-columns:minmax(0,3fr) minmax(0,2fr);gap:0 40px}
 .about{font-size:16px;max-width:75ch}.setting{color:var(--dim);font-size:13.5px;max-width:95ch}
 .cause h3{font-size:13.5px;color:var(--dim);font-weight:600;margin:8px 0 0}.conflict{margin:2px 0;padding-left:1.3em;font-size:14px}
-.verdict .command{margin-top:8px}
+.verdict .command{margin-top:8px}.command+.run{margin-top:12px}
 .command{display:flex;gap:8px;align-items:stretch;max-width:720px;margin:0}
 .command span{display:inline-block}.verdict h3{font-size:19px}
 .command code{flex:1;padding:8px 12px;background:var(--card);border:1px solid var(--rule);border-radius:7px}
