@@ -10,8 +10,6 @@ import type { GeneratedCase, Generator, SearchLimits } from '../generate/generat
 import { generateCase, newGenerator, defaultPlan, scenarioFrom } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
-import type { RunRecord } from '../run/record.ts';
-import { recordOf } from '../run/record.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
 import { capabilitiesOf, guaranteesField } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
@@ -129,7 +127,7 @@ export interface CampaignRequest extends FailureListener {
   /** Called with the measurements and files of each case that has any. Default: none. */
   readonly onArtifacts?: (artifacts: RunArtifacts) => void;
   /** Called with a few early runs that pass, one of which a report shows. Default: none. */
-  readonly onExample?: (run: RunRecord) => void;
+  readonly onExample?: (example: NonNullable<BatchResult['example']>) => void;
   /** Called with each finding after it has been shrunk and confirmed. */
   readonly onFinding: (finding: Finding) => void;
   /** Called for each of the first ten cases for which the checker reached no verdict. */
@@ -318,9 +316,7 @@ async function runCases(
     const hint = takeHint(result.waitHint);
     if (hint !== undefined) request.onProgress({ ...progressOf(request, tally, 'running'), hint });
     if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
-    const { example } = result;
-    if (example)
-      request.onExample?.(recordOf(request.system, request.host, example.scenario, example));
+    if (result.example !== undefined) request.onExample?.(result.example);
     await handleCases(request, generator, tally, next, result, handlers);
     queue.dequeue();
     tally.examiningMs += performance.now() - tally.lastCaseAt;

@@ -19,6 +19,7 @@ import { makeInterruptible } from '../event-loop-yield.ts';
 import { quoteArgument } from '../replay-command.ts';
 import type { Workspace } from '../workspace.ts';
 import type { HostErrorGroup } from './host-errors.ts';
+import { recordOf } from '../../lab/run/record.ts';
 import { saveArtifacts } from './artifacts.ts';
 import { groupHostErrors } from './host-errors.ts';
 import { appendCurrentCommit } from '../commit.ts';
@@ -224,7 +225,7 @@ function openLiveFile(io: Workspace, folder: CampaignFolder, config: CampaignCon
 /** Returns the callbacks that announce and save the results of single cases. */
 function runHandlers(
   io: Workspace,
-  { printsLogs = false }: CampaignConfig,
+  { system, host, printsLogs = false }: CampaignConfig,
   folder: CampaignFolder,
   view: ProgressView,
   live: LiveFile,
@@ -243,7 +244,8 @@ function runHandlers(
       saveArtifacts(io, folder.path, artifacts, printsLogs).forEach(view.log);
     },
     onExample(run) {
-      if (!folder.example?.scenario.faults.length) folder.example = run;
+      if (!folder.example?.scenario.faults.length)
+        folder.example = recordOf(system, host, run.scenario, run);
     },
     onFinding(finding) {
       view.log(saveFinding(io, folder, finding));
