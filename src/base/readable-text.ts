@@ -1,7 +1,7 @@
 // Separates text from binary data that was decoded as UTF-8.
 
 const BINARY = /(?:(?!\s)[\p{Cc}\uFFFD])+/u;
-/** Binary data rarely contains a word, a generated value or a field of JSON by chance. */
+/** Random bytes rarely form a word, a generated value or a JSON field. */
 const READABLE = /\p{L}\p{Ll}{2}|[A-Z]{4}|\d\.|":/u;
 
 /** Returns text unchanged, and only the readable parts of binary data. */

@@ -77,7 +77,7 @@ export function excerptOf(trail: Trail, { label, text }: Transfer, previous?: Tr
   const all = fieldsOf(content);
   if (all.length === 0) return shortenLine(trail, toLine(`${name} ${content}`));
   const envelope = toLine(envelopeOf(content));
-  // Without a type, the outer name of nested fields says what a message is.
+  // Without a type, the outer name of nested fields identifies a message.
   const [root = ''] = all.flatMap(({ path }) => /^\w+(?=\.\w+$)/.exec(path) ?? []);
   const head = `${name || root} ${envelope.length > VALUE_MAX ? '' : envelope}`.trim();
   const distinct = new Map(all.map((field) => [field.path + field.value, field]));

@@ -1,4 +1,4 @@
-// The account of a run: what its scenario planned, what happened, and the evidence for its failure. The
+// The account of a run: its plan, its events, and the evidence for its failure. The
 // terminal, test runners, CI files and reports all show this one account.
 
 import { operationsOf } from 'linlab/porcupine';
@@ -149,7 +149,7 @@ function scenarioDescription({ scenario, judgement }: NarratedRun): string | nul
   return `This description is from a run on ${system} with a different result (${expectedResult}): ${description}`;
 }
 
-/** A failure with evidence keeps only the final reads that are in conflict, and skips what precedes its values. */
+/** A failure with evidence keeps only the final reads that are in conflict, and starts at its first value. */
 function storyOf(record: NarratedRun, linesMax: number): readonly Line[] {
   const [{ cause, judgement }, { core, events }] = [record, analyzeRun(record)];
   const isRelevant = (event: RunEvent): boolean =>

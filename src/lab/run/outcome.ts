@@ -20,7 +20,7 @@ import type { CrashOrigin } from './signature.ts';
 export interface Marks {}
 export interface Invariants {}
 
-/** The parts of a run that a failure concerns. A report uses them to select and place what it draws. */
+/** The parts of a run that a failure concerns. A report uses them to select the messages of its diagram. */
 export interface FailureSubject {
   readonly slot?: number;
   readonly ballots?: readonly string[];

@@ -1,4 +1,4 @@
-// Prints the account of a run as text, in the order of a test runner: what went wrong, the steps that
+// Prints the account of a run as text, in the order of a test runner: the verdict, the steps that
 // led there, the code, and the commands. Every command, CI file and error uses this printer.
 
 import { wrapText } from '../../base/wrap-text.ts';
@@ -20,7 +20,7 @@ export interface ScreenOptions {
   readonly width?: number | undefined;
   /** Colors a line in the tone of a verdict. Default: no colors. */
   readonly paint?: (tone: Verdict, line: string) => string;
-  /** The limit on the lines of the story. Default: what fits on a screen. */
+  /** The limit on the lines of the story. Default: `30`. */
   readonly linesMax?: number | undefined;
   /** Default: `true`. */
   readonly hasVerdict?: boolean;
