@@ -47,7 +47,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
     ['local-reads', 'x is absent', 'r0 does not confirm that it is still the leader'],
     ['no-dedup', 'x is "aa"', 'a retried request is executed again'],
   ])(
-    'shows the incorrect response and the violated rule in the top 900 px (%s)',
+    'tells the incorrect response in the top 900 px, and draws it with the violated rule (%s)',
     async (mutant, response, cause) => {
       for (const [width, height] of [
         [1440, 900],
@@ -55,8 +55,8 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
         [390, 844],
       ] as const) {
         const page = await open(mutant, '', { width, height, keepInitialView: true });
-        const stage = await page.locator('#run-0 .stage').boundingBox();
-        expect((stage?.y ?? Infinity) + (stage?.height ?? 0)).toBeLessThan(900);
+        const row = await page.locator('.sequence .decisive', { hasText: response }).boundingBox();
+        expect((row?.y ?? Infinity) + (row?.height ?? 0)).toBeLessThan(900);
         expect(await page.locator('#run-0 .message.fatal').count()).toBe(1);
         expect(await page.locator('#run-0 .message-label.fatal').textContent()).toBe(response);
         // The label wraps on a phone.

@@ -26,7 +26,8 @@ const unescapeHtml = (text: string): string =>
 
 /** Returns the data column headings and the row count of each table in the HTML. */
 function parseTables(html: string): DisplayedTable[] {
-  return [...html.matchAll(/<table[^]*?<\/table>/g)].map(([table]) => {
+  // The sequence diagram of the story is a table only in its markup.
+  return [...html.matchAll(/<table(?! class="sequence")[^]*?<\/table>/g)].map(([table]) => {
     const [head = '', body = ''] = table.split('</thead>');
     const headings = [...head.matchAll(/<th scope="col"([^>]*)>([^<]*)</g)]
       .filter(([, attributes = '']) => !attributes.includes('drawn'))

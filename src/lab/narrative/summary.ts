@@ -273,8 +273,10 @@ function summarizeAnomaly(record: NarratedRun): string {
   const summarize = SUMMARIZERS[anomaly ?? ''];
   const isSupported = ({ input }: CompletedOperation): boolean =>
     isKvOperation(input) ||
+    // For a single operation, the checker's explanation may name the state of the model.
     (summarize === summarizeNonLinearizable &&
-      typeof record.plugin.describeOperation?.(input, KV_FORMATTERS) === 'string');
+      (done.length > 1 ||
+        typeof record.plugin.describeOperation?.(input, KV_FORMATTERS) === 'string'));
   const areAllSupported = done.length > 0 && done.every(isSupported);
   if (!areAllSupported || summarize === undefined)
     return record.plugin.summarize?.(record) ?? normalizeNames(record, explanation);

@@ -4,6 +4,7 @@
 import type { Fault, Trigger } from '../faults/fault.ts';
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { partsOf, withParts } from './parts.ts';
+import { startAtOnce } from './timeline.ts';
 import type { ShrinkState } from './state.ts';
 import { currentRun, isBudgetExhausted, tryCandidate, tryCandidates } from './state.ts';
 
@@ -137,4 +138,6 @@ export async function replaceExpiredWaits(state: ShrinkState): Promise<void> {
     })),
   }));
   await tryCandidates(state, candidates);
+  // If every client waited, all of them can start earlier.
+  if (state.current !== current) await tryCandidate(state, startAtOnce(state.current));
 }

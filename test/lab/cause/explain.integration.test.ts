@@ -49,7 +49,36 @@ describe('a worker that crashes during an acknowledged job', () => {
   beforeAll(async () => void (record = await explain(jobs, scenario)));
 
   it('has a window and a comparison that name its own lines, and fits a terminal', () => {
-    expect(screenOf(record, { width: 100 }).join('\n')).toMatchInlineSnapshot();
+    expect(screenOf(record, { width: 100 }).join('\n')).toMatchInlineSnapshot(`
+      "✗ violation: lost (2 operations, 1 fault)
+        Lost an acknowledged item: Item "1." was lost: n0 acknowledged it, but the final read at n0 does
+        not return it. After all faults had ended, nothing changed for 60 s (\`settleMs\`).
+
+        jobs on sim: 2 nodes and 1 client. final-n0 makes a final read, after all faults.
+              0 ms  c0 invokes add "1."
+            1.8 ms  n0 \`open, write, fsync, rename, fsync queue.json.new id:"1." results:[] …\`
+                    (jobs-server.mjs:20)
+            2.6 ms  c0 receives: null
+           18.6 ms  worker0 → n0 \`POST /take\` ⇒ \`HTTP 200 "1."\` (jobs-worker.mjs:14)
+           19.7 ms  worker0 → n0 \`POST /ack/1.\` ⇒ \`HTTP 200 null\` (jobs-worker.mjs:16)
+           19.8 ms  n0 \`open, write, fsync, rename, fsync queue.json.new jobs:[] results:[]\`
+                    (jobs-server.mjs:27)
+        30.6–32 ms  c0: read → []
+             33 ms  worker0 crashes, for 100 ms, when the second operation has ended
+            60.1 s  final-n0: read → []
+
+        Window: the fault must start after worker0's \`POST /ack/1.\` (jobs-worker.mjs:16) and before
+        worker0's \`POST /record/1.\` (jobs-worker.mjs:18)
+          15 | if (id === null) return false;
+        > 16 | if (ACK_FIRST) await call(\`ack/\${id}\`);
+          17 | await sleep(20);
+        > 18 | await call(\`record/\${id}\`);
+          19 | if (!ACK_FIRST) await call(\`ack/\${id}\`);
+        A run passes: without the crash fault, and has worker0 → n0 \`POST /record/1.\` ⇒ \`HTTP 200 null\`
+        (jobs-worker.mjs:18), then n0 \`open, write, fsync, rename, fsync queue.json.new jobs:[]
+        results:["1."]\` (jobs-server.mjs:28)
+        Only the pass ran: jobs-worker.mjs:18, jobs-server.mjs:28, jobs-worker.mjs:19"
+    `);
   });
 
   it('is announced before the search for its cause, and survives an interrupt of it', async () => {
@@ -259,10 +288,12 @@ describe('replicas of a list', () => {
       { kind: 'partition', shape, point, connections: 'reset', atMs: 0, forMs: 100 },
     ] as const;
     const record = await explain(systemOf('list.mjs'), { ...outage, faults, backgroundMs: 100 });
-    const [[window], { cause: _, ...unexplained }] = [causeLines(record), record];
+    const { cause: _, ...unexplained } = record;
     expect(summarizeVerdict(unexplained)).not.toContain('crashed');
     expect(narrateRun(record).join()).toContain('just after `POST /sync 1.`');
-    expect(window).toContain("before n1's reply to `POST /sync 1.` (list.mjs:29)");
+    expect(causeLines(record).join()).toContain(
+      "before n1's reply to `POST /sync 1.` (list.mjs:29)",
+    );
   });
 
   it('follow the value that a rule names, and show no comparison if no similar run passes', async () => {
