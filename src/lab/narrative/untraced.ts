@@ -115,12 +115,18 @@ function leaderEvents(record: NarratedRun): RunEvent[] {
   });
 }
 
-const failureEvents = ({ failures, nodeNames }: NarratedRun): RunEvent[] =>
-  failures.flatMap(({ kind, atMs, detail }) =>
-    kind === 'invariant' || nodeNames !== undefined
-      ? { kind: 'other', atMs, text: detail, isFailure: true }
-      : [],
-  );
+/** The summary of a crash already has its stack, which takes several lines. */
+const failureEvents = ({ failures, nodeNames, judgement }: NarratedRun): RunEvent[] =>
+  failures.flatMap(({ kind, atMs, detail }) => {
+    if (kind !== 'invariant' && nodeNames === undefined) return [];
+    const isTold = kind === 'crash' && judgement.explanation.includes(detail);
+    return {
+      kind: 'other',
+      atMs,
+      text: isTold ? 'the fatal error occurs' : detail,
+      isFailure: true,
+    };
+  });
 
 /**
  * Returns fault and client events in chronological order. Overrides come first because their times
