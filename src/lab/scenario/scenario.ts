@@ -228,6 +228,12 @@ export interface Scenario {
    * the checker may have to try every order of those. Default: no limit.
    */
   readonly openWritesMax?: number;
+  /**
+   * For simulated servers that use ZeroMQ: libzmq's I/O thread runs up to this many milliseconds late,
+   * and a socket handles connections only while the program uses it. Campaigns set `1`. By default,
+   * all background work happens at once.
+   */
+  readonly zeromqThreadMs?: number;
   /** The result that `linlab replay --expected` compares with. Default: none. */
   readonly expected?: Expectation;
   /** The campaign and case that produced the scenario. Default: none. */

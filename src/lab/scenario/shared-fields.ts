@@ -117,6 +117,11 @@ export const SHARED_FIELDS = {
         'One-shot clients skip a write while this many of their writes are pending or indeterminate. Default: no limit.',
       ),
     ),
+    zeromqThreadMs: z.exactOptional(
+      ms(
+        "For simulated servers: the longest delay of libzmq's I/O thread. By default, ZeroMQ's background work happens at once.",
+      ),
+    ),
     backgroundMs: z.exactOptional(
       ms(
         'For servers: faults keep their schedule after the clients have finished, and wait this much longer for their points.',

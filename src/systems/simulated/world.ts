@@ -73,6 +73,8 @@ export class World {
   isOver = false;
   /** Whether sockets and HTTP follow the simpler rules of linlab 0.3.0, to replay a failure that it saved. */
   isLegacy = false;
+  /** The scenario's `zeromqThreadMs`. */
+  zeromqThreadMs: number | undefined;
   /** The call sites that the run needs: all, those at which a fault may be waiting, those of files, or none. */
   callSites: 'all' | 'awaited' | 'files' | 'none' = 'all';
   /** Whether the run is invalid, because the simulator learned something during it that the programs need. */

@@ -1,10 +1,11 @@
 // One end of a simulated TCP connection. Data arrives in order. A partition holds it back or resets
 // the connection, and a dropped packet is retransmitted after a timeout.
 
-import { StreamDescriber, describeMessage } from './describe-message.ts';
+import { StreamDescriber, describeMessage, requestLabelOf } from './describe-message.ts';
 import type { Address, SimulatedNetwork } from './network.ts';
 import { LOOPBACK, networkOf } from './network.ts';
 import type { SimulatedProcess } from '../process.ts';
+import type { OnArrival } from '../recording/recorder.ts';
 import type { Event } from '../world.ts';
 import type { Statement } from '../../process/database/statements.ts';
 import type { SeenRequest } from '../../../lab/run/activity.ts';
@@ -57,19 +58,15 @@ interface SentRequest {
   readonly request: SeenRequest;
 }
 
-/** Returns a label such as `POST /orders/?`, if the data starts an HTTP request. */
-function requestLabelOf(data: Buffer | readonly Buffer[]): string | undefined {
-  const start = Buffer.isBuffer(data) ? data.toString('latin1', 0, 80) : '';
-  return /^[A-Z]+ \/[^\s?]*/.exec(start)?.[0].replaceAll(/\/(?!v\d\/)[^/]*\d[^/]*/g, '/?');
-}
-
 interface Packet {
   /** A function is a step of the handshake, which runs when the packet arrives. */
   content: Segment | (() => void);
   /** When the packet arrives or, if it was dropped, when it is sent again. */
   atMs: number;
   isDropped: boolean;
-  readonly onArrival: (((lost?: 'partition' | 'crash') => void) | null)[];
+  /** When the process hands the packet to the kernel. */
+  readonly writtenMs: number;
+  readonly onArrival: (OnArrival | null)[];
 }
 
 export class Connection {
@@ -92,6 +89,8 @@ export class Connection {
   /** The connection breaks if its data does not get through for this long. */
   retransmitMsMax: number = GIVE_UP_MS.data;
   hasUnread = (): boolean => false;
+  /** Data that is sent before this time waits for a background thread, which writes it then. */
+  writesAtMs = 0;
   readonly #network: SimulatedNetwork;
   readonly #describer = new StreamDescriber();
   readonly #readStatement: ((bytes: Buffer) => Statement) | undefined;
@@ -271,11 +270,26 @@ export class Connection {
     onArrival: Packet['onArrival'][number] = null,
     gapMs = 0,
   ): void {
-    const packet = { content, onArrival: [onArrival], ...this.#transmit() };
+    const writtenMs = this.writesAtMs;
+    const packet = { content, writtenMs, onArrival: [onArrival], ...this.#transmit() };
+    packet.atMs += Math.max(0, writtenMs - this.process.world.nowMs);
     packet.atMs = Math.max(packet.atMs, (this.#packets.at(-1)?.atMs ?? 0) + gapMs);
     // The reset with which a vanished end answers may itself be held.
     if (this.#hasVanished) this.#network.watchers.add(this.#onFaultChange);
     if (this.#packets.push(packet) === 1) this.#scheduleNext();
+  }
+
+  /** Takes back the data that waits for `writesAtMs`, except for its first `keptBytes`. */
+  dropUnwritten(keptBytes = -1): void {
+    const [first] = this.#packets;
+    for (const packet of this.#packets.splice(0)) {
+      const { content, writtenMs, onArrival } = packet;
+      const isUnwritten = typeof content === 'object' && writtenMs > this.process.world.nowMs;
+      if (isUnwritten && (keptBytes -= sizeOf(content)) < 0)
+        for (const record of onArrival) record?.('unsent');
+      else this.#packets.push(packet);
+    }
+    if (this.#packets[0] !== first) this.#scheduleNext();
   }
 
   #transmit(): Pick<Packet, 'atMs' | 'isDropped'> {

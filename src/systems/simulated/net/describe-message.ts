@@ -106,3 +106,9 @@ export class StreamDescriber {
     this.#backlog.push(Buffer.from(bytes.subarray(end + 4 - before.length)));
   }
 }
+
+/** Returns a label such as `POST /orders/?`, if the data starts an HTTP request. */
+export function requestLabelOf(data: Buffer | readonly Buffer[]): string | undefined {
+  const start = Buffer.isBuffer(data) ? data.toString('latin1', 0, 80) : '';
+  return /^[A-Z]+ \/[^\s?]*/.exec(start)?.[0].replaceAll(/\/(?!v\d\/)[^/]*\d[^/]*/g, '/?');
+}

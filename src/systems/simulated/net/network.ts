@@ -424,8 +424,12 @@ export class SimulatedNetwork implements Network {
     );
     const [type, content] = describe();
     const arrivals: RecordedMessage['arrivals'][number][] = [{ atMs: nowMs(), lost: 'late' }];
-    this.messages.push({ from: source, to: target, type, content, sentMs: nowMs(), arrivals });
-    return (lost) =>
-      void (arrivals[0] = { atMs: nowMs(), ...(lost === undefined ? {} : { lost }) });
+    const { messages } = this;
+    const message = { from: source, to: target, type, content, sentMs: nowMs(), arrivals };
+    messages.push(message);
+    return (lost) => {
+      if (lost === 'unsent') messages.splice(messages.lastIndexOf(message), 1);
+      else arrivals[0] = { atMs: nowMs(), ...(lost === undefined ? {} : { lost }) };
+    };
   }
 }

@@ -13,7 +13,8 @@ const TEXT_MAX = 8192;
 /** A fault with an `atMs` of 0 waits for a timer, which takes this long. */
 const FIRST_FAULT_MS = 1;
 
-export type OnArrival = (lost?: 'partition' | 'crash') => void;
+/** An `unsent` message never left the sender's process. */
+export type OnArrival = (lost?: 'partition' | 'crash' | 'unsent') => void;
 
 interface Message extends Channel {
   readonly sender: Actor;

@@ -83,6 +83,7 @@ class SocketState {
       linger,
       ipv6: shared.options[CONTEXT_OPTION.ipv6],
     });
+    if (this.routing.thread !== null) process.resources.add(this);
     this.routing.onChange = () => {
       for (const call of ['receive', 'send'] as const)
         if (this.#pending[call]?.isDeferred === false && this.can(call))
@@ -90,14 +91,30 @@ class SocketState {
     };
   }
 
+  /** A socket keeps its process running only while the program waits for it. */
+  get hasRef(): boolean {
+    const { send, receive } = this.#pending;
+    return Boolean(send ?? receive) || this.phase === 'blocked' || this.routing.isObserved;
+  }
+
+  abandon(): void {
+    this.routing.process.resources.delete(this);
+  }
+
   can(call: 'send' | 'receive'): boolean {
-    return this.phase !== 'closed' && this.routing[call === 'send' ? 'isWritable' : 'isReadable'];
+    if (this.phase === 'closed') return false;
+    const { routing } = this;
+    routing.runCommands();
+    // libzmq answers both questions at once, and looking for a message has effects.
+    const isReadable = (call === 'receive' || routing.thread !== null) && routing.isReadable;
+    return call === 'send' ? routing.isWritable : isReadable;
   }
 
   /** Makes the call when the socket is ready, or when it times out or closes. It then usually fails. */
   perform(call: 'send' | 'receive', action: () => unknown): Promise<unknown> {
     if (this.#pending[call]) throw busy('Socket', call);
-    const [timeoutMs, isReady] = [this.routing.settings[`${call}Timeout`], this.can(call)];
+    const timeoutMs = this.routing.settings[`${call}Timeout`];
+    const isReady = timeoutMs !== 0 && this.can(call);
     return new Promise((resolve, reject) => {
       const attempt = (): void => {
         try {
@@ -144,6 +161,7 @@ class SocketState {
     this.phase = 'closed';
     stateOf(contexts, this.context).sockets--;
     this.endpoints.close();
+    this.abandon();
     this.routing.report('end', '');
     this.routing.report = () => undefined;
   }

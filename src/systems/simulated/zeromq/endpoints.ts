@@ -40,7 +40,7 @@ export class Endpoints {
   }
 
   get isEmpty(): boolean {
-    return this.#bound.size === 0 && this.#routing.pipes.length === 0;
+    return this.#bound.size === 0 && this.#routing.pipes.every(({ state }) => state !== 'open');
   }
 
   #resolve(address: string): { readonly endpoint: string; readonly port: number | string } {
@@ -69,6 +69,7 @@ export class Endpoints {
   bind(address: string): void {
     const [routing, { endpoint, port }] = [this.#routing, this.#resolve(address)];
     const settings = { ...routing.settings };
+    routing.runCommands();
     const addPipe = (): Pipe => {
       const pipe = new Pipe(routing, endpoint, settings, false);
       routing.pipes.push(pipe);
@@ -105,7 +106,7 @@ export class Endpoints {
       routing.process,
       { protocol: 'tcp', port },
       accept,
-      { host: parse(endpoint).host },
+      { host: parse(endpoint).host, hasRef: () => routing.thread === null },
     );
     if (stop === null) {
       if (typeof port === 'string') refuse(`a second ZeroMQ socket that binds to ${endpoint}`);
@@ -144,7 +145,7 @@ export class Endpoints {
 
   #pipesTo(address: string): Pipe[] {
     return this.#routing.pipes.filter(
-      ({ endpoint, isOutgoing }) => isOutgoing && endpoint === address,
+      ({ endpoint, isOutgoing, state }) => isOutgoing && endpoint === address && state === 'open',
     );
   }
 
@@ -155,6 +156,7 @@ export class Endpoints {
       address.startsWith('inproc:'),
     ];
     const { settings } = routing;
+    routing.runCommands();
     if (host === '*' || (port === 0 && address.endsWith('*')))
       throw zeromqError('EINVAL', { address });
     if (settings.zapDomain.length > 0) refuse('the ZeroMQ option zapDomain with `connect`');
@@ -164,6 +166,7 @@ export class Endpoints {
     if (settings.connectRoutingId.length > 0) pipe.routingId = settings.connectRoutingId;
     [settings.connectRoutingId, settings.lastEndpoint] = [EMPTY, Buffer.from(address)];
     routing.pipes.push(pipe);
+    if (pipe.thread !== null && !settings.immediate) routing.onAttach(pipe);
     const addPeer = this.#inproc.bound.get(address);
     if (!isInproc) pipe.dial(host, { protocol: 'tcp', port });
     else if (addPeer === undefined) this.#inproc.waiting.add(pipe);
@@ -178,9 +181,11 @@ export class Endpoints {
       .replace('tcp://*', ipv6 ? 'tcp://[::]' : 'tcp://0.0.0.0')
       .replace('tcp://localhost', `tcp://${LOOPBACK}`)
       .replace(/(?<=^tcp:..)[\d.]+(?=:)/, ipv6 ? '[::ffff:$&]' : '$&');
+    this.#routing.runCommands();
     const pipes = this.#pipesTo(address);
     this.#bound.get(endpoint)?.();
     for (const pipe of pipes) this.#routing.disconnect(pipe);
+    if (this.#routing.thread !== null) this.#routing.onChange();
     if (this.#bound.delete(endpoint) || pipes.length > 0) return;
     if (!/^tcp:\/\/./.test(address)) parse(address);
     throw zeromqError('ENOENT', { address });

@@ -6,9 +6,11 @@ import type { Routing } from './routing.ts';
 export class BaseObserver {
   #isClosed = false;
   readonly #events: { readonly type: string }[] = [];
+  readonly #routing: Routing;
   #wake: (() => void) | null = null;
 
   constructor(routing: Routing) {
+    this.#routing = routing;
     routing.report = (type, address, details) => {
       this.#events.push({ type, ...(address === '' ? {} : { address }), ...details });
       this.#wake?.();
@@ -23,9 +25,10 @@ export class BaseObserver {
     if (this.#isClosed) throw zeromqError('EBADF');
     if (this.#wake !== null) throw busy('Observer', 'receive');
     return new Promise((resolve, reject) => {
+      this.#routing.isObserved = true;
       this.#wake = () => {
         const event = this.#events.shift();
-        this.#wake = null;
+        [this.#wake, this.#routing.isObserved] = [null, false];
         this.#isClosed ||= event?.type === 'end';
         if (event === undefined) reject(zeromqError('ENOTSOCK'));
         else resolve(event);

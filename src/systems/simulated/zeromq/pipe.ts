@@ -9,6 +9,7 @@ import type { Event } from '../world.ts';
 import type { Frames } from './frames.ts';
 import { markArrived, readForSending } from './frames.ts';
 import type { Settings } from './options.ts';
+import type { IoThread } from './thread.ts';
 
 /** The valid peers of each socket type. The types are in the order of their numbers in libzmq. */
 export const PEER_TYPES = {
@@ -31,7 +32,15 @@ export interface PipeOwner {
   readonly settings: Settings;
   /** The subscriptions of a SUB or XSUB socket, as Latin-1 strings. */
   readonly topics: readonly string[];
+  readonly thread: IoThread | null;
+  readonly pipes: Pipe[];
+  /** The commands from the I/O thread. A socket runs them only when the program uses it. */
+  readonly mailbox: (() => void)[];
   onHandshake(pipe: Pipe, peer: Pipe): void;
+  /** Called when the pipe starts to accept messages from the socket. */
+  onAttach(pipe: Pipe): void;
+  /** Called when a pipe ends without delivering its unread messages. */
+  onReset(pipe: Pipe): void;
   onMessage(pipe: Pipe, frames: Frames): void;
   onDetach(pipe: Pipe): void;
   /** Called when a pending `send` or `receive` may be able to complete. */
@@ -45,6 +54,9 @@ const unwanted = new WeakSet<Frames>();
 
 /** Linux's defaults. */
 const PROBES = { count: 9, seconds: 75 } as const;
+
+/** The I/O thread writes one batch of this size before it notices that the socket has closed. */
+const BATCH_BYTES = 8192;
 
 /** Returns how long a connection may stall before the heartbeats of one end can break it. */
 function heartbeatLimitOf({
@@ -72,10 +84,20 @@ export class Pipe {
   readonly topics = new Set<string>();
   state: 'open' | 'lingering' | 'closed' = 'open';
   isReady = false;
+  /** Null for `inproc`, and in a scenario without `zeromqThreadMs`. */
+  readonly thread: IoThread | null;
+  /**
+   * With a thread, the socket's own view of the pipe, which lags behind `state`. A `draining` pipe has
+   * ended but still holds its routing ID. A `refused` or `abandoned` pipe keeps its connection, but is
+   * never read.
+   */
+  attachment: 'pending' | 'active' | 'draining' | 'refused' | 'abandoned' = 'pending';
   readonly #isInproc: boolean;
   readonly #outbox: Frames[] = [];
-  readonly #counts = { received: 0, read: 0, failedDials: 0 };
-  #redial: (() => void) | null = null;
+  readonly #counts = { received: 0, read: 0, taken: 0, reported: 0, failedDials: 0 };
+  #target: Parameters<Pipe['dial']> | null = null;
+  /** Whether a message has arrived after the socket abandoned the pipe. libzmq then stops reading. */
+  #isDeaf = false;
   /** The timeout of the current attempt to connect or to greet. */
   #deadline: Event | null = null;
   /** While the receive queue is full, the event in which a heartbeat could expire. */
@@ -89,9 +111,32 @@ export class Pipe {
       isOutgoing,
     ];
     this.#isInproc = endpoint.startsWith('inproc:');
+    this.thread = this.#isInproc ? null : owner.thread;
+    if (this.thread !== null) owner.process.resources.add(this);
+  }
+
+  /** A process that has run out of work still waits for the messages that linger. */
+  get hasRef(): boolean {
+    return this.#outbox.length > 0 && this.owner.settings.linger !== 0;
+  }
+
+  abandon(): void {
+    this.owner.process.resources.delete(this);
+  }
+
+  #after(ms: number, action: () => void): Event {
+    const event = this.owner.process.after(ms, action);
+    if (this.thread !== null) event.hasRef = () => false;
+    return event;
+  }
+
+  #post(command: () => void): void {
+    if (this.thread === null) command();
+    else this.owner.mailbox.push(command);
   }
 
   get isAttached(): boolean {
+    if (this.thread !== null) return this.state === 'open' && this.attachment === 'active';
     const queuesEarly = this.isOutgoing && (this.#isInproc || !this.settings.immediate);
     return this.state === 'open' && (this.isReady || queuesEarly);
   }
@@ -99,7 +144,9 @@ export class Pipe {
   /** Whether the pipe is below its high-water mark. */
   get hasRoom(): boolean {
     const limit = this.owner.settings.sendHighWaterMark || Infinity;
-    if (!this.#isInproc || this.peer === null) return this.#outbox.length < limit;
+    const { taken, reported } = this.#counts;
+    if (!this.#isInproc || this.peer === null)
+      return this.#outbox.length + taken - reported < limit;
     // Both ends share one queue, and the reader reports its progress after each half of it.
     const shared = limit + (this.peer.owner.settings.receiveHighWaterMark || Infinity);
     const { received, read } = this.peer.#counts;
@@ -123,15 +170,31 @@ export class Pipe {
         return this.connection.whenWritable(() => (this.#flush(), this.owner.onChange()));
       const frames = this.#outbox.shift() ?? [];
       if (this.connection === null) this.peer.#receive(frames);
-      else this.connection.send(readForSending(this.owner.process, frames));
+      else this.#transmit(this.connection, readForSending(this.owner.process, frames));
     }
     if (this.state === 'lingering' && this.#outbox.length === 0) this.terminate();
+  }
+
+  #transmit(connection: Connection, frames: Frames): void {
+    if (this.thread === null) return connection.send(frames);
+    this.thread.write(connection, frames);
+    // The thread reports its progress after each half of the high-water mark.
+    const taken = ++this.#counts.taken;
+    if (taken % Math.ceil(this.owner.settings.sendHighWaterMark / 2) !== 0) return;
+    this.thread.run(this.owner.process, (isLate) => {
+      this.#counts.reported = Math.max(this.#counts.reported, taken);
+      if (isLate) this.owner.onChange();
+    });
   }
 
   #receive(frames: Frames): void {
     if (this.state !== 'open' || unwanted.has(frames)) return;
     markArrived(frames);
     this.#counts.received++;
+    if (this.attachment === 'abandoned' && !this.#isDeaf) {
+      this.#isDeaf = true;
+      if (this.#stallMsMax < Infinity) this.#setDeadline(this.#stallMsMax);
+    }
     this.#regulate();
     this.owner.onMessage(this, frames);
     this.#notify();
@@ -157,15 +220,16 @@ export class Pipe {
     }
   }
 
+  get #stallMsMax(): number {
+    const peer = this.peer ?? this;
+    return Math.min(heartbeatLimitOf(this.settings), heartbeatLimitOf(peer.settings));
+  }
+
   /** Heartbeats wait behind the unread messages. Which messages their expiry loses depends on kernel buffers. */
   #limitStall(): Event | null {
-    const { process } = this.owner;
-    const ms = Math.min(
-      heartbeatLimitOf(this.settings),
-      heartbeatLimitOf((this.peer ?? this).settings),
-    );
-    if (ms === Infinity || process.world.isLegacy) return null;
-    return process.after(ms, () =>
+    const ms = this.#stallMsMax;
+    if (ms === Infinity || this.owner.process.world.isLegacy) return null;
+    return this.#after(ms, () =>
       refuse('ZeroMQ heartbeats behind a full receive queue (`receiveHighWaterMark`)'),
     );
   }
@@ -189,24 +253,24 @@ export class Pipe {
 
   #onHandshake(peer: Pipe): void {
     [this.peer, this.isReady] = [peer, this.state !== 'closed'];
-    if (this.state === 'open') this.owner.onHandshake(this, peer);
+    if (this.state === 'open') this.#post(() => this.owner.onHandshake(this, peer));
     this.#flush();
     this.#notify();
   }
 
   #setDeadline(ms: number): void {
     if (this.#deadline !== null) this.#deadline.run = null;
-    this.#deadline = ms > 0 ? this.owner.process.after(ms, () => this.#retry()) : null;
+    this.#deadline = ms > 0 ? this.#after(ms, () => this.#retry()) : null;
   }
 
   dial(host: string, address: Address): void {
-    this.#redial = () => void (this.state !== 'closed' && this.dial(host, address));
+    this.#target = [host, address];
     const connection = Connection.dial(this.owner.process, host, address, (error) => {
       this.owner.report(error === null ? 'connect' : 'close', this.endpoint);
       if (error === null) this.open(connection);
       else this.#retry();
     });
-    this.connection = connection;
+    [this.connection, connection.hasRef] = [connection, this.thread === null];
     if (!this.settings.ipv6 && host.includes(':')) connection.destinations = [];
     this.#setDeadline(this.settings.connectTimeout);
     if (typeof address.port === 'number') this.owner.report('connect:delay', this.endpoint);
@@ -217,15 +281,43 @@ export class Pipe {
       this.settings,
       this.owner,
     ];
-    if (this.#redial === null || reconnectInterval <= 0) return this.terminate();
+    const [target, wasReady] = [this.#target, this.isReady];
+    if (target === null || reconnectInterval <= 0) return this.#fail();
     this.#disconnect();
-    if (immediate) [this.#outbox.length, this.routingId] = [0, null];
+    if (immediate && this.thread === null) [this.#outbox.length, this.routingId] = [0, null];
+    const next = this.thread !== null && wasReady ? this.#interrupt() : this;
     const ms =
       reconnectMaxInterval > 0
-        ? Math.min(reconnectMaxInterval, reconnectInterval * 2 ** this.#counts.failedDials++)
+        ? Math.min(reconnectMaxInterval, reconnectInterval * 2 ** next.#counts.failedDials++)
         : reconnectInterval * (1 + process.jitter());
     this.owner.report('connect:retry', this.endpoint, { interval: Math.floor(ms) });
-    process.after(ms, this.#redial);
+    this.#after(ms, () => void (next.state !== 'closed' && next.dial(...target)));
+    if (this.thread !== null) this.#notify();
+  }
+
+  /** Tells the socket that the connection has broken. Returns the pipe for the next one. */
+  #interrupt(): Pipe {
+    const { owner, endpoint, settings, state } = this;
+    if (settings.immediate || this.attachment === 'abandoned') {
+      this.#post(() => owner.onReset(this));
+      this.terminate();
+      if (state !== 'open') return this;
+      const next = new Pipe(owner, endpoint, settings, true);
+      next.#target = this.#target;
+      owner.pipes.push(next);
+      return next;
+    }
+    if (owner.type.endsWith('sub')) {
+      // The next publisher gets no subscription until the socket has heard of the break.
+      [this.#outbox.length, this.attachment] = [0, 'pending'];
+      this.#post(() => owner.onAttach(this));
+    }
+    return this;
+  }
+
+  #fail(): void {
+    this.terminate();
+    if (this.thread !== null) this.#notify();
   }
 
   /** Exchanges greetings, and then passes on the peer's messages. `admit` can delay the answer. */
@@ -233,6 +325,7 @@ export class Pipe {
     const greeting = [this.settings.routingId];
     greeters.set(greeting, this);
     [this.connection, this.#counts.failedDials] = [connection, 0];
+    connection.hasRef = this.thread === null;
     this.#setDeadline(this.settings.handshakeInterval);
     if (admit === undefined) connection.send(greeting);
     connection.retransmitMsMax =
@@ -250,6 +343,7 @@ export class Pipe {
   }
 
   #onSegment(segment: Segment): void {
+    if (this.#isDeaf && typeof segment === 'string' && segment !== 'timeout') return;
     if (typeof segment === 'string' || Buffer.isBuffer(segment)) {
       this.owner.report('disconnect', this.endpoint);
       return this.#retry();
@@ -264,7 +358,7 @@ export class Pipe {
     if (!isValid) {
       // libzmq does not reconnect after a protocol error.
       this.owner.report('disconnect', this.endpoint);
-      return this.terminate();
+      return this.#fail();
     }
     if (peer === undefined) return this.#receive(segment);
     this.#setDeadline(0);
@@ -302,7 +396,9 @@ export class Pipe {
 
   /** Ends the pipe once its queue is empty, or when `linger` has passed. */
   close(): void {
+    if (this.state !== 'open') return;
     const { linger } = this.owner.settings;
+    if (linger === 0) this.connection?.dropUnwritten(BATCH_BYTES);
     if (this.#outbox.length === 0 || (linger === 0 && !this.#isInproc)) return this.terminate();
     this.state = 'lingering';
     this.owner.onDetach(this);
@@ -315,8 +411,9 @@ export class Pipe {
     if (this.state === 'closed') return;
     this.state = 'closed';
     this.#disconnect();
+    this.abandon();
     this.owner.onDetach(this);
     if (this.#isInproc) this.peer?.terminate();
-    if (this.owner.type === 'xpub') this.#notify();
+    if (this.owner.type === 'xpub' && this.thread === null) this.#notify();
   }
 }

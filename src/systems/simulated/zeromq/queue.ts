@@ -13,6 +13,10 @@ export class FairQueue<Peer, Message> {
     this.#active.push(peer);
   }
 
+  has(peer: Peer): boolean {
+    return this.#queues.has(peer);
+  }
+
   #nextQueue(): Message[] | undefined {
     while (this.#active.length > 0) {
       const peer = this.#active[this.#turn] as Peer;

@@ -8,12 +8,16 @@ import type { Settings } from './options.ts';
 import { DEFAULTS, EMPTY, zeromqError } from './options.ts';
 import type { Pipe, PipeOwner } from './pipe.ts';
 import { FairQueue } from './queue.ts';
+import type { IoThread } from './thread.ts';
+import { threadOf } from './thread.ts';
 
 const [UNSUBSCRIBE, SUBSCRIBE] = [0, 1];
 
 interface Message {
-  readonly frames: Frames;
+  frames: Frames;
   readonly pipe: Pipe | null;
+  /** Whether this is no message, but the mark behind the last one of a pipe that has ended. */
+  readonly isEnd?: boolean;
   /** Whether the message has passed the subscriptions, which may change before it is read. */
   isAccepted?: boolean;
 }
@@ -27,12 +31,18 @@ export class Routing implements PipeOwner {
   readonly type: PipeOwner['type'];
   readonly settings: Settings = { ...DEFAULTS };
   readonly topics: string[] = [];
+  readonly thread: IoThread | null;
+  readonly mailbox: (() => void)[] = [];
   pipes: Pipe[] = [];
+  /** Whether the program is waiting for an event of the socket. */
+  isObserved = false;
   onChange = (): void => undefined;
   report: PipeOwner['report'] = () => undefined;
   readonly #inbox = new FairQueue<Pipe | null, Message>();
   /** The message that `isReadable` has taken out of its pipe. */
   #prefetched: Message | undefined;
+  /** The pipe of the message that a ROUTER has begun to read. A handover waits for that message. */
+  #reading: { readonly pipe: Pipe; isReplaced: boolean } | null = null;
   #turn = 0;
   #requests = 0;
   readonly #generatedIds = new Set<string>();
@@ -40,26 +50,59 @@ export class Routing implements PipeOwner {
   #exchange: { readonly pipe: Pipe | null; readonly envelope: Frames } | null = null;
 
   constructor(process: SimulatedProcess, type: PipeOwner['type']) {
-    [this.process, this.type] = [process, type];
+    [this.process, this.type, this.thread] = [process, type, threadOf(process)];
   }
 
   #is(...types: PipeOwner['type'][]): boolean {
     return types.includes(this.type);
   }
 
+  runCommands(): void {
+    while (this.mailbox.length > 0) for (const command of this.mailbox.splice(0)) command();
+  }
+
+  onAttach(pipe: Pipe): void {
+    if (pipe.attachment !== 'pending') return;
+    const hasPeer = this.pipes.some(
+      (one) => one.isAttached || /active|draining/.test(one.attachment),
+    );
+    pipe.attachment = this.#is('pair') && hasPeer ? 'abandoned' : 'active';
+    if (!this.#is('router', 'rep')) this.#inbox.add(pipe);
+    for (const topic of new Set(this.topics))
+      if (pipe.hasRoom) pipe.write(subscription(SUBSCRIBE, topic));
+  }
+
   onHandshake(pipe: Pipe, peer: Pipe): void {
-    if (this.#is('pair') && this.pipes.find(({ isAttached }) => isAttached) !== pipe)
+    if (pipe.thread !== null) this.onAttach(pipe);
+    else if (this.#is('pair') && this.pipes.find(({ isAttached }) => isAttached) !== pipe)
       pipe.terminate();
-    if (this.#needsSubscriptions(peer.owner))
+    else if (this.#needsSubscriptions(peer.owner))
       for (const topic of new Set(this.topics)) pipe.write(subscription(SUBSCRIBE, topic));
+    const isNamed = this.#is('router', 'rep');
+    if (pipe.thread !== null && !(isNamed && pipe.attachment === 'active')) return;
     this.#inbox.add(pipe);
-    if (!this.#is('router', 'rep') || pipe.routingId !== null) return;
+    if (!isNamed || pipe.routingId !== null) return;
     const name = peer.settings.routingId;
     const previous = this.#pipeNamed(name);
     // Without `handover`, the second peer with an ID stays connected, but is never heard.
-    if (previous !== undefined && !this.settings.handover) return;
-    if (previous !== undefined) this.disconnect(previous);
+    if (previous !== undefined && !this.settings.handover)
+      return void (pipe.attachment = 'refused');
+    if (previous !== undefined) this.#takeNameFrom(previous);
     pipe.routingId = name.length > 0 ? name : this.#generateId(pipe);
+  }
+
+  /** A pipe that has already ended keeps its unread messages, under a generated ID. */
+  #takeNameFrom(pipe: Pipe): void {
+    if (pipe.thread === null) return this.disconnect(pipe);
+    pipe.routingId = this.#generateId(pipe);
+    if (this.#reading?.pipe === pipe) this.#reading.isReplaced = true;
+    else this.#abandon(pipe);
+  }
+
+  #abandon(pipe: Pipe): void {
+    if (pipe.attachment === 'draining') return;
+    this.#inbox.discard(pipe);
+    [pipe.attachment, pipe.routingId] = ['abandoned', null];
   }
 
   #generateId({ connection }: Pipe): Buffer {
@@ -79,16 +122,52 @@ export class Routing implements PipeOwner {
   /** Closes a pipe and discards the messages that it has delivered. */
   disconnect(pipe: Pipe): void {
     this.#inbox.discard(pipe);
+    if (pipe.thread !== null) this.#abandon(pipe);
     pipe.close();
   }
 
+  /** Until a pipe has been read to its end, it keeps its routing ID, or its place in a PAIR. */
   onDetach(pipe: Pipe): void {
+    if (pipe.thread === null) return this.#remove(pipe);
+    const markEnd = (): void => this.#inbox.add(pipe, { frames: [], pipe, isEnd: true });
+    if (pipe.attachment === 'active' && this.#isWatching(pipe)) markEnd();
+    this.mailbox.push(() => {
+      if (pipe.attachment === 'draining') return;
+      if (pipe.attachment !== 'active') return this.#remove(pipe);
+      if (this.#is('push', 'pub', 'xpub')) return this.onReset(pipe);
+      pipe.attachment = 'draining';
+      markEnd();
+    });
+  }
+
+  /** It takes a command to tell the socket of new content in a pipe that it has found empty. */
+  #isWatching(pipe: Pipe): boolean {
+    return this.#inbox.has(pipe) && !this.#is('push', 'pub', 'xpub');
+  }
+
+  /** The I/O thread has to confirm the end of a pipe before the socket forgets it. */
+  onReset(pipe: Pipe): void {
+    pipe.attachment = 'draining';
+    this.#inbox.discard(pipe);
+    this.thread?.run(this.process, (isLate) => {
+      this.mailbox.push(() => this.#remove(pipe));
+      if (isLate) this.onChange();
+    });
+  }
+
+  #remove(pipe: Pipe): void {
     this.pipes = this.pipes.filter((other) => other !== pipe);
     for (const topic of [...pipe.topics].sort())
       this.#onSubscription(pipe, subscription(UNSUBSCRIBE, topic));
   }
 
   onMessage(pipe: Pipe, frames: Frames): void {
+    if (pipe.thread === null || this.#isWatching(pipe)) this.#deliver(pipe, frames);
+    else this.mailbox.push(() => this.#deliver(pipe, frames));
+  }
+
+  #deliver(pipe: Pipe, frames: Frames): void {
+    if (pipe.attachment === 'abandoned') return;
     const queue = this.process.world.isLegacy ? null : pipe;
     if (this.#is('pub', 'xpub')) {
       pipe.markRead();
@@ -132,7 +211,7 @@ export class Routing implements PipeOwner {
       if (this.topics.includes(topic)) return;
     }
     for (const pipe of this.#writablePipes())
-      if (pipe.isReady && this.#needsSubscriptions(pipe.peer?.owner))
+      if (pipe.thread !== null || (pipe.isReady && this.#needsSubscriptions(pipe.peer?.owner)))
         pipe.write(frames.map(frameOf));
   }
 
@@ -160,15 +239,31 @@ export class Routing implements PipeOwner {
   get isReadable(): boolean {
     if (this.#mustSend) return false;
     while (this.#prefetched === undefined) {
-      const next = this.#inbox.peek();
+      const next = this.#peek();
       if (next === undefined) return false;
       if (!this.#is('sub', 'xsub', 'router', 'rep')) break;
+      if (!next.isAccepted && this.#is('router')) this.#beginReading(next);
       next.isAccepted ||= !this.#is('sub') || this.#matches(this.topics, next.frames);
       if (!next.isAccepted) this.#take();
       else if (this.#isOneFrame(next.frames)) this.#prefetched = this.#take();
       else break;
     }
     return true;
+  }
+
+  #peek(): Message | undefined {
+    for (;;) {
+      const next = this.#inbox.peek();
+      if (!next?.isEnd || next.pipe === null) return next;
+      this.onReset(next.pipe);
+    }
+  }
+
+  #beginReading(message: Message): void {
+    const { pipe, frames } = message;
+    if (!pipe?.thread || pipe.routingId === null) return;
+    this.#reading = { pipe, isReplaced: false };
+    message.frames = frames.with(0, copyOf(pipe.routingId));
   }
 
   #take(): Message | undefined {
@@ -180,9 +275,10 @@ export class Routing implements PipeOwner {
   receive(): Frames {
     if (this.#is('pub', 'push')) throw zeromqError('ENOTSUP');
     if (this.#mustSend) throw zeromqError('EFSM');
-    while (this.isReadable) {
+    while (this.isReadable || (this.runCommands(), this.isReadable)) {
       const { frames = [], pipe = null } = this.#prefetched ?? this.#take() ?? {};
-      this.#prefetched = undefined;
+      if (this.#reading?.isReplaced) this.#abandon(this.#reading.pipe);
+      [this.#prefetched, this.#reading] = [undefined, null];
       if (!this.#is('req', 'rep')) return [...frames];
       const envelope = frames.slice(0, frames.findIndex(({ length }) => length === 0) + 1);
       if (envelope.length === 0 || envelope.length === frames.length) continue;
@@ -208,7 +304,10 @@ export class Routing implements PipeOwner {
     if (this.#is('router'))
       return (
         !this.settings.mandatory ||
-        this.#writablePipes().some(({ routingId }) => routingId !== null)
+        this.pipes.some(
+          ({ routingId, isAttached, attachment, hasRoom }) =>
+            routingId !== null && hasRoom && (isAttached || attachment === 'draining'),
+        )
       );
     return this.#is('pub', 'xpub', 'xsub', 'rep') || this.#writablePipes().length > 0;
   }
@@ -220,6 +319,7 @@ export class Routing implements PipeOwner {
 
   send(frames: Frames): void {
     if (frames.length === 0) return;
+    this.runCommands();
     if (this.#is('sub', 'pull')) throw zeromqError('ENOTSUP');
     if (this.#mustReceive) throw zeromqError('EFSM');
     if (this.#is('xsub')) return this.#sendUpstream(frames);
@@ -236,7 +336,7 @@ export class Routing implements PipeOwner {
     const pipe = pipes[this.#turn++ % pipes.length];
     if (pipe === undefined) throw zeromqError('EAGAIN');
     if (!this.#is('req')) return pipe.write(frames);
-    while (this.#take() !== undefined);
+    while (this.#peek() !== undefined) this.#take();
     const id = this.settings.correlate
       ? [Buffer.from(Uint32Array.of(++this.#requests).buffer)]
       : [];
