@@ -26,6 +26,7 @@ function scenarioWith(faults: readonly object[]): Scenario {
     format: SYSTEM_SCENARIO_FORMAT,
     replicas: REPLICAS.length,
     progressWithinMs: PROGRESS_WITHIN_MS,
+    zeromqThreadMs: 1,
     clients: REPLICAS.map((client) => ({
       operations: [
         { operation: { kind: 'append', key: 'x', value: `${String(client)}.` } },

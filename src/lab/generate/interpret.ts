@@ -244,6 +244,9 @@ function withServerDisks(scenario: Scenario): Scenario {
   return { ...scenario, faults };
 }
 
+/** A busy machine keeps a runnable thread waiting for about this long. */
+const ZEROMQ_THREAD_MS = 1;
+
 /** Turns the clients and faults of a case into a scenario for the given workload. */
 export function completeScenario(workload: WorkloadSettings, parts: ScenarioParts): Scenario {
   const { operations, progressWithinMs = null, hasServerFaults = false } = workload;
@@ -256,7 +259,9 @@ export function completeScenario(workload: WorkloadSettings, parts: ScenarioPart
     { ...BASE_SCENARIO, ...parts, faults, progressWithinMs },
     operations,
   );
-  return hasServerFaults ? withServerDisks(scenario) : scenario;
+  if (!hasServerFaults) return scenario;
+  const isSimulated = workload.isLive !== true;
+  return { ...withServerDisks(scenario), ...(isSimulated && { zeromqThreadMs: ZEROMQ_THREAD_MS }) };
 }
 
 const isAdded = (kind: string): boolean =>
