@@ -43,7 +43,7 @@ it.each([...names, 'typescript'])(
     const results = [];
     for (const host of hosts) {
       const { history, failures, undecided } = await host.execute(
-        scenarioWith([{ kind: 'probe', name }]),
+        scenarioWith([{ kind: 'probe', name }], { zeromqThreadMs: 1 }),
       );
       results.push({ output: history[1]?.output, note: history[1]?.note, failures, undecided });
     }

@@ -2,13 +2,14 @@
 
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { ENDINGS, LISTENERS, endReally, endSimulated } from './endings.ts';
 import { programWith } from './programs.ts';
-import { SEQUENCES, interpreter } from './sequences.ts';
+import { PEER_SEQUENCE, SEQUENCES, interpreter } from './sequences.ts';
 import { scenarioWith } from './systems.ts';
 
 let real: RunningSystem;
@@ -24,7 +25,7 @@ async function run(
   inputs: readonly unknown[],
 ): Promise<unknown[]> {
   const operations = inputs.map((input) => ({ kind: 'run', body: JSON.stringify({ api, input }) }));
-  const { history, failures } = await host.execute(scenarioWith(operations));
+  const { history, failures } = await host.execute(scenarioWith(operations, { zeromqThreadMs: 1 }));
   expect(failures).toEqual([]);
   const outputs = history.filter(({ type }) => type !== 'invoke').map(({ output }) => output);
   expect(outputs).toEqual(inputs.map(() => expect.any(Array)));
@@ -95,6 +96,56 @@ it('a socket receives only the traffic for the address that it is bound to', () 
 });
 
 it('a ZAP handler sees a connection before its first message', () => expectSame('zap', [{}]));
+
+/** On a loaded machine, the real I/O thread can miss a short pause, so a difference gets longer ones. */
+async function expectSameWithPeers(all: readonly unknown[], settleMs = 40): Promise<void> {
+  const input = [{ sequences: all, settleMs }];
+  const [actual] = (await run(simulated, 'peers', input)) as [unknown[]];
+  const [expected] = (await run(real, 'peers', input)) as [unknown[]];
+  const differing = all.filter((_, at) => !isDeepStrictEqual(actual[at], expected[at]));
+  if (settleMs >= 1000) expect(actual, JSON.stringify(all)).toEqual(expected);
+  else if (differing.length > 0) await expectSameWithPeers(differing, 5 * settleMs);
+}
+
+/** A step such as `1 send` names a socket and a call. `restart` closes a socket, or opens it again. */
+const peers = (types: string, options: object, steps: string): unknown => ({
+  sockets: types.split(' ').map((type) => [type, { routingId: 'a', ...options }]),
+  steps: steps.split(/,\s+/).map((step) => step.split(' ')),
+});
+
+const BACKLOG = '1 send, 1 send, 1 send, 0 receive';
+const RESTART = '1 restart, 1 restart, 1 send';
+const DRAIN = '0 receive, 0 receive, 0 receive, 0 receive, 1 send, 0 receive';
+
+it(
+  'ZeroMQ peers that restart or share an ID have the real outcomes',
+  () =>
+    expectSameWithPeers([
+      peers('Router Dealer', {}, `${BACKLOG}, ${RESTART}, ${DRAIN}`),
+      peers('Router Dealer', {}, `${BACKLOG}, 1 restart, ${DRAIN}, 1 restart, 1 send, 0 receive`),
+      peers('Router Dealer', { handover: true }, `${BACKLOG}, ${RESTART}, 0 writable, ${DRAIN}`),
+      peers(
+        'Router Dealer Dealer',
+        { handover: true },
+        `2 send, 1 send, ${DRAIN}, 2 send, ${DRAIN}`,
+      ),
+      peers('Router Dealer', { immediate: true }, '0 send, 0 restart, 1 readable, 1 receive'),
+      peers('Router Dealer', { sendHighWaterMark: 3 }, `1 send, 0 restart, ${BACKLOG}`),
+      peers(
+        'Pair Pair Pair',
+        {},
+        '0 readable, 1 restart, 0 readable, 2 send, 0 receive, 0 receive',
+      ),
+      peers('Subscriber Publisher', {}, '0 subscribe, 1 send, 0 receive, 1 send, 0 receive'),
+      peers('Publisher Subscriber', {}, '1 subscribe, 0 restart, 0 restart, 0 send, 1 receive'),
+    ]),
+  120_000,
+);
+
+it('generated calls of ZeroMQ peers that restart have the real outcomes', async () => {
+  for (let seed = 1; seed <= runs(20, 1); seed++)
+    await expectSameWithPeers(fc.sample(PEER_SEQUENCE, { seed, numRuns: 30 }));
+}, 600_000);
 
 // A small sample of the generated calls misses these.
 it.each([

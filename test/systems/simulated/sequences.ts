@@ -158,3 +158,41 @@ export const SEQUENCES: Readonly<Record<string, Any>> = {
     steps: list(fc.tuple(fc.nat(5), zeromqCall), 40),
   }),
 };
+
+/** A restart of the binding socket lets its peers reconnect in any order, so it has only one. */
+const RESTARTING_TOPOLOGIES = [
+  'Router Dealer',
+  'Router Dealer Dealer',
+  'Router Dealer Dealer',
+  'Router Router',
+  'Dealer Router',
+  'Dealer Dealer',
+  'Reply Request',
+  'Pull Push Push',
+  'Push Pull',
+  'Pair Pair Pair',
+  'Publisher Subscriber',
+  'Subscriber Publisher',
+];
+
+const peerOptions = fc.record({
+  routingId: words('a a b'),
+  sendHighWaterMark: of(1, 3, 1000),
+  ...Object.fromEntries(['mandatory', 'handover', 'immediate'].map((name) => [name, fc.boolean()])),
+});
+
+/** The input of fixtures/sequences/peers.mjs. */
+export const PEER_SEQUENCE: Any = fc.oneof(
+  ...RESTARTING_TOPOLOGIES.map((text) => {
+    const types = text.split(' ');
+    const names = `send send send receive receive receive readable writable${/Sub/.test(text) ? ' subscribe' : ''}`;
+    const step = fc.oneof(
+      { weight: 4, arbitrary: fc.tuple(fc.nat(5), words(names)) },
+      fc.tuple(types.length > 2 ? of(1, 2) : of(0, 1), of('restart')),
+    );
+    return fc.record({
+      sockets: fc.tuple(...types.map((type) => call(type, peerOptions))),
+      steps: fc.array(step, { minLength: 40, maxLength: 40 }),
+    });
+  }),
+);
