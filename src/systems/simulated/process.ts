@@ -287,10 +287,10 @@ export const nameOf = (caller: SimulatedProcess | null): string =>
 
 /**
  * Ends the run because the current process used something that cannot be simulated. The run records
- * the reason, because the program may catch the error.
+ * the reason, because the program may catch the error. `hint` is appended to the message.
  */
-export function refuse(what: string, caller = currentProcess()): never {
-  return refuseWith(`${nameOf(caller)} uses ${what}, which linlab cannot simulate`, caller);
+export function refuse(what: string, caller = currentProcess(), hint = ''): never {
+  return refuseWith(`${nameOf(caller)} uses ${what}, which linlab cannot simulate${hint}`, caller);
 }
 
 export function refuseWith(

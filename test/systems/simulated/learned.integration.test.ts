@@ -31,3 +31,13 @@ it('a program gets its fallback for an addon that an earlier one could not do wi
   write('load.cjs', "try { require('./fast.node'); } catch { module.exports = 'fallback'; }");
   expect(await read(system)).toBe('fallback');
 });
+
+it.each([
+  ['zeromq', /addon zeromq 4\.6\.0, which .* only the addons of zeromq [\d and]+\. Use --host/],
+  ['other', /addon other, which .* only the addons of better-sqlite3 12 and 13; /],
+])('the refusal of the addon of %s 4 names the replaced ones', async (name, message) => {
+  const { system, write } = programWith("const { open: handle } = require('alias')");
+  write('node_modules/alias/package.json', JSON.stringify({ name, version: '4.6.0' }));
+  write('node_modules/alias/index.node', '');
+  await expect(read(system)).rejects.toThrow(message);
+});

@@ -1,6 +1,7 @@
 // Assembles all pages of the generated reference.
 
 import { posix } from 'node:path';
+import { addonsPage } from './addons.ts';
 import type { ApiModel } from './api-model.ts';
 import { apiPages } from './api-pages.ts';
 import { checkerCliPage, kvpaxosCliPage, linlabCliPage } from './cli-pages.ts';
@@ -110,6 +111,7 @@ export function referencePages(model: ApiModel): Map<string, string> {
     [`${CLI}/linlab.md`, linlabCliPage()],
     [`${CLI}/kvpaxos.md`, kvpaxosCliPage()],
     [`${CLI}/porcupine-ts.md`, checkerCliPage()],
+    ['docs/reference/addons.md', addonsPage()],
     ['checker/docs/race-codes.md', raceCodesPage()],
     ['checker/docs/cli.md', checkerCliPage()],
   ];

@@ -3,11 +3,9 @@
 import { basename } from 'node:path';
 import { inspect } from 'node:util';
 import { refusingExports } from './builtins.ts';
+import { toRealPath } from '../fs/host-paths.ts';
 import type { Environment, SimulatedProcess } from '../process.ts';
-import { BETTER_SQLITE_ADDON, simulatedBetterSqlite } from '../sqlite/better.ts';
-import { createZeromqAddon } from '../zeromq/addon.ts';
-
-const ZEROMQ_ADDON = /[\\/]zeromq[\\/]lib[\\/]native\.js$/;
+import { describeReplacements, packageOf, replacementOf } from './replaced-addons.ts';
 
 /** For each addon that failed to load, whether a program has crashed because of that. */
 const failedAddons = (): Map<string, boolean> => new Map();
@@ -15,15 +13,20 @@ const failedAddons = (): Map<string, boolean> => new Map();
 const failureOf = (file: string): string =>
   `linlab's simulator cannot load the native addon ${file}`;
 
-export const isAddon = (file: string): boolean => file.endsWith('.node') || ZEROMQ_ADDON.test(file);
+export const isAddon = (file: string): boolean =>
+  file.endsWith('.node') || replacementOf(toRealPath(file)) !== undefined;
 
 /** Loading fails, so that the package falls back to JavaScript. If it cannot, the addon's calls are refused. */
 export function loadAddon(owner: SimulatedProcess, file: string): object {
-  if (ZEROMQ_ADDON.test(file)) return createZeromqAddon(owner);
-  if (BETTER_SQLITE_ADDON.test(file)) return simulatedBetterSqlite(owner, file);
-  const name = `the native addon ${/.*node_modules[\\/]((?:@.+?[\\/])?[^\\/]+)/.exec(file)?.[1] ?? basename(file)}`;
+  const { name: ownName, version = '' } = packageOf(file) ?? {};
+  const replacement = replacementOf(file);
+  if (replacement !== undefined) return replacement.create(owner, file, version);
+  const packageName = (file.includes('node_modules') && ownName) || basename(file);
+  const otherVersions = describeReplacements(packageName);
+  const name = `the native addon ${packageName}${otherVersions && ` ${version}`}`;
+  const hint = `. linlab replaces only the addons of ${otherVersions || describeReplacements()}`;
   const isEssential = owner.environment.learned.get(failedAddons);
-  if (isEssential.get(file) === true) return refusingExports(() => name);
+  if (isEssential.get(file) === true) return refusingExports(() => name, hint);
   isEssential.set(file, false);
   owner.machine.calls?.unobserved.add(`${name}, which the program ran without`);
   throw Object.assign(new Error(failureOf(file)), { code: 'ERR_DLOPEN_FAILED' });

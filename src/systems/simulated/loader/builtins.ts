@@ -64,12 +64,12 @@ export function refuseUnlistedFunctions(): void {
 const PROBED = /^(?:then|__esModule|active|module\.exports)$/;
 
 /** Returns exports that can be imported, but whose every function is refused. */
-export function refusingExports(describe: (member: string) => string): object {
+export function refusingExports(describe: (member: string) => string, hint = ''): object {
   const get = (target: object, member: string | symbol): unknown =>
     typeof member === 'symbol' || member in target || PROBED.test(member)
       ? Reflect.get(target, member)
       : function refused(): never {
-          return refuse(describe(member));
+          return refuse(describe(member), currentProcess(), hint);
         };
   // A compiled `import` copies the own members of the exports, and keeps their prototype.
   return Object.create(new Proxy({}, { get })) as object;

@@ -11,10 +11,6 @@ import { SqliteConnection, evaluatorOf } from './connection.ts';
 import { SYNCHRONOUS } from './files.ts';
 import { outside } from '../world.ts';
 
-/** Matches the path of the addon, whether it was compiled or came with the package. */
-export const BETTER_SQLITE_ADDON =
-  /[\\/](?:better_sqlite3|better-sqlite3[\\/]prebuilds[\\/][\w-]+)\.node$/;
-
 type Addon = Readonly<Record<'Database' | 'Statement', NativeClass>>;
 
 /** The positions of arguments of the addon's `Database` constructor. */
