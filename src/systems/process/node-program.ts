@@ -1,6 +1,7 @@
 // Turns the `node` option of a definition into the file, arguments and variables of one start.
 
 import { existsSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HostError } from '../../lab/run/system.ts';
@@ -17,6 +18,13 @@ const TYPESCRIPT_HOOKS = new URL(
   '../../../src/systems/process/typescript-hooks.mjs',
   import.meta.url,
 ).href;
+
+function hasTypeScript(entry: string): boolean {
+  const project = createRequire(TYPESCRIPT_HOOKS)('./typescript.cjs') as {
+    surveyImports(entry: string): { hasTypeScript: boolean };
+  };
+  return /\.[cm]?ts$/.test(entry) || project.surveyImports(entry).hasTypeScript;
+}
 
 export function launchOf(
   { entry, args = [], env = {} }: NodeProgramOptions,
@@ -42,6 +50,6 @@ export function launchOf(
 /** Returns the command that starts a node as a real process. */
 export const commandOf = ({ entry, args, env }: NodeLaunch): readonly string[] => [
   ...['env', ...Object.entries(env).map(([name, value]) => `${name}=${value}`), process.execPath],
-  ...(/\.[cm]?ts$/.test(entry) ? ['--enable-source-maps', '--import', TYPESCRIPT_HOOKS] : []),
+  ...(hasTypeScript(entry) ? ['--enable-source-maps', '--import', TYPESCRIPT_HOOKS] : []),
   ...[entry, ...args],
 ];

@@ -2,7 +2,8 @@
 // which then registers itself as the loader hooks.
 
 import { readFileSync } from 'node:fs';
-import Module, { register } from 'node:module';
+import Module, { createRequire, register } from 'node:module';
+import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 import project from './typescript.cjs';
@@ -14,10 +15,47 @@ function emitWithMetadata(file) {
 
 const needsMetadata = (file) => project.compilerOptionsOf(file).emitDecoratorMetadata === true;
 
-if (isMainThread) register(import.meta.url);
+const esbuild = () => createRequire(import.meta.url)('esbuild');
 
-// Decorator metadata refers to classes across circular imports, so such a project stays CommonJS.
-if (isMainThread && needsMetadata(process.argv[1] ?? '')) {
+const optionsFor = (sourcefile) => ({
+  loader: sourcefile.endsWith('x') ? 'tsx' : 'ts',
+  tsconfigRaw: { compilerOptions: project.compilerOptionsOf(sourcefile) },
+  target: `node${process.versions.node}`,
+  sourcemap: 'inline',
+  logLevel: 'silent',
+  sourcefile,
+});
+
+function toCommonJs(file) {
+  if (needsMetadata(file)) return emitWithMetadata(file);
+  const meta = { url: pathToFileURL(file).href, filename: file, dirname: dirname(file) };
+  const text = readFileSync(file, 'utf8');
+  const isModule = !file.endsWith('.cts') && /^\s*(?:import|export)\b/m.test(text);
+  return esbuild().transformSync(text, {
+    ...optionsFor(file),
+    format: 'cjs',
+    supported: { 'dynamic-import': false },
+    banner: isModule ? "'use strict';" : '',
+    define: { 'import.meta': JSON.stringify(meta) },
+  }).code;
+}
+
+/** A file that `require` and `import` both load must run once, so such a program stays CommonJS if it can. */
+function staysCommonJs(entry) {
+  try {
+    if (project.isNativeModule(entry) || !project.surveyImports(entry).requiresTypeScript)
+      return false;
+    toCommonJs(entry);
+    return true;
+  } catch {
+    // A top-level `await` needs an ES module.
+    return false;
+  }
+}
+
+if (isMainThread) {
+  const entry = process.argv[1] ?? '';
+  register(import.meta.url, { data: staysCommonJs(entry) ? pathToFileURL(entry).href : null });
   const { _resolveFilename: resolveFilename } = Module;
   Module._resolveFilename = (specifier, parent, ...rest) => {
     try {
@@ -28,8 +66,20 @@ if (isMainThread && needsMetadata(process.argv[1] ?? '')) {
       return file;
     }
   };
-  Module._extensions['.ts'] = (module, file) =>
-    module._compile(emitWithMetadata(file), file, 'commonjs');
+  // The extensions are not enumerable, so that Node.js still prefers `x.js` and `x/index.js` to `x.ts`.
+  for (const extension of ['.ts', '.tsx', '.cts', '.mts'])
+    Object.defineProperty(Module._extensions, extension, {
+      get: () => (module, file) => module._compile(toCommonJs(file), file, 'commonjs'),
+      // As in the simulator, a compiler that the program registers has no effect.
+      set: () => undefined,
+      configurable: true,
+    });
+}
+
+let commonJsEntry = null;
+
+export function initialize(url) {
+  commonJsEntry = url;
 }
 
 export async function resolve(specifier, context, next) {
@@ -59,20 +109,14 @@ const COMMONJS_NAMES = {
 export async function load(url, context, next) {
   if (!/^file:.*\.[cm]?tsx?$/.test(url)) return next(url, context);
   const sourcefile = fileURLToPath(url);
+  if (url === commonJsEntry) return { format: 'commonjs', shortCircuit: true };
+  // Decorator metadata refers to classes across circular imports, so such a project stays CommonJS.
   if (needsMetadata(sourcefile))
     return project.isNativeModule(sourcefile)
       ? { format: 'module', source: emitWithMetadata(sourcefile), shortCircuit: true }
       : { format: 'commonjs', shortCircuit: true };
-  const { transform } = await import('esbuild');
-  const options = {
-    loader: url.endsWith('x') ? 'tsx' : 'ts',
-    tsconfigRaw: { compilerOptions: project.compilerOptionsOf(sourcefile) },
-    target: `node${process.versions.node}`,
-    sourcemap: 'inline',
-    sourcefile,
-  };
-  const { code } = await transform(readFileSync(sourcefile, 'utf8'), {
-    ...options,
+  const { code } = await esbuild().transform(readFileSync(sourcefile, 'utf8'), {
+    ...optionsFor(sourcefile),
     ...COMMONJS_NAMES,
   });
   return { format: 'module', source: code, shortCircuit: true };

@@ -39,6 +39,35 @@ function resolveTypeScript(specifier, parent) {
   return found === undefined ? null : realpathSync(found);
 }
 
+/** As in the simulator, a JavaScript file comes before the TypeScript that it was compiled from. */
+function resolveFile(specifier, parent) {
+  try {
+    if (specifier.startsWith('.')) return createRequire(parent).resolve(specifier);
+  } catch {
+    // Only TypeScript's rules can find the file.
+  }
+  return resolveTypeScript(specifier, parent);
+}
+
+const CODE_LINE = /^(?!\s*(?:\/\/|\/?\*)).*$/gm;
+const SPECIFIER = /\b(?:(require)\s*\(|from|import\s*\(?)\s*['"]([^'"]+)['"]/g;
+
+/** Follows the literal imports of a program outside its packages, and returns how it loads TypeScript. */
+function surveyImports(entry) {
+  const files = new Set([entry]);
+  let requiresTypeScript = false;
+  for (const file of files) {
+    const code = readFileSync(file, 'utf8').match(CODE_LINE)?.join('\n') ?? '';
+    for (const [, isRequire, specifier] of code.matchAll(SPECIFIER)) {
+      const target = resolveFile(specifier, file);
+      if (target === null || !/\.[cm]?[jt]sx?$/.test(target)) continue;
+      if (!target.includes('node_modules')) files.add(target);
+      if (isRequire && isTypeScript(target)) requiresTypeScript = true;
+    }
+  }
+  return { hasTypeScript: [...files].some(isTypeScript), requiresTypeScript };
+}
+
 function emitWithMetadata(file, text) {
   const options = compilerOptionsOf(file);
   if (options.emitDecoratorMetadata !== true) return null;
@@ -77,4 +106,5 @@ module.exports = {
   isNativeModule,
   isTypeScript,
   resolveTypeScript,
+  surveyImports,
 };
