@@ -168,7 +168,7 @@ export interface DiskLoss {
 export interface DiskModel {
   /** Files keep their size, so a lost append leaves a tail of zeros. All directory changes then survive. */
   readonly zeros?: true;
-  /** For `tear`: an `fdatasync` that only stored overwritten data has not made directory changes durable. */
+  /** For `tear`: an `fdatasync` of overwritten data, or an `fsync` of an unchanged file, has not made directory changes durable. */
   readonly strict?: true;
 }
 

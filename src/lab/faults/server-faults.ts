@@ -161,7 +161,9 @@ export const SERVER_FAULTS = {
         zeros,
         strict: z
           .exactOptional(z.literal(true))
-          .describe('An fdatasync of overwritten data does not make directory changes durable.'),
+          .describe(
+            'An fdatasync of overwritten data, or an fsync of an unchanged file, does not make directory changes durable.',
+          ),
       },
       isWorseCrash: true,
       state: 'down',

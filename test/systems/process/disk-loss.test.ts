@@ -4,6 +4,7 @@ import {
   isTooSmallToTear,
   tornStatesOf,
 } from '../../../src/lab/faults/disk-loss.ts';
+import type { Inode } from '../../../src/systems/process/power/tree.ts';
 import { FILE_TYPE, InodeTree } from '../../../src/systems/process/power/tree.ts';
 
 /** Each character of `text` fills half a sector. */
@@ -120,3 +121,24 @@ it.for([
     expect([...tree.root.entries.keys()].sort()).toEqual(names);
   },
 );
+
+it.for<readonly [string, string, (tree: InodeTree, log: Inode, renamed: Inode) => Inode]>([
+  ['an unchanged file', 'a', (_, log) => log],
+  ['an overwritten file', 'b', (tree) => write(tree, 'log', 'N')],
+  [
+    'a file after its fdatasync',
+    'b',
+    (tree, log) => (tree.sync(write(tree, 'log', 'N'), true), log),
+  ],
+  ['a file with a new mode', 'b', (tree, log) => (tree.touch(log), log)],
+  ['the renamed file', 'b', (_, __, renamed) => renamed],
+  ['the directory', 'b', (tree) => tree.root],
+])('after a rename and the fsync of %s, a power loss leaves the name %s', ([, name, select]) => {
+  const tree = new InodeTree();
+  const [renamed, log] = [write(tree, 'a', 'o'), write(tree, 'log', 'oo')];
+  for (const inode of [renamed, log]) tree.sync(inode);
+  tree.move(tree.root, 'a', tree.root, 'b');
+  tree.sync(select(tree, log, renamed));
+  tree.cutPower(() => 0, { strict: true });
+  expect([...tree.root.entries.keys()].sort()).toEqual([name, 'log']);
+});

@@ -135,6 +135,10 @@ export class FileContent {
     this.#syncedSize = this.size;
   }
 
+  get isDirty(): boolean {
+    return this.#syncedPages.size > 0;
+  }
+
   /** Whether a sync has to store more than data: a new size, or the location of new pages. */
   get hasGrown(): boolean {
     if (this.size !== this.#syncedSize) return true;

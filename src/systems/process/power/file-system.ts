@@ -172,12 +172,15 @@ export class MemoryFileSystem {
           body.subarray(40, 40 + body.readUInt32LE(16)),
         );
       case OPCODE.fallocate:
+        this.#tree.touch(inode);
         this.#allocate(inode, readUint64(body, 8), readUint64(body, 16), body.readUInt32LE(24));
         return EMPTY_BODY;
       case OPCODE.setxattr:
+      case OPCODE.removexattr:
+        this.#tree.touch(inode);
+        return handleXattr((inode.xattrs ??= new Map()), request);
       case OPCODE.getxattr:
       case OPCODE.listxattr:
-      case OPCODE.removexattr:
         return handleXattr((inode.xattrs ??= new Map()), request);
       case OPCODE.fsync:
       case OPCODE.fsyncdir:
@@ -312,6 +315,7 @@ export class MemoryFileSystem {
       inode.modifiedMs = valid & SET.mtime && !(valid & SET.now) ? timeAt(40, 60) : nowMs;
     }
     inode.changedMs = nowMs;
+    this.#tree.touch(inode);
   }
 
   #write(inode: Inode, offset: number, bytes: Buffer): Buffer {
@@ -385,7 +389,7 @@ export class MemoryFileSystem {
     if (command === 'cut') this.#cutPower(Number(argument), JSON.parse(options) as PowerCut);
     else if (command === 'fill') this.#isFull = true;
     else if (command === 'fail') this.#failing = argument;
-    else if (command === 'sync') this.#tree.sync(this.#controlFile);
+    else if (command === 'sync') this.#tree.commit();
     else if (command === 'free')
       [this.#isFull, this.#wasFullNoticed, this.#failing] = [false, false, undefined];
     else if (command !== 'assert-noticed' || !this.#wasFullNoticed) throw new ErrnoError('EINVAL');

@@ -1,6 +1,6 @@
 // The directory tree of the simulated disk. Directory changes become durable in order, at the
-// latest when any file is synced. This matches ext4 and XFS, which commit their whole journal at
-// once. An `fdatasync` that only stores overwritten data needs no commit.
+// latest when a directory or a changed file is synced. This matches ext4 and XFS, which commit their
+// whole journal at once. An `fdatasync` that only stores overwritten data needs no commit.
 
 import type { DiskLoss, DiskModel } from '../../../lab/faults/fault.ts';
 import type { Unsynced } from '../../../lab/faults/disk-loss.ts';
@@ -75,10 +75,16 @@ export class InodeTree {
   #count = 0;
   /** The undo log of metadata changes that are not yet durable, oldest first. */
   #changes: Change[] = [];
-  /** How many of those changes precede a sync of data only. A cut without `strict` keeps them. */
+  /** How many of those changes precede a sync that needed no commit. A cut without `strict` keeps them. */
   #dataSyncedCount = 0;
   /** The files that were created or truncated since the last commit. */
   readonly #uncommitted = new Set<Inode>();
+  /** The files whose name or attributes have changed since the last commit. */
+  readonly #touched = new Set<Inode>();
+  /** Selects the rule of linlab 0.6.0 and earlier, to replay a failure that it saved. */
+  commitsOnEveryFsync = false;
+  /** Whether that rule would have made a difference. */
+  hasSkippedCommit = false;
 
   constructor() {
     this.root = this.createInode(FILE_TYPE.directory | 0o755, 0, 0);
@@ -108,6 +114,7 @@ export class InodeTree {
   setEntry(directory: Inode, name: string, inode: Inode | null): void {
     const previous = directory.entries.get(name) ?? null;
     replaceEntry(directory, name, inode);
+    if (previous !== null) this.touch(previous);
     if (inode !== null) this.#uncommitted.add(inode);
     this.#changes.push({
       undo: () => replaceEntry(directory, name, previous),
@@ -123,6 +130,7 @@ export class InodeTree {
     const previous = to.entries.get(newName) ?? null;
     replaceEntry(from, name, null);
     replaceEntry(to, newName, moved);
+    this.touch(moved, previous);
     this.#changes.push({
       undo() {
         replaceEntry(to, newName, previous);
@@ -141,6 +149,7 @@ export class InodeTree {
       replaceEntry(to, otherName, first);
     };
     swap();
+    this.touch(from.entries.get(name), to.entries.get(otherName));
     this.#changes.push({
       undo: swap,
       describe: () => `the exchange of ${pathOf(from, name)} and ${pathOf(to, otherName)}`,
@@ -149,6 +158,7 @@ export class InodeTree {
 
   resize(inode: Inode, size: number): void {
     const previous = inode.content;
+    this.touch(inode);
     if (size >= previous.size) {
       previous.size = size;
       return;
@@ -161,19 +171,33 @@ export class InodeTree {
     });
   }
 
-  /** `isDataOnly` stands for `fdatasync` and `O_DSYNC`. */
-  sync(inode: Inode, isDataOnly = false): void {
-    const isFile = (inode.mode & FILE_TYPE.mask) === FILE_TYPE.file;
-    if (isDataOnly && isFile && !this.#uncommitted.has(inode) && !inode.content.hasGrown)
-      this.#dataSyncedCount = this.#changes.length;
-    else this.#commit();
-    inode.content.sync();
+  /** Records a change to the attributes of files, which their next `fsync` must commit. */
+  touch(...inodes: (Inode | null | undefined)[]): void {
+    for (const inode of inodes) if (inode) this.#touched.add(inode);
   }
 
-  #commit(): void {
+  /** `isDataOnly` stands for `fdatasync` and `O_DSYNC`. */
+  sync(inode: Inode, isDataOnly = false): void {
+    const { mode, content } = inode;
+    // A write changes the modification time.
+    if (content.isDirty) this.touch(inode);
+    const isFile = (mode & FILE_TYPE.mask) === FILE_TYPE.file;
+    const storesAttributes = !isDataOnly && (this.commitsOnEveryFsync || this.#touched.has(inode));
+    if (!isFile || storesAttributes || this.#uncommitted.has(inode) || content.hasGrown)
+      this.commit();
+    else {
+      this.#dataSyncedCount = this.#changes.length;
+      this.hasSkippedCommit ||= !isDataOnly && this.#changes.length > 0;
+    }
+    content.sync();
+  }
+
+  /** Makes all directory changes durable. */
+  commit(): void {
     this.#changes = [];
     this.#dataSyncedCount = 0;
     this.#uncommitted.clear();
+    this.#touched.clear();
   }
 
   forget(inode: Inode, times: number): void {
@@ -216,7 +240,7 @@ export class InodeTree {
   /** Simulates a power failure. Returns a clause for each kind of loss, which names the missing sync. */
   cutPower(randomInt: RandomInt, { keepsEntries, lost, strict, zeros }: PowerCut = {}): string[] {
     // A size that has reached the journal follows all earlier changes.
-    if (zeros || (keepsEntries && !lost)) this.#commit();
+    if (zeros || (keepsEntries && !lost)) this.commit();
     const changes = this.#changes.slice(strict ? 0 : this.#dataSyncedCount);
     const damaged = new Set<FileContent>();
     const losesAll = !lost && randomInt(2) === 0;
@@ -232,7 +256,7 @@ export class InodeTree {
     } else keptCount = losesAll ? 0 : randomInt(changes.length + 1);
     const undone = changes.slice(keptCount).reverse();
     for (const { undo } of undone) undo();
-    this.#commit();
+    this.commit();
     this.#inodes.clear();
     this.#inodes.set(ROOT_ID, this.root);
     const damagedPaths: string[] = [];

@@ -48,6 +48,7 @@ const setAs =
     requireOwner(caller, disk, inode, syscall);
     set(caller, inode, first, second);
     inode.changedMs = Date.now();
+    disk.tree.touch(inode);
     notifyWatchers(caller, inode);
   };
 

@@ -169,6 +169,7 @@ export class WorkingCopy {
       const { inode } = this.#placeOf(process, suffix);
       if (inode !== undefined) disk.tree.sync(inode);
     }
+    disk.tree.commit();
     return 'fsync';
   }
 
