@@ -8,6 +8,7 @@ import { tryOr } from '../fs/disk.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { simulatedBetterSqlite } from '../sqlite/better.ts';
 import { outside } from '../world.ts';
+import { createZeromq5Addon } from '../zeromq/addon-5.ts';
 import { createZeromqAddon } from '../zeromq/addon.ts';
 
 export interface Package {
@@ -44,6 +45,14 @@ export const REPLACED_ADDONS: readonly ReplacedAddon[] = [
     file: /[\\/]lib[\\/]native\.js$/,
     summary: 'A [model of libzmq](simulated-io.md#http-and-zeromq) runs on the simulated network.',
     create: createZeromqAddon,
+  },
+  {
+    name: 'zeromq',
+    majorVersions: [5],
+    file: /[\\/]binding\.js$/,
+    summary:
+      'The same model runs as for version 6, although the real addon may use an older libzmq.',
+    create: createZeromq5Addon,
   },
 ];
 

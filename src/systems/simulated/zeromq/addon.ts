@@ -12,6 +12,8 @@ import { busy, check, defineAccessors, readOption, writeOption, zeromqError } fr
 import { PEER_TYPES } from './pipe.ts';
 import { Routing } from './routing.ts';
 
+export const LIBZMQ_VERSION = '4.3.5';
+
 const TYPES = Object.keys(PEER_TYPES) as Routing['type'][];
 const REFUSED_TYPES = 'Stream Server Client Radio Dish Gather Scatter Datagram'.split(' ');
 
@@ -24,7 +26,7 @@ const APPLIES_AT_ONCE =
 const ADDRESS = [/string/, 'Address must be a string'] as const;
 const OPTIONS = [/object|undefined/, 'Options must be an object'] as const;
 
-const CONTEXT_OPTION = {
+export const CONTEXT_OPTION = {
   ioThreads: 1,
   maxSockets: 2,
   maxSocketsLimit: 3,
@@ -53,7 +55,7 @@ const toFrame = (part: unknown): Buffer =>
     : copyOf(bytesOf(part === null ? '' : String(part)));
 
 /** The state behind a socket object, which is sealed. */
-class SocketState {
+export class SocketState {
   phase: 'open' | 'blocked' | 'closed' = 'open';
   readonly routing: Routing;
   readonly endpoints: Endpoints;
@@ -108,6 +110,13 @@ class SocketState {
     // libzmq answers both questions at once, and looking for a message has effects.
     const isReadable = (call === 'receive' || routing.thread !== null) && routing.isReadable;
     return call === 'send' ? routing.isWritable : isReadable;
+  }
+
+  /** Returns the name of the option. */
+  setOption(id: number, value: number | Buffer): string {
+    const name = writeOption(this.routing.settings, id, value);
+    if (name.endsWith('subscribe')) this.routing.subscribe(value as Buffer, name === 'subscribe');
+    return name;
   }
 
   /** Makes the call when the socket is ready, or when it times out or closes. It then usually fails. */
@@ -242,9 +251,8 @@ class BaseSocket {
       this.prototype,
       (socket, id) => readOption(open(socket).routing.settings, id),
       (socket, id, value) => {
-        const { routing, endpoints } = open(socket);
-        const name = writeOption(routing.settings, id, value);
-        if (name.endsWith('subscribe')) routing.subscribe(value as Buffer, name === 'subscribe');
+        const state = open(socket);
+        const [{ routing, endpoints }, name] = [state, state.setOption(id, value)];
         if (!endpoints.isEmpty && !APPLIES_AT_ONCE.test(name))
           routing.process.print(
             2,
@@ -255,7 +263,7 @@ class BaseSocket {
   }
 }
 
-class BaseContext {
+export class BaseContext {
   constructor(...args: unknown[]) {
     check(args, OPTIONS);
     const { ioThreads, maxSockets, maxSocketsLimit, maxMessageSize, ipv6, blocky } = CONTEXT_OPTION;
@@ -381,7 +389,7 @@ export function createZeromqAddon(process: SimulatedProcess): object {
     }
   }
   return {
-    version: '4.3.5',
+    version: LIBZMQ_VERSION,
     // With `curve`, the package defines the options for encryption, which are then refused by name.
     capability: {
       ipc: true,
