@@ -37,7 +37,7 @@ it.each([
   ['a burst past the high-water mark may lose the excess', 'wait/50/10', [20, 50]],
   ['a kill after a send may lose the messages', 'kill/10/10', [0, 10]],
   ['an exit after a send loses nothing', 'exit/10/10', [10]],
-  ['a close without linger may lose what exceeds one batch', 'close/10/1000', [8, 10]],
+  ['a close without linger may lose the messages after the first batch', 'close/10/1000', [8, 10]],
   ['an open socket does not keep an idle process running', 'idle/10/10', [11]],
 ])('%s', async (_, path, counts) => expect(await countsAfter(path)).toEqual(new Set(counts)));
 

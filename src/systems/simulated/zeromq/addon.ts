@@ -107,7 +107,7 @@ export class SocketState {
     if (this.phase === 'closed') return false;
     const { routing } = this;
     routing.runCommands();
-    // libzmq answers both questions at once, and looking for a message has effects.
+    // A check for room also checks for a message, which can prefetch one or release an ended pipe.
     const isReadable = (call === 'receive' || routing.thread !== null) && routing.isReadable;
     return call === 'send' ? routing.isWritable : isReadable;
   }
