@@ -12,6 +12,8 @@ import { busy, check, defineAccessors, readOption, writeOption, zeromqError } fr
 import { PEER_TYPES } from './pipe.ts';
 import { Routing } from './routing.ts';
 
+export const LIBZMQ_VERSION = '4.3.5';
+
 const TYPES = Object.keys(PEER_TYPES) as Routing['type'][];
 const REFUSED_TYPES = 'Stream Server Client Radio Dish Gather Scatter Datagram'.split(' ');
 
@@ -24,7 +26,7 @@ const APPLIES_AT_ONCE =
 const ADDRESS = [/string/, 'Address must be a string'] as const;
 const OPTIONS = [/object|undefined/, 'Options must be an object'] as const;
 
-const CONTEXT_OPTION = {
+export const CONTEXT_OPTION = {
   ioThreads: 1,
   maxSockets: 2,
   maxSocketsLimit: 3,
@@ -53,7 +55,7 @@ const toFrame = (part: unknown): Buffer =>
     : copyOf(bytesOf(part === null ? '' : String(part)));
 
 /** The state behind a socket object, which is sealed. */
-class SocketState {
+export class SocketState {
   phase: 'open' | 'blocked' | 'closed' = 'open';
   readonly routing: Routing;
   readonly endpoints: Endpoints;
@@ -83,6 +85,7 @@ class SocketState {
       linger,
       ipv6: shared.options[CONTEXT_OPTION.ipv6],
     });
+    if (this.routing.thread !== null) process.resources.add(this);
     this.routing.onChange = () => {
       for (const call of ['receive', 'send'] as const)
         if (this.#pending[call]?.isDeferred === false && this.can(call))
@@ -90,14 +93,37 @@ class SocketState {
     };
   }
 
+  /** A socket keeps its process running only while the program waits for it. */
+  get hasRef(): boolean {
+    const { send, receive } = this.#pending;
+    return Boolean(send ?? receive) || this.phase === 'blocked' || this.routing.isObserved;
+  }
+
+  abandon(): void {
+    this.routing.process.resources.delete(this);
+  }
+
   can(call: 'send' | 'receive'): boolean {
-    return this.phase !== 'closed' && this.routing[call === 'send' ? 'isWritable' : 'isReadable'];
+    if (this.phase === 'closed') return false;
+    const { routing } = this;
+    routing.runCommands();
+    // A check for room also checks for a message, which can prefetch one or release an ended pipe.
+    const isReadable = (call === 'receive' || routing.thread !== null) && routing.isReadable;
+    return call === 'send' ? routing.isWritable : isReadable;
+  }
+
+  /** Returns the name of the option. */
+  setOption(id: number, value: number | Buffer): string {
+    const name = writeOption(this.routing.settings, id, value);
+    if (name.endsWith('subscribe')) this.routing.subscribe(value as Buffer, name === 'subscribe');
+    return name;
   }
 
   /** Makes the call when the socket is ready, or when it times out or closes. It then usually fails. */
   perform(call: 'send' | 'receive', action: () => unknown): Promise<unknown> {
     if (this.#pending[call]) throw busy('Socket', call);
-    const [timeoutMs, isReady] = [this.routing.settings[`${call}Timeout`], this.can(call)];
+    const timeoutMs = this.routing.settings[`${call}Timeout`];
+    const isReady = timeoutMs !== 0 && this.can(call);
     return new Promise((resolve, reject) => {
       const attempt = (): void => {
         try {
@@ -144,6 +170,7 @@ class SocketState {
     this.phase = 'closed';
     stateOf(contexts, this.context).sockets--;
     this.endpoints.close();
+    this.abandon();
     this.routing.report('end', '');
     this.routing.report = () => undefined;
   }
@@ -224,9 +251,8 @@ class BaseSocket {
       this.prototype,
       (socket, id) => readOption(open(socket).routing.settings, id),
       (socket, id, value) => {
-        const { routing, endpoints } = open(socket);
-        const name = writeOption(routing.settings, id, value);
-        if (name.endsWith('subscribe')) routing.subscribe(value as Buffer, name === 'subscribe');
+        const state = open(socket);
+        const [{ routing, endpoints }, name] = [state, state.setOption(id, value)];
         if (!endpoints.isEmpty && !APPLIES_AT_ONCE.test(name))
           routing.process.print(
             2,
@@ -237,7 +263,7 @@ class BaseSocket {
   }
 }
 
-class BaseContext {
+export class BaseContext {
   constructor(...args: unknown[]) {
     check(args, OPTIONS);
     const { ioThreads, maxSockets, maxSocketsLimit, maxMessageSize, ipv6, blocky } = CONTEXT_OPTION;
@@ -363,7 +389,7 @@ export function createZeromqAddon(process: SimulatedProcess): object {
     }
   }
   return {
-    version: '4.3.5',
+    version: LIBZMQ_VERSION,
     // With `curve`, the package defines the options for encryption, which are then refused by name.
     capability: {
       ipc: true,
