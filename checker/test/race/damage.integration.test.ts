@@ -128,6 +128,23 @@ describe('an accepted finding does not hide', () => {
     expect(await findingsOf(op)).toEqual(['result: Error: corrupt']);
   });
 
+  it('the same damage from another method', async () => {
+    const beside = (rival: (db: Counter) => Promise<unknown>) => ({
+      object(slow: Slow) {
+        const db = slow(new Counter());
+        return { op: () => racyIncrement(db), rival: () => rival(db), read: () => db.get() };
+      },
+      calls: { op: [], rival: [] },
+      async invariant({ read }: { read(): Promise<number> }, { length }: unknown[]) {
+        expect(await read()).toBe(length);
+      },
+    });
+    const atomic = beside((db) => db.increment());
+    await accept(racyIncrement, atomic);
+    expect(await findingsOf(racyIncrement, { ...atomic, seed: 2 })).toEqual([]);
+    expect(await findingsOf(racyIncrement, beside(racyIncrement))).toHaveLength(1);
+  });
+
   it('another assertion with the same message', async () => {
     const checking = (isFirst: boolean) => ({
       async invariant({ read }: { read(): Promise<number> }, { length }: unknown[]) {

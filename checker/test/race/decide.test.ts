@@ -1,4 +1,6 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { loadAccepted } from '../../src/race/outcome/accepted.ts';
 import type { Facts, Policy } from '../../src/race/outcome/decide.ts';
 import { decide } from '../../src/race/outcome/decide.ts';
 import type { Harm, Signature } from '../../src/race/outcome/signature.ts';
@@ -79,6 +81,27 @@ describe('the outcome of a race', () => {
     [finding('data', 'a', 'fault'), false],
   ])('lets %j accept the damage x in a race of a and b: %s', (entry, verdict) => {
     expect(accepts(entry, finding('data', 'ab'), 'x')).toBe(verdict);
+  });
+
+  it.each([
+    ['the same calls', 'ab', 'b', true],
+    ['another rival of the interrupted method', 'ac', 'a', true],
+    ['a new method that the known one interrupts', 'ac', 'c', false],
+    ['the former rival with itself', 'bb', 'b', false],
+  ])('with accepted data damage, judges a race of %s', (_, methods, exposed, verdict) => {
+    const entry = { ...finding('data', 'ab'), interrupted: ['a'] };
+    expect(accepts(entry, { ...finding('data', methods), exposed: [exposed] }, 'x')).toBe(verdict);
+  });
+
+  it('names the races of other methods that an entry of version 0.6 accepts', () => {
+    const accepted = loadAccepted(join(import.meta.dirname, 'fixtures/0.6.0.accepted.json'));
+    const other = finding('data', 'bb', 'overlap', ['stats.n']);
+    const own = { ...other, methods: ['op', 'op'] };
+    expect(accepted.map((entry) => accepts(entry, other, 'stats.n'))).toEqual([true]);
+    expect(outcomeOf({ recognized: [own, other], accepted })).toMatchObject({
+      verdict: 'passed',
+      unrelated: [other],
+    });
   });
 
   it('calls an entry obsolete if only a milder finding remains', () => {

@@ -5,7 +5,7 @@ import type { Acceptance, Damage } from '../oracle/damage.ts';
 import { looksRejected } from '../search/coverage.ts';
 import type { AcceptedEntry } from './accepted.ts';
 import type { Accepted, Calls, Signature } from './signature.ts';
-import { accepts, callsOf, keyOf } from './signature.ts';
+import { accepts, callsOf, interruptedMethods, keyOf } from './signature.ts';
 
 export class AcceptedDamage {
   readonly entries: Accepted[];
@@ -20,8 +20,9 @@ export class AcceptedDamage {
     this.#redact = redact;
   }
 
-  add({ harm, damage, methods, trigger }: Signature): void {
-    const entry = { harm, damage: damage.map(this.#redact), methods, trigger };
+  add({ harm, damage, methods, trigger, run }: Signature & { readonly run: Run }): void {
+    const interrupted = interruptedMethods(run);
+    const entry = { harm, damage: damage.map(this.#redact), methods, trigger, interrupted };
     this.entries.push(entry);
     this.recognized.set(keyOf(entry), entry);
   }
@@ -38,7 +39,7 @@ export class AcceptedDamage {
       subtract: ({ harm, damage }) => {
         for (const name of damage.filter((each) => has(harm, each))) {
           const signature = { ...callsOf(run), harm, damage: [this.#redact(name)] };
-          this.recognized.set(keyOf(signature), signature);
+          this.recognized.set(`${keyOf(signature)} ${signature.exposed?.join()}`, signature);
         }
         return [...new Set(damage)].filter((name) => !has(harm, name));
       },

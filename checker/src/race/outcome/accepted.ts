@@ -32,10 +32,12 @@ const hasNames = (list: unknown): boolean =>
   Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === 'string');
 
 function findProblem(entry: unknown): string | null {
-  const { harm, trigger, methods, damage } = Object(entry) as Accepted;
+  const { harm, trigger, methods, damage, interrupted } = Object(entry) as Accepted;
   if (!HARMS.includes(harm)) return `"harm" must be one of ${HARMS.join(', ')}`;
   if (!TRIGGERS.includes(trigger)) return `"trigger" must be one of ${TRIGGERS.join(', ')}`;
   if (damage !== undefined && !hasNames(damage)) return '"damage" must list at least one name';
+  if (interrupted !== undefined && !hasNames(interrupted))
+    return '"interrupted" must list at least one method';
   return hasNames(methods) ? null : '"methods" must list at least one method';
 }
 

@@ -1,7 +1,7 @@
 /** Decides the outcome of a test. No other code does, and this code only reads its arguments. */
 
 import type { Accepted, Signature } from './signature.ts';
-import { accepts, byHarm, explains, isSymptom, newDamage } from './signature.ts';
+import { accepts, byHarm, explains, isRelated, isSymptom, newDamage } from './signature.ts';
 import type { Unchecked } from './unchecked.ts';
 import { hasEffect } from './unchecked.ts';
 
@@ -37,6 +37,8 @@ export interface Outcome<F> {
   /** The accepted entries that occurred, and those that did not. */
   readonly accepted: readonly Accepted[];
   readonly obsolete: readonly Accepted[];
+  /** The failures that pass only because an entry of version 0.6 covers all methods. */
+  readonly unrelated: readonly Signature[];
 }
 
 export function decide<F extends Groupable>(
@@ -64,12 +66,18 @@ export function decide<F extends Groupable>(
         [entry, ...(entry.shown ?? [])].some(({ harm }) => harm === found.harm) &&
         found.damage.some((name) => accepts(entry, found, name)),
     );
+  const hasOwnEntry = (found: Signature): boolean =>
+    policy.accepted.some(
+      (entry) =>
+        isRelated(entry, found) && found.damage.some((name) => accepts(entry, found, name)),
+    );
   return {
     verdict: verdictOf(),
     groups,
     gaps,
     accepted: policy.accepted.filter(hasOccurred),
     obsolete: policy.accepted.filter((entry) => !hasOccurred(entry)),
+    unrelated: distinct(recognized.filter((found) => !hasOwnEntry(found))),
   };
 }
 

@@ -5,6 +5,7 @@ import { RETURNED_FALSE } from '../engine/invariant.ts';
 import type { PlannedCall } from '../engine/plan.ts';
 import { FINAL_CLIENT, FIXED_SETUP, isSetup } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
+import { SETUP_OWNER } from '../engine/world.ts';
 import type { Damage, Harm } from '../oracle/damage.ts';
 import { WRONG_VALUE } from '../oracle/damage.ts';
 
@@ -28,6 +29,8 @@ export interface Calls {
   readonly methods: readonly string[];
   /** The distinct methods of the run. Default: `methods`. */
   readonly called?: readonly string[];
+  /** The methods that other work may have interrupted. Default: `methods`. */
+  readonly exposed?: readonly string[];
 }
 
 export interface Signature extends Calls, Damage {}
@@ -36,6 +39,8 @@ export interface Accepted extends Calls {
   readonly harm: Harm;
   /** An entry of version 0.5 has none. */
   readonly damage?: readonly string[];
+  /** The methods that are known not to be atomic. Entries up to version 0.6 have none, and cover all methods. */
+  readonly interrupted?: readonly string[] | undefined;
   /** The damage that the replay of such an entry shows. Undefined if it has no replay. */
   readonly shown?: readonly Damage[];
 }
@@ -54,6 +59,24 @@ export function endOf({ trace, tracePositions }: Run, id: string, completeIndex:
 
 const methodOf = ({ call }: PlannedCall): string => call[0];
 
+/** Returns the calls that had a fault, or that have a step of other work between two of their steps. */
+function findInterruptedCalls(steps: Run['trace']): Set<string> {
+  const owners = steps.map(({ turn }) => turn.owner);
+  return new Set(
+    owners.filter(
+      (owner, at) =>
+        steps[at]?.mishap !== null || (owners.indexOf(owner) < at && owners[at - 1] !== owner),
+    ),
+  );
+}
+
+/** Returns the methods whose requests another client came between, or else all methods of the race. */
+export function interruptedMethods(run: Run): readonly string[] {
+  const ids = findInterruptedCalls(run.trace.filter(({ turn }) => turn.kind === 'question'));
+  const calls = run.plan.calls.filter((call) => ids.has(call.id) && !isSetup(call));
+  return [...new Set(calls.length > 0 ? calls.map(methodOf) : callsOf(run).methods)].sort();
+}
+
 export function callsOf(run: Run): Calls {
   const spans = pairEvents(run.history)
     .map(({ input: { plannedCall: call }, invokeIndex, completeIndex }) => ({
@@ -70,7 +93,18 @@ export function callsOf(run: Run): Calls {
       racing.some((b) => a !== b && a.start <= b.end && b.start <= a.end),
   );
   const called = [...new Set(spans.map(({ call }) => methodOf(call)))].sort();
+  const steps = run.trace.slice(run.setupSteps);
+  // A job does not show which call caused it, and real overlaps leave no order of steps.
+  const isUntraceable =
+    run.isConcurrent ||
+    steps.some(({ turn, ticks }) => ticks !== null || turn.owner === SETUP_OWNER);
+  const ids = findInterruptedCalls(steps);
+  const interrupted = spans.filter(({ call }) => ids.has(call.id));
   return {
+    exposed:
+      isUntraceable || interrupted.length === 0
+        ? called
+        : interrupted.map(({ call }) => methodOf(call)),
     trigger: faulty.length > 0 ? 'fault' : involved.length > 0 ? 'overlap' : 'sequence',
     methods: involved.length > 0 ? involved.map(({ call }) => methodOf(call)).sort() : called,
     called,
@@ -91,6 +125,16 @@ export function containsCalls(known: Calls, other: Calls): boolean {
 
 const isOfReply = (harm: Harm): boolean => harm === 'result' || harm === 'rejection';
 
+/** Returns whether the code that an entry blames may have caused a failure. */
+export function isRelated(entry: Accepted, found: Calls): boolean {
+  const { exposed = found.methods, called = found.methods } = found;
+  const suspects = entry.trigger === 'sequence' ? called : exposed;
+  return (
+    containsCalls(entry, found) ||
+    (entry.interrupted ?? entry.methods).some((method) => suspects.includes(method))
+  );
+}
+
 /** Returns whether an entry accepts one damage of a failure. */
 export function accepts(entry: Accepted, found: Omit<Signature, 'damage'>, name: string): boolean {
   const { harm } = found;
@@ -99,6 +143,7 @@ export function accepts(entry: Accepted, found: Omit<Signature, 'damage'>, name:
   if (entry.damage !== undefined) {
     if (entry.harm !== harm || !entry.damage.includes(name)) return false;
     if (isVague) return containsCalls(entry, found);
+    if (entry.interrupted !== undefined && !isRelated(entry, found)) return false;
     return [found.trigger, 'sequence'].includes(entry.trigger) || found.trigger === 'fault';
   }
   if (!containsCalls(entry, found)) return false;

@@ -42,12 +42,14 @@ const listUnchecked = (conclusion: Conclusion): RaceResult['unchecked'] =>
     return Object.defineProperty(entry, 'effect', { value: isGap ? 'gap' : effectOf(each) });
   });
 
-const describeObsolete = ({ obsolete, acceptedFile }: Conclusion): string[] =>
-  obsolete.length === 0
-    ? []
-    : [
-        `No longer found: ${obsolete.map(formatSignature).join('; ')}. If fixed, remove from ${acceptedFile}.`,
-      ];
+/** Says which entries of the file of accepted findings need an update. */
+const describeOutdated = ({ obsolete, unrelated, acceptedFile }: Conclusion): string[] =>
+  [
+    obsolete.length > 0 &&
+      `No longer found: ${obsolete.map(formatSignature).join('; ')}. If fixed, remove from ${acceptedFile}.`,
+    unrelated.length > 0 &&
+      `Accepted by an entry for other methods: ${abridge(unrelated.map(formatSignature))}. To narrow the entries, delete ${acceptedFile} and accept again.`,
+  ].filter((line) => line !== false);
 
 /** Says why the list of findings may be incomplete. */
 function describeOmissions(conclusion: Conclusion): string[] {
@@ -105,7 +107,7 @@ export function createRaceError(
     lines.push(
       "The error's `findings` property has the other reports. For a page with all of them, set `name` and `keep`.",
     );
-  lines.push(...describeOmissions(conclusion), ...describeObsolete(conclusion));
+  lines.push(...describeOmissions(conclusion), ...describeOutdated(conclusion));
   const hasRejection = reports.some(({ harm }) => harm === 'rejection');
   if (conclusion.acceptedFile !== null && !conclusion.findings.some(({ endsSearch }) => endsSearch))
     lines.push(
@@ -180,7 +182,7 @@ function formatPass(conclusion: Conclusion, runs: number): string {
   const lines = [
     `${titleOf(conclusion)}: ${opening} ${plural(runs, 'run')}, ${describeEvidence(evidence)}`,
     conclusion.redact(parts.filter(Boolean).join('; ')),
-    ...describeObsolete(conclusion),
+    ...describeOutdated(conclusion),
   ];
   return `${lines.filter(Boolean).join('\n  ')}\n`;
 }

@@ -130,7 +130,8 @@ describe.skipIf(missing('postgres'))('wrong data in PostgreSQL', () => {
       await rows('update stats set n = $1', n + 1);
     };
     expect(await damageOf(pay, options)).toEqual(['charges (extra rows)']);
-    const findings = [{ ...file.findings[0], damage: undefined, replay: pausedAt('update.stats') }];
+    const old = { damage: undefined, interrupted: undefined, replay: pausedAt('update.stats') };
+    const findings = [{ ...file.findings[0], ...old }];
     writeFileSync(accepted, JSON.stringify({ ...file, findings }));
     expect(await damageOf(pay, options)).toEqual(['charges (extra rows)']);
   });
