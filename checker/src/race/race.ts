@@ -74,10 +74,9 @@ async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<Ra
   const context = { test, name: id.name, seed, redact: services?.redact ?? String };
   const printer = createProgressPrinter(context, now);
   const onFinding = (findings: readonly Finding[]): void => {
-    printer.onFinding(findings);
-    if (baseline.savedFile === null) return;
-    const reports = groupByDamage(findings).map((group) => reportFinding(group, context));
-    save(reports, baseline, context);
+    const groups = baseline.savedFile === null ? [] : groupByDamage(findings);
+    const reports = groups.map((group) => reportFinding(group, context));
+    printer.onFinding(findings, save(reports, baseline, context));
   };
   try {
     const facts = await new Investigation(test, runner, baseline, { ...printer, onFinding })

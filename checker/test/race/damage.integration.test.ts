@@ -178,7 +178,9 @@ describe('a finding', () => {
       calls: { join: [], restock: [] },
     });
     expect([...saved].join()).toMatch(/^different rejection.*,wrong result/);
-    expect(write.mock.calls.join()).toMatch(/found: wrong result in restock.*\n.*replay: /);
+    expect(write.mock.calls.join()).toMatch(
+      /found: wrong result in restock.*\n {2}Saved in .*stopped.json/,
+    );
   });
 
   it("is saved under its test's file, and still read from the place of version 0.5", async () => {

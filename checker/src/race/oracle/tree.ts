@@ -46,7 +46,7 @@ export const isNumeric = ({ kind, value }: Tree): boolean =>
     : typeof value === 'bigint' || Number.isFinite(value));
 
 /** Returns the Unix time of a date or of its text, in milliseconds, and otherwise NaN. */
-export function dateOf({ value }: Tree): number {
+export function dateOf({ value }: Pick<Tree, 'value'>): number {
   if (types.isDate(value)) return value.getTime();
   return typeof value === 'string' && WHOLE_DATE.test(value) ? Date.parse(value) : NaN;
 }

@@ -9,8 +9,9 @@ import type { Finding } from '../outcome/finding.ts';
 import type { RaceFinding } from '../types.ts';
 import { buildDiagram, formatDiagram } from './diagram.ts';
 import { summarize } from './failure-summary.ts';
-import { formatHeadline, formatSummary } from './headline.ts';
+import { formatHeadline, formatSummary, listRaces } from './headline.ts';
 import { hintsFor } from './hints.ts';
+import { createAbbreviator } from './tokens.ts';
 
 export interface ReportContext {
   readonly test: AnyRaceOptions;
@@ -21,11 +22,19 @@ export interface ReportContext {
 }
 
 export interface FindingReport extends Required<RaceFinding> {
+  /** The message without its replay instructions. */
+  readonly account: string;
   /** The diagram without folded statements. */
   readonly scene: SequenceDiagram;
   /** Whether a later execution of the test should replay the finding. */
   readonly isRepeatable: boolean;
 }
+
+/** A longer replay string is printed only in a final report that no file holds. */
+const REPLAY_LENGTH_MAX = 160;
+
+export const isShortReplay = (replay: string | null): boolean =>
+  (replay ?? '').length <= REPLAY_LENGTH_MAX;
 
 /** Formats text as a single-quoted string literal that can be pasted into a test. */
 const toStringLiteral = (text: string): string =>
@@ -45,46 +54,60 @@ function describeReplay(finding: Finding, context: ReportContext): string {
     : `To reproduce, add  replay: ${toStringLiteral(replay)}  to this test`;
 }
 
-/** Returns two lines: the summary, and how to reproduce the finding. */
-export const formatBriefly = (finding: Finding, context: ReportContext): string =>
-  `${formatSummary([finding], context.redact)}\n  ${describeReplay(finding, context)}`;
+/** Returns the summary, and a second line with the replay string unless that is too long. */
+export function formatBriefly(
+  finding: Finding,
+  context: ReportContext,
+  withLongReplay = false,
+): string {
+  const summary = formatSummary([finding], context.redact);
+  return withLongReplay || isShortReplay(replayOf(finding, context))
+    ? `${summary}\n  ${describeReplay(finding, context)}`
+    : summary;
+}
+
+const mapTexts = (
+  { clients, rows }: SequenceDiagram,
+  map: (text: string) => string,
+): SequenceDiagram => ({
+  clients,
+  rows: rows.map((row) => ({ ...row, text: map(row.text) })),
+});
 
 export function reportFinding(group: Group<Finding>, context: ReportContext): FindingReport {
   const [[finding, ...variants], { test, seed, redact }] = [group, context];
   const { run, harm, methods, runNumber } = finding;
   const headline = formatHeadline(finding);
   const parts = test.services && summarize(run, headline);
-  const clean = ({ clients, rows }: SequenceDiagram): SequenceDiagram => ({
-    clients,
-    rows: rows.map((row) => ({ ...row, text: redact(row.text) })),
-  });
-  const scene = clean(parts?.full ?? buildDiagram(run));
+  const abbreviate = parts && test.replay === undefined ? createAbbreviator() : String;
+  const shown = (text: string): string => abbreviate(redact(text));
+  const scene = mapTexts(parts?.full ?? buildDiagram(run), redact);
   const isFolded = parts !== undefined && parts.short !== parts.full && test.replay === undefined;
   const origin = [
     runNumber !== null && `Found in run ${runNumber} of seed ${seed}.`,
     isFolded && 'A replay shows the folded requests.',
   ];
   const notes = [
-    ...variants.map((each) => `Also: ${formatSummary([each], redact)}`),
+    variants.length > 0 && `Also found in ${listRaces(variants)}.`,
     ...hintsFor(finding, headline, test),
     origin.filter(Boolean).join(' '),
   ];
   const replay = replayOf(finding, context);
   const paragraphs = [
-    redact(headline),
-    redact(parts?.cause ?? ''),
-    formatDiagram(isFolded ? clean(parts.short) : scene),
+    shown(headline),
+    shown(parts?.cause ?? ''),
+    formatDiagram(mapTexts(isFolded ? parts.short : scene, shown)),
     notes.filter(Boolean).join('\n'),
-    describeReplay(finding, context),
   ];
-  const message = paragraphs.filter(Boolean).join('\n\n');
+  const account = paragraphs.filter(Boolean).join('\n\n');
   const isRepeatable = !finding.endsSearch || finding.caveats.includes('unrecoverable');
   return {
     harm,
     damage: finding.damage.map(redact),
     methods,
     summary: formatSummary(group, redact),
-    message,
+    message: `${account}\n\n${describeReplay(finding, context)}`,
+    account,
     replay,
     scene,
     isRepeatable,

@@ -8,11 +8,13 @@ import type { Invocation } from '../engine/run.ts';
 import type { Difference } from '../oracle/difference.ts';
 import type { Diagnosis } from '../oracle/diagnosis.ts';
 import { nameRejection } from '../oracle/damage.ts';
+import { groupOf } from '../oracle/stored-data.ts';
 import type { Group } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
 import type { Accepted, Harm } from '../outcome/signature.ts';
 import { describeThrown, isThrown } from './diagram.ts';
 import { describeDifference, describeValue, isOpaque } from './difference.ts';
+import { createAbbreviator } from './tokens.ts';
 
 const HARMS: Record<Harm, string> = {
   invariant: 'broken invariant',
@@ -47,8 +49,27 @@ const describeCall = (invocation: Invocation): string =>
 const describeOutput = (output: unknown): string =>
   isThrown(output) ? `throws ${describeThrown(output)}` : `returns ${describeValue(output)}`;
 
+/** Adds up the extra keys with generated names, and the missing ones, as in "two rows in `session:*`". */
+function mergeKeys(differences: readonly Difference[]): Difference[] {
+  const kindOf = ({ source, actual, expected }: Difference): string =>
+    `${groupOf(source)} ${Number(actual) > Number(expected)}`;
+  const keys = differences.filter(({ kind, isTable }) => kind === 'rows' && !isTable);
+  return differences.map((each) => {
+    const alike = keys.includes(each) ? keys.filter((key) => kindOf(key) === kindOf(each)) : [];
+    if (alike.length < 2) return each;
+    const total = (side: 'actual' | 'expected'): number =>
+      alike.reduce((sum, key) => sum + Number(key[side]), 0);
+    return {
+      ...each,
+      source: groupOf(each.source),
+      actual: total('actual'),
+      expected: total('expected'),
+    };
+  });
+}
+
 const describeData = (differences: readonly Difference[], count: number): string =>
-  [...new Set(differences.map(describeDifference))].slice(0, count).join('; ');
+  [...new Set(mergeKeys(differences).map(describeDifference))].slice(0, count).join('; ');
 
 export function formatHeadline(finding: Finding): string {
   const prefix = finding.caveats.includes('not-reproducible') ? 'non-reproducible failure: ' : '';
@@ -156,12 +177,20 @@ function describeSymptom({ harm, damage, run, fault, diagnosis, differences }: F
 export const formatSignature = ({ harm, methods, trigger }: Accepted): string =>
   `${HARMS[harm]} in ${methods.join(trigger === 'sequence' ? ', ' : ' + ')}${trigger === 'fault' ? ' after a fault' : ''}`;
 
+export const listRaces = (findings: readonly Finding[]): string =>
+  abridge([...new Set(findings.map(({ methods }) => methods.join(' + ')))]);
+
 export function formatSummary(
   [finding, ...variants]: Group<Finding>,
   redact: (text: string) => string,
 ): string {
-  const symptom = shorten(toOneLine(redact(describeSymptom(finding))), SYMPTOM_LENGTH_MAX);
-  const others = abridge(variants.map(({ methods }) => methods.join(' + ')));
-  const further = finding.harm === 'data' ? redact(finding.damage.slice(1).join(', ')) : '';
+  const abbreviate = createAbbreviator();
+  const symptom = shorten(
+    toOneLine(abbreviate(redact(describeSymptom(finding)))),
+    SYMPTOM_LENGTH_MAX,
+  );
+  const others = listRaces(variants);
+  const names = finding.harm === 'data' ? finding.damage.slice(1) : [];
+  const further = redact(abridge(names.map((name) => name.replace(/ \(\w+ rows\)$/, ''))));
   return `${formatSignature(finding)}: ${symptom}${further && `; also damages ${further}`}${others && ` (also in ${others})`}`;
 }

@@ -5,8 +5,10 @@ import type { Run } from '../engine/run.ts';
 import { BACKGROUND_MS } from '../services/shared-clock.ts';
 import { SETUP_OWNER, instanceOf } from '../engine/world.ts';
 import type { AnyRaceOptions } from '../options.ts';
+import { dateOf } from '../oracle/tree.ts';
 import type { Caveat, Finding } from '../outcome/finding.ts';
 import { fromLimit } from '../outcome/unchecked.ts';
+import { statementsOf } from './statements.ts';
 import { describeReason } from './unchecked.ts';
 
 const NOT_REPRODUCIBLE_HINT =
@@ -27,11 +29,10 @@ const UNRECOVERABLE_HINT =
 const RESET_HINT =
   'This failure needs no concurrency. Check that `reset` restores all state, including caches in memory. If it does, the bug is sequential.';
 
-export function hintsFor(
-  { run, fault, caveats, trigger }: Finding,
-  headline: string,
-  test: AnyRaceOptions,
-): string[] {
+const SORT_COLUMN = /\border by (?:\S+\.)?["`]?(\w+)/i;
+
+export function hintsFor(finding: Finding, headline: string, test: AnyRaceOptions): string[] {
+  const { run, fault, caveats, trigger } = finding;
   const hints: Record<Caveat, string> = {
     'timed-out': TIMEOUT_HINT,
     unrecoverable: UNRECOVERABLE_HINT,
@@ -52,9 +53,28 @@ export function hintsFor(
     run.isReal || test.reset !== undefined || (test.reference ?? test.model) === undefined;
   return [
     ...(trigger === 'sequence' && !hasBackground && mayKeepState ? [RESET_HINT] : []),
-    ...(test.services === undefined ? [] : serviceHints(headline, run, fault)),
+    ...(test.services === undefined
+      ? []
+      : [...timeOrderHints(finding), ...serviceHints(headline, run, fault)]),
     ...caveats.map((caveat) => hints[caveat]),
     ...(limits.length > 0 ? [`Limits reached: ${limits.join('; ')}.`] : []),
+  ];
+}
+
+/** Recognizes a list that is only in another order, and whose query sorts by a time that the calls store. */
+function timeOrderHints({ run, diagnosis, differences }: Finding): string[] {
+  const kinds = diagnosis?.differences.map(({ kind }) => kind) ?? [];
+  if (differences.length > 0 || kinds.length === 0 || kinds.some((kind) => kind !== 'order'))
+    return [];
+  const rows = run.changes?.flatMap(({ added }) => added) ?? [];
+  const column = statementsOf(run)
+    .filter(({ turn }) => turn.owner === diagnosis?.call?.plannedCall.id)
+    .flatMap(({ text }) => SORT_COLUMN.exec(text)?.[1] ?? [])
+    .find((name) => rows.some((row) => !Number.isNaN(dateOf({ value: row[name] }))));
+  if (column === undefined) return [];
+  return [
+    `Only the order by \`${column}\` differs. A time such as now() is read before a transaction gets its locks, so it does not follow the order of the commits.`,
+    'Sort by a serial column, or store clock_timestamp() under the lock. If the order does not matter, sort the result in the test.',
   ];
 }
 

@@ -3,8 +3,11 @@
 import type { Clock } from '../engine/conditions.ts';
 import type { Finding } from '../outcome/finding.ts';
 import type { Listener } from '../outcome/investigation.ts';
+import { newDamage } from '../outcome/signature.ts';
 import type { ReportContext } from './finding.ts';
 import { formatBriefly } from './finding.ts';
+import { formatSummary } from './headline.ts';
+import type { Saved } from './verdict.ts';
 import { describePairs, titleOf } from './verdict.ts';
 
 /** The pause between two lines doubles up to `max`. */
@@ -12,14 +15,24 @@ const PAUSE_MS = { min: 5_000, max: 30_000 } as const;
 /** A search that has lasted this long names its unconfirmed failures, because test runners time out soon after. */
 const SUSPICION_MS = 2_000;
 
-export function createProgressPrinter(context: ReportContext, now: Clock): Listener {
+interface Printer extends Listener {
+  onFinding(findings: readonly Finding[], saved?: Saved | null): void;
+}
+
+export function createProgressPrinter(context: ReportContext, now: Clock): Printer {
   const print = (text: string): void => void process.stderr.write(`${titleOf(context)}: ${text}\n`);
   const startMs = now();
   let dueMs: number = PAUSE_MS.min;
   const suspicions: Finding[] = [];
   return {
-    onFinding(findings) {
-      for (const finding of findings.slice(-1)) print(`found: ${formatBriefly(finding, context)}`);
+    onFinding(findings, saved) {
+      const [finding] = findings.slice(-1);
+      // The final report lists the other races with the same damage.
+      if (finding === undefined || newDamage(findings.slice(0, -1), finding).length === 0) return;
+      const text = saved?.isWritten
+        ? `${formatSummary([finding], context.redact)}\n  Saved in ${saved.file}`
+        : formatBriefly(finding, context);
+      print(`found: ${text}`);
     },
     onSuspicion: (finding) => void suspicions.push(finding),
     onRun(search) {

@@ -10,7 +10,7 @@ import type { PlanProgress } from '../search/coverage.ts';
 import type { RaceResult } from '../types.ts';
 import { InconclusiveError, RaceError } from './errors.ts';
 import type { FindingReport, ReportContext } from './finding.ts';
-import { formatBriefly, reportFinding } from './finding.ts';
+import { formatBriefly, isShortReplay, reportFinding } from './finding.ts';
 import { abridge, formatSignature, formatSummary } from './headline.ts';
 import { describeReason, describeUnchecked } from './unchecked.ts';
 
@@ -30,9 +30,9 @@ export function describePairs({ finishedPairs, unfinishedPairs }: PlanProgress):
     : `${finishedPairs.length} of ${plural(count, 'pair')} finished`;
 }
 
-function describeFully(each: Unchecked, context: ReportContext): string {
+function describeFully(each: Unchecked, context: ReportContext, withLongReplay = true): string {
   const text = context.redact(describeUnchecked(each));
-  return each.finding ? `${text}\n  ${formatBriefly(each.finding, context)}` : text;
+  return each.finding ? `${text}\n  ${formatBriefly(each.finding, context, withLongReplay)}` : text;
 }
 
 const listUnchecked = (conclusion: Conclusion): RaceResult['unchecked'] =>
@@ -58,7 +58,7 @@ function describeOmissions(conclusion: Conclusion): string[] {
   const isExplained = findings.some(({ endsSearch }) => endsSearch);
   const lines = unchecked.flatMap((each) => {
     if (each.finding && hasEffect(each, 'warning'))
-      return `Warning: ${describeFully(each, conclusion)}`;
+      return `Warning: ${describeFully(each, conclusion, false)}`;
     if (each.finding)
       return `Not confirmed (${each.code}): ${formatSummary([each.finding], redact)}`;
     if (each.code === 'aborted' && !isExplained)
@@ -90,12 +90,15 @@ export function createRaceError(
   reports: readonly FindingReport[],
   saved: Saved | null,
 ): RaceError {
-  const [{ message = '', replay = null } = {}, second] = reports;
+  const [{ message = '', account = '', replay = null, isRepeatable = false } = {}, second] =
+    reports;
+  const refersToFile = saved?.isWritten === true && isRepeatable && !isShortReplay(replay);
+  const worst = refersToFile ? `${account}\n\nTo reproduce, run this test again` : message;
   const list = reports.map(({ summary }, index) => `${index + 1}. ${summary}`).join('\n');
   const lines = [
     second === undefined
-      ? message
-      : `${list}\n\nThe worst of these ${reports.length} findings:\n${message}`,
+      ? worst
+      : `${list}\n\nThe worst of these ${reports.length} findings:\n${worst}`,
   ];
   if (saved?.isWritten)
     lines[0] += `, or commit the saved failure: ${saved.file}\nview: npx porcupine-ts page ${saved.file}`;
@@ -116,7 +119,7 @@ export function createRaceError(
   return new RaceError(
     lines.join('\n'),
     replay,
-    reports.map(({ scene: _, isRepeatable: __, ...finding }) => finding),
+    reports.map(({ scene: _, isRepeatable: __, account: ___, ...finding }) => finding),
   );
 }
 
