@@ -69,6 +69,14 @@ function pathOf(directory: Inode, name: string): string {
   return parent === null || own === undefined ? `{dir}/${name}` : `${pathOf(parent, own)}/${name}`;
 }
 
+/** Recognizes the log by its name and its neighbors. RocksDB and Pebble also have an OPTIONS file. */
+function isLevelDbLog(path: string, paths: readonly string[]): boolean {
+  const [, directory] = /^(.*\/)\d{6,}\.log$/.exec(path) ?? [];
+  const has = (name: string): boolean =>
+    directory !== undefined && paths.some((other) => other.startsWith(directory + name));
+  return has('CURRENT') && has('LOCK') && !has('OPTIONS-');
+}
+
 export class InodeTree {
   readonly root: Inode;
   readonly #inodes = new Map<number, Inode>();
@@ -259,8 +267,8 @@ export class InodeTree {
     this.commit();
     this.#inodes.clear();
     this.#inodes.set(ROOT_ID, this.root);
-    const damagedPaths: string[] = [];
-    for (const [inode, path] of this.#files()) {
+    const [files, damagedPaths] = [this.#files(), [] as string[]];
+    for (const [inode, path] of files) {
       inode.id = ++this.#count;
       inode.lookups = 0;
       this.#inodes.set(inode.id, inode);
@@ -269,11 +277,15 @@ export class InodeTree {
       if (damaged.has(inode.content)) damagedPaths.push(path);
     }
     const names = [...new Set(undone.map(({ describe }) => describe()))];
+    const logs = damagedPaths.filter((path) => isLevelDbLog(path, [...files.values()]));
+    const others = damagedPaths.filter((path) => !logs.includes(path));
     return [
       names.length > 0 &&
         `it undoes ${listOf(names)}, because no fsync of the directory had followed`,
-      damagedPaths.length > 0 &&
-        `it loses writes to ${listOf(damagedPaths)}, because no fsync of the file had followed`,
+      others.length > 0 &&
+        `it loses writes to ${listOf(others)}, because no fsync of the file had followed`,
+      logs.length > 0 &&
+        `it loses writes to ${listOf(logs)}, because no LevelDB write with \`sync: true\` had followed`,
     ].filter((clause) => clause !== false);
   }
 }

@@ -42,7 +42,8 @@ const isRealDescriptor = ({ machine }: Caller, first: unknown): boolean =>
 const stackFor = ({ machine }: Caller, name: string): readonly string[] =>
   (READS.test(name) ? undefined : machine.calls?.stack()) ?? [];
 
-function later(
+/** Performs a call in a later event, after the time that a call of this name takes. */
+export function later(
   caller: Caller,
   name: string,
   action: () => unknown,
@@ -62,7 +63,7 @@ function later(
   });
 }
 
-const promiseOf = (start: (done: Done) => void): Promise<unknown> =>
+export const promiseOf = (start: (done: Done) => void): Promise<unknown> =>
   new Promise((resolve, reject) =>
     start((error, result) => (error === null ? resolve(result) : reject(error as Error))),
   );

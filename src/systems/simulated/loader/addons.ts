@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { refusingExports } from './builtins.ts';
 import { toRealPath } from '../fs/host-paths.ts';
 import type { Environment, SimulatedProcess } from '../process.ts';
-import { describeReplacements, packageOf, replacementOf } from './replaced-addons.ts';
+import { describeReplacements, isListed, packageOf, replacementOf } from './replaced-addons.ts';
 
 /** For each addon that failed to load, whether a program has crashed because of that. */
 const failedAddons = (): Map<string, boolean> => new Map();
@@ -16,15 +16,32 @@ const failureOf = (file: string): string =>
 export const isAddon = (file: string): boolean =>
   file.endsWith('.node') || replacementOf(toRealPath(file)) !== undefined;
 
-/** Loading fails, so that the package falls back to JavaScript. If it cannot, the addon's calls are refused. */
-export function loadAddon(owner: SimulatedProcess, file: string): object {
+/** Returns the name of the addon for a refusal, and a sentence about the replacements. */
+function describeAddon(file: string): { name: string; hint: string; isOtherVersion: boolean } {
   const { name: ownName, version = '' } = packageOf(file) ?? {};
-  const replacement = replacementOf(file);
-  if (replacement !== undefined) return replacement.create(owner, file, version);
   const packageName = (file.includes('node_modules') && ownName) || basename(file);
   const otherVersions = describeReplacements(packageName);
-  const name = `the native addon ${packageName}${otherVersions && ` ${version}`}`;
-  const hint = `. linlab replaces only the addons of ${otherVersions || describeReplacements()}`;
+  return {
+    name: `the native addon ${packageName}${otherVersions && ` ${version}`}`,
+    hint: `. linlab replaces only the addons of ${otherVersions || describeReplacements()}`,
+    isOtherVersion: otherVersions !== '' && !isListed(packageName, version),
+  };
+}
+
+/** An old version of a replaced package often fails to compile, and then lists only the paths that it has tried. */
+export function explainMissingAddon(file: string, error: unknown): unknown {
+  if (!String(Object(error).message).startsWith('Could not locate the bindings file')) return error;
+  const { name, hint, isOtherVersion } = describeAddon(file);
+  const remedy = 'Install such a version, for example with `overrides` in package.json';
+  return isOtherVersion ? new Error(`${name} is not compiled${hint}. ${remedy}`) : error;
+}
+
+/** Loading fails, so that the package falls back to JavaScript. If it cannot, the addon's calls are refused. */
+export function loadAddon(owner: SimulatedProcess, file: string): object {
+  const replacement = replacementOf(file);
+  if (replacement !== undefined)
+    return replacement.create(owner, file, packageOf(file)?.version ?? '');
+  const { name, hint } = describeAddon(file);
   const isEssential = owner.environment.learned.get(failedAddons);
   if (isEssential.get(file) === true) return refusingExports(() => name, hint);
   isEssential.set(file, false);

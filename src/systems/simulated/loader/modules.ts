@@ -5,7 +5,7 @@ import { delimiter } from 'node:path';
 import { dirname, extname, join, resolve } from 'node:path/posix';
 import process from 'node:process';
 import { allowLongComputation } from '../../object/watchdog.ts';
-import { isAddon, loadAddon } from './addons.ts';
+import { explainMissingAddon, isAddon, loadAddon } from './addons.ts';
 import { sharedBuiltin } from './builtins.ts';
 import type { CompiledModule } from './compile.ts';
 import { compileModule, resolveModule } from './compile.ts';
@@ -211,7 +211,7 @@ export class ModuleLoader {
       else (extensions[extname(file)] ?? extensions['.js'])?.(module, file);
     } catch (error) {
       Reflect.deleteProperty(cache, file);
-      throw error;
+      throw explainMissingAddon(toRealPath(file), error);
     }
     module.loaded = true;
     return module.exports;

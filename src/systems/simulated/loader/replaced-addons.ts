@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { joinWithAnd } from '../../../lab/faults/describe.ts';
 import { tryOr } from '../fs/disk.ts';
+import { createClassicLevelAddon, createLeveldownAddon } from '../leveldb/addon.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { simulatedBetterSqlite } from '../sqlite/better.ts';
 import { outside } from '../world.ts';
@@ -39,6 +40,20 @@ export const REPLACED_ADDONS: readonly ReplacedAddon[] = [
     create: simulatedBetterSqlite,
   },
   {
+    name: 'classic-level',
+    majorVersions: [1, 2, 3],
+    file: /\.node$/,
+    summary: '[LevelDB](../guides/leveldb.md) is simulated. `level` 8 to 10 use this package.',
+    create: createClassicLevelAddon,
+  },
+  {
+    name: 'leveldown',
+    majorVersions: [5, 6],
+    file: /\.node$/,
+    summary: '[LevelDB](../guides/leveldb.md) is simulated. `level` 5 to 7 use this package.',
+    create: createLeveldownAddon,
+  },
+  {
     name: 'zeromq',
     majorVersions: [6],
     file: /[\\/]lib[\\/]native\.js$/,
@@ -57,12 +72,17 @@ export function packageOf(file: string): Package | undefined {
   return name === undefined ? packageOf(directory) : { name, version };
 }
 
+const covers = (addon: ReplacedAddon, name: string, version: string): boolean =>
+  name === addon.name && addon.majorVersions.includes(parseInt(version, 10));
+
+export const isListed = (name: string, version: string): boolean =>
+  REPLACED_ADDONS.some((addon) => covers(addon, name, version));
+
 export const replacementOf = (file: string): ReplacedAddon | undefined =>
   REPLACED_ADDONS.find((addon) => {
     if (!addon.file.test(file)) return false;
-    const { name, version = '' } = packageOf(file) ?? {};
-    const isListed = name === addon.name && addon.majorVersions.includes(parseInt(version, 10));
-    return isListed || addon.wrapsRealAddon === true;
+    const { name = '', version = '' } = packageOf(file) ?? {};
+    return covers(addon, name, version) || addon.wrapsRealAddon === true;
   });
 
 /** Returns a phrase such as `leveldown 5 and 6`, for one package or for all. */

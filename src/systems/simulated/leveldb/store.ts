@@ -1,0 +1,239 @@
+// One open LevelDB database on the simulated disk. Its log is LevelDB's. One table of linlab's own
+// format stands for the manifest and all levels, and the file CURRENT names that table.
+
+import type { Inode } from '../../process/power/tree.ts';
+import { close, fileOf, open, readRest, syncAs, withFile, write } from '../fs/contents.ts';
+import { tryOr } from '../fs/disk.ts';
+import { ENTRY_CALLS } from '../fs/entries.ts';
+import type { SimulatedProcess } from '../process.ts';
+import { refuse } from '../process.ts';
+import { FILE_CONSTANTS } from '../runtime/linux.ts';
+import type { Snapshot } from './entries.ts';
+import { Entries } from './entries.ts';
+import type { Batch, Change } from './log.ts';
+import { decodeLog, encodeRecord } from './log.ts';
+
+const { O_RDWR, O_WRONLY, O_CREAT, O_TRUNC } = FILE_CONSTANTS;
+const CREATE = O_WRONLY | O_CREAT | O_TRUNC;
+const OWN_FILE = /^(?:\d+\.(?:log|ldb|sst|dbtmp)|MANIFEST-\d+|CURRENT|LOG|LOG\.old)$/;
+const WRITE_BUFFER_BYTES = { min: 64 << 10, default: 4 << 20 } as const;
+const syncData = syncAs('fdatasync');
+
+/** The texts of `strerror` that differ from libuv's by more than a capital letter. */
+const ERROR_TEXTS: Readonly<Record<string, string>> = {
+  EIO: 'Input/output error',
+  EISDIR: 'Is a directory',
+};
+
+/** A failure that LevelDB returns. The message starts with its kind, such as `IO error`. */
+export class Status extends Error {}
+
+/** Performs `action` in a later event of the process, which takes longer for a sync. */
+export type Step = <T>(call: 'call' | 'fsync', action: () => T) => Promise<T>;
+
+export interface OpenOptions {
+  readonly createIfMissing?: unknown;
+  readonly errorIfExists?: unknown;
+  readonly multithreading?: unknown;
+  readonly writeBufferSize?: unknown;
+}
+
+/** The holder of each LOCK file. A process that has ended holds none. */
+const locks = new WeakMap<Inode, SimulatedProcess>();
+
+const nameOf = (number: number, extension: string): string =>
+  `${String(number).padStart(6, '0')}.${extension}`;
+
+export class Store {
+  readonly entries = new Entries();
+  /** The entries in the table. */
+  flushed: Snapshot = [];
+  readonly #process: SimulatedProcess;
+  readonly #location: string;
+  #lock: { readonly descriptor: number; readonly inode: Inode } | null = null;
+  /** The number of the table. The log has the next number. */
+  #table = 0;
+  #log = -1;
+  #logBytesMax: number = WRITE_BUFFER_BYTES.default;
+  #nextSequence = 1;
+  /** After a failed sync or flush, LevelDB rejects every write until it is reopened. */
+  #failure: Status | null = null;
+  #lastWrite: Promise<unknown> = Promise.resolve();
+
+  constructor(process: SimulatedProcess, location: string) {
+    [this.#process, this.#location] = [process, location];
+  }
+
+  /** Converts the errors of system calls on a file into those of LevelDB. */
+  #onFile<T>(name: string, action: (path: string) => T): T {
+    const path = `${this.#location}/${name}`;
+    try {
+      return action(path);
+    } catch (error) {
+      const { code = '', errno, message } = error as NodeJS.ErrnoException;
+      if (errno === undefined) throw error;
+      const text = message.replace(/^\w+: (.)([^,]*).*/s, (_, first: string, rest: string) => {
+        return first.toUpperCase() + rest;
+      });
+      throw new Status(`IO error: ${path}: ${ERROR_TEXTS[code] ?? text}`);
+    }
+  }
+
+  #list(): string[] {
+    const list = (): unknown => ENTRY_CALLS.readdir(this.#process, this.#location, 'utf8', false);
+    return tryOr([], list) as string[];
+  }
+
+  #read(name: string): Buffer {
+    const process = this.#process;
+    return this.#onFile(name, (path) => withFile(process, path, 0, (fd) => readRest(process, fd)));
+  }
+
+  #create(name: string, bytes: Buffer): void {
+    this.#onFile(name, (path) =>
+      withFile(this.#process, path, CREATE, (descriptor) => {
+        write(this.#process, descriptor, bytes);
+        syncData(this.#process, descriptor);
+      }),
+    );
+  }
+
+  #removeFiles(keep: readonly string[]): void {
+    for (const name of this.#list())
+      if (OWN_FILE.test(name) && !keep.includes(name))
+        this.#onFile(name, (path) => ENTRY_CALLS.unlink(this.#process, path));
+  }
+
+  #acquireLock(isShared: boolean): void {
+    const process = this.#process;
+    const descriptor = this.#onFile('LOCK', (path) => open(process, path, O_RDWR | O_CREAT, 0o644));
+    const { inode } = fileOf(process, descriptor, '');
+    const holder = locks.get(inode);
+    if (holder === undefined || holder.isDead) {
+      locks.set(inode, process);
+      this.#lock = { descriptor, inode };
+      return;
+    }
+    close(process, descriptor);
+    const isOwn = holder.main === process.main;
+    if (isOwn && isShared) refuse('a LevelDB database that is shared with `multithreading`');
+    const reason = isOwn ? 'already held by process' : 'Resource temporarily unavailable';
+    throw new Status(`IO error: lock ${this.#location}/LOCK: ${reason}`);
+  }
+
+  #apply({ sequence, changes }: Batch): void {
+    this.entries.apply(changes);
+    this.#nextSequence = sequence + changes.length;
+  }
+
+  #recover(names: readonly string[]): void {
+    const table = this.#read('CURRENT').toString().trim();
+    if (table.startsWith('MANIFEST-')) refuse('a database that the real LevelDB has written');
+    const [contents] = names.includes(table) ? decodeLog(this.#read(table)) : [];
+    if (contents === undefined) {
+      const { calls } = this.#process.machine;
+      calls?.unobserved.add('wrong values from a damaged LevelDB table, which fails to open here');
+      throw new Status(`Corruption: ${this.#location}: a table is missing or damaged`);
+    }
+    this.#table = parseInt(table, 10);
+    const log = nameOf(this.#table + 1, 'log');
+    for (const batch of [contents, ...(names.includes(log) ? decodeLog(this.#read(log)) : [])])
+      this.#apply(batch);
+  }
+
+  /** Stores all entries durably in a new table, and starts an empty log. */
+  #flush(): void {
+    const [process, number] = [this.#process, this.#table + 2];
+    const [table, log] = [nameOf(number, 'ldb'), nameOf(number + 1, 'log')];
+    const changes = this.entries.snapshot();
+    const sequence = this.#nextSequence - changes.length;
+    this.#create(table, encodeRecord({ sequence, changes }, 0));
+    this.#create(nameOf(number, 'dbtmp'), Buffer.from(`${table}\n`));
+    const descriptor = this.#onFile(log, (path) => open(process, path, CREATE));
+    if (this.#log >= 0) close(process, this.#log);
+    [this.#table, this.#log, this.flushed] = [number, descriptor, changes];
+    this.#onFile(nameOf(number, 'dbtmp'), (path) =>
+      ENTRY_CALLS.rename(process, path, `${this.#location}/CURRENT`),
+    );
+    this.#onFile('', (path) => withFile(process, path, 0, (fd) => syncAs('fsync')(process, fd)));
+    this.#removeFiles(['CURRENT', table, log]);
+  }
+
+  /** As in LevelDB, a successful call makes the writes of the previous process durable. */
+  open({ createIfMissing, errorIfExists, multithreading, writeBufferSize }: OpenOptions): void {
+    if (typeof writeBufferSize === 'number')
+      this.#logBytesMax = Math.max(WRITE_BUFFER_BYTES.min, writeBufferSize);
+    tryOr(undefined, () => ENTRY_CALLS.mkdir(this.#process, this.#location, 0o755));
+    // A crash point in `mkdir` has thrown too.
+    if (this.#process.isDead) return;
+    this.#acquireLock(multithreading === true);
+    try {
+      const names = this.#list();
+      const invalid = (reason: string): Status =>
+        new Status(`Invalid argument: ${this.#location}: ${reason}`);
+      if (names.includes('CURRENT')) {
+        if (errorIfExists === true) throw invalid('exists (error_if_exists is true)');
+        this.#recover(names);
+      } else if (createIfMissing === false)
+        throw invalid('does not exist (create_if_missing is false)');
+      this.#flush();
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  close(): void {
+    if (this.#lock === null) return;
+    for (const descriptor of [this.#lock.descriptor, this.#log]) close(this.#process, descriptor);
+    locks.delete(this.#lock.inode);
+    [this.#lock, this.#log] = [null, -1];
+  }
+
+  destroy(): void {
+    if (this.#list().length === 0) return;
+    this.#acquireLock(false);
+    this.#removeFiles([]);
+    this.close();
+    this.#onFile('LOCK', (path) => ENTRY_CALLS.unlink(this.#process, path));
+    tryOr(undefined, () => ENTRY_CALLS.rmdir(this.#process, this.#location));
+  }
+
+  /** Runs the writers one at a time, in the order of their calls. */
+  #exclusively(action: () => Promise<void>): Promise<void> {
+    const result = this.#lastWrite.then(() =>
+      this.#failure === null ? action() : Promise.reject(this.#failure),
+    );
+    this.#lastWrite = result.catch(() => undefined);
+    return result;
+  }
+
+  async #syncOrFail(step: Step, action: () => void): Promise<void> {
+    try {
+      await step('fsync', action);
+    } catch (error) {
+      throw (this.#failure = error as Status);
+    }
+  }
+
+  compact(step: Step): Promise<void> {
+    return this.#exclusively(() => this.#syncOrFail(step, () => this.#flush()));
+  }
+
+  /** Readers see the changes together, and only after the sync if there is one. */
+  write(step: Step, changes: readonly Change[], isSynced: boolean): Promise<void> {
+    const process = this.#process;
+    const logBytes = (): number => fileOf(process, this.#log, '').position;
+    const onLog = (action: () => unknown) => (): void =>
+      void this.#onFile(nameOf(this.#table + 1, 'log'), action);
+    return this.#exclusively(async () => {
+      if (logBytes() > this.#logBytesMax) await this.#syncOrFail(step, () => this.#flush());
+      const batch = { sequence: this.#nextSequence, changes };
+      const append = onLog(() => write(process, this.#log, encodeRecord(batch, logBytes())));
+      const sync = onLog(() => syncData(process, this.#log));
+      await step('call', append);
+      if (isSynced) await this.#syncOrFail(step, sync);
+      this.#apply(batch);
+    });
+  }
+}
