@@ -93,6 +93,7 @@ export class World {
   /** Identifies the current call of `run`, so that the immediates of an earlier call do nothing. */
   #generation = 0;
   #skipsStep = false;
+  #onBatchEnd: () => void = () => undefined;
 
   constructor(seed: number, stepsMax: number) {
     this.#seed = seed;
@@ -196,6 +197,19 @@ export class World {
     push(this.#heap, { atMs: -Infinity, order: this.#order++, actor: this.lastActor, run: action });
   }
 
+  /** Between two batches, continues the actor's last event for a callback that native code has deferred. */
+  adopt(actor: Actor): void {
+    running = actor;
+    actor.enter();
+  }
+
+  /** Ends such a continuation. */
+  release(): void {
+    running?.leave();
+    running = null;
+    this.#onBatchEnd();
+  }
+
   /** After an uncaught exception, Node.js runs the remaining ticks only after the next immediate. */
   finishTicksFirst(): void {
     this.#skipsStep = true;
@@ -207,6 +221,7 @@ export class World {
    */
   run(isStopped: () => boolean, onBatchEnd: () => void): Promise<void> {
     const generation = ++this.#generation;
+    this.#onBatchEnd = onBatchEnd;
     return new Promise((resolve) => {
       let [left, continues] = [0, true];
       let size: number = BATCH_SIZE.min;

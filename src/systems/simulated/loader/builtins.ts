@@ -25,7 +25,7 @@ const WHOLE_MODULES = new Set(
 const PARTIAL_MODULES: Readonly<Record<string, readonly [works: RegExp, feature?: string]>> = {
   child_process: [/^ChildProcess$/, 'a child process'],
   cluster: [/^(?:Worker|setup\w+)$/, 'a child process'],
-  http2: [/Settings$|^Http2Server/, 'HTTP/2'],
+  http2: [/Settings$|^Http2Server|^(?:connect|createServer)$/],
   https: [/^Agent$/, 'HTTPS'],
   inspector: [/^url$/],
   os: [

@@ -2,6 +2,7 @@
 
 import asyncHooks from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
+import type { SimulatedProcess } from '../process.ts';
 import { CLIENT_MACHINE, currentProcess, refuse } from '../process.ts';
 
 /** The kinds of Node's asynchronous resources that never call back from the real event loop by themselves. */
@@ -18,7 +19,7 @@ const isRealWork = (type: string): boolean =>
   (type in asyncWrapProviders && !INERT_RESOURCE.test(type) && !CRYPTO_JOB.test(type));
 
 /** Enabling a hook makes Node.js track every promise, which is slow. This avoids that, unless it already does. */
-function enableWithoutPromises(hook: asyncHooks.AsyncHook): void {
+export function enableWithoutPromises(hook: asyncHooks.AsyncHook): void {
   const { createHook } = promiseHooks;
   if (Object.getOwnPropertySymbols(Promise.resolve()).length === 0)
     promiseHooks.createHook = () => () => undefined;
@@ -26,12 +27,21 @@ function enableWithoutPromises(hook: asyncHooks.AsyncHook): void {
   promiseHooks.createHook = createHook;
 }
 
+/** Returns true if it has taken control of a new resource, which the audit then accepts. */
+type Claim = (asyncId: number, type: string, resource: object) => boolean;
+
+const claims = new WeakMap<SimulatedProcess, Claim>();
+
+export const claimResources = (process: SimulatedProcess, claim: Claim): void =>
+  void claims.set(process, claim);
+
 /** Audits the nodes, and optionally the adapter. Returns a function that stops the audit. */
 export function auditRealWork(includesAdapter: boolean): () => void {
   const hook = asyncHooks.createHook({
-    init(_, type) {
+    init(asyncId, type, _, resource) {
       const current = currentProcess();
-      if (current === null || !isRealWork(type)) return;
+      if (current === null || claims.get(current)?.(asyncId, type, resource)) return;
+      if (!isRealWork(type)) return;
       if (!includesAdapter && current.machine.id === CLIENT_MACHINE) return;
       try {
         refuse(/Timeout|Immediate/.test(type) ? 'a real timer' : `real I/O (${type})`);

@@ -22,6 +22,7 @@ import net from 'node:net';
 import tty from 'node:tty';
 import { replaceTimestamps } from './timestamps.ts';
 import { confineContexts } from './vm-contexts.ts';
+import { replaceHttp2 } from '../http/http2.ts';
 import { replaceWebClients } from '../http/web-clients.ts';
 import { refuseFreezing } from './shared-objects.ts';
 
@@ -105,6 +106,7 @@ export function installReplacements(): void {
   replaceWindowsFiles();
   replaceFiles();
   replaceSockets();
+  replaceHttp2();
   replaceInternalTimers();
   replaceBackgroundWork();
   replaceSharedState();
