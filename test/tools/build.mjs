@@ -102,4 +102,6 @@ for (const [page, entry] of Object.entries(PAGE_ENTRIES)) {
   writeFile(join(dist, `${entry}.js`), await pageScript(page));
 }
 writeFile(join(root, PREBUILT_CLOCK_SCRIPT), readFileSync(clockScript(), 'utf8'));
-for (const [name, text] of publishedSchemas()) writeFile(join(dist, 'schemas', name), text);
+// Only editors and validators read the schemas, and indentation would be most of their size.
+for (const [name, text] of publishedSchemas())
+  writeFile(join(dist, 'schemas', name), JSON.stringify(JSON.parse(text)));
