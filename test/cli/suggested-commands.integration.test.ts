@@ -80,7 +80,7 @@ it.skipIf(missing('bash'))(
       /class="about">This description is from a run on kvpaxos:local-reads with a different result \(violation, stale-read\): /,
     );
     const { stdout } = await cli.run('replay', SCENARIO, ...SIM);
-    expect(stdout).toMatch(/^A leader that was replaced/);
+    expect(stdout).toMatch(/^ +A leader that was replaced/m);
   },
 );
 

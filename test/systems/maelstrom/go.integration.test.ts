@@ -68,7 +68,7 @@ describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', ()
   it('has its failure announced first, and then shrunk to one operation', async () => {
     const { code, stdout, stderr } = await test('-w broadcast --node-count 2 --cases 1 -- deaf');
     expect(stderr).toMatch(/case 0 failed: Value \d+ was acknowledged[^]*found lost-value/);
-    expect(stdout).toMatch(/^ +1 operation[;,]/m);
+    expect(stdout).toMatch(/^✗ violation: .* \(1 operation[;,]/m);
     expect(code).toBe(1);
   });
 
