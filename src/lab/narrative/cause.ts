@@ -98,7 +98,8 @@ export function evidenceOf(record: NarratedRun): Evidence[] {
   const ran = (label: string, places: readonly string[] = []): Evidence => ({
     label,
     text: places.map((place) => shortPlace(cause, place)).join(', '),
-    places,
+    // After several faults, such lines are mostly the recovery from them.
+    places: scenario.faults.length > 1 ? [] : places,
   });
   const steps = (list: readonly CauseStep[] = []): string =>
     list.map((step) => describeStep(cause, step)).join(', then ');
