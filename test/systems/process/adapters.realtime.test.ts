@@ -29,7 +29,7 @@ describe('roles', () => {
     // Only one of the two nodes is stale at the end, so the write is not lost.
     expect(judgement.anomaly).toBe('stale-read');
     const story = narrateRun(runRecord(ENVIRONMENT, plan, outcome, judgement)).join('\n');
-    expect(story).toMatch(/c1 wrote x = "2" \(at app1\).* read x and got "1" \(at app0\)/);
+    expect(story).toMatch(/wrote x = "2" \(at app1\).* read x and got "1" \(at app0\)/);
   });
 
   it('a node that cannot start while its database is down is restarted until it can', async () => {

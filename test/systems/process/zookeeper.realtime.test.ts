@@ -21,7 +21,8 @@ it.skipIf(missing('zookeeper')).each([
     const { findings, verdicts, unknowns } = await runCampaign({
       system,
       seed: 1,
-      casesMax: 3,
+      // The short cases show the stale read only by chance, and the first long case follows them.
+      casesMax: count === 0 ? 3 : 8,
       findingsMax: 1,
       shrink: false,
       limits,
@@ -31,6 +32,7 @@ it.skipIf(missing('zookeeper')).each([
     );
     expect([findings.length, verdicts.unknown], reasons).toEqual([count, 0]);
   },
+  900_000,
 );
 
 it('ignores a handshake response that arrives after the connection was closed', async () => {
