@@ -84,9 +84,7 @@ describe('the package', () => {
 
   it('contains the schemas and the page scripts', async () => {
     for (const [name, text] of publishedSchemas()) {
-      expect(JSON.parse(project.read(`${INSTALLED}/dist/schemas/${name}`))).toEqual(
-        JSON.parse(text),
-      );
+      expect(project.read(`${INSTALLED}/dist/schemas/${name}`)).toBe(text);
     }
     await project.run(`node -e "require('linlab/schemas/trace.schema.json')"`);
     for (const page of ['report', 'serve'] as const) {

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { parse } from 'acorn';
 import {
   bundle,
   manifestOf,
@@ -65,12 +66,27 @@ const moduleUrls = {
   },
 };
 
+/** Indentation is a large part of the bundles. Lines inside a template literal keep theirs. */
+function indentWithTabs(code) {
+  const literals = [];
+  const onToken = ({ type, start, end }) => {
+    if (/template/i.test(type.label) && code.slice(start, end).includes('\n'))
+      literals.push({ start, end });
+  };
+  parse(code, { ecmaVersion: 'latest', sourceType: 'module', onToken });
+  return code.replace(/^(?: {2})+/gm, (spaces, at) =>
+    literals.some(({ start, end }) => start <= at && at < end)
+      ? spaces
+      : '\t'.repeat(spaces.length / 2),
+  );
+}
+
 async function writeCode() {
   const packages = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
   const external = ['linlab', ...packages.filter((name) => !INLINED.includes(name))];
   const files = await bundle(root, ENTRIES, { external, plugins: [moduleUrls] });
   for (const { path, text } of withoutImpliedImports(files)) {
-    const code = text.replaceAll(
+    const code = indentWithTabs(text).replaceAll(
       new RegExp(`"${DIST_PLACEHOLDER}([^"]*)"`, 'g'),
       `new URL("${urlPath(dirname(path), dist)}$1", import.meta.url).href`,
     );
@@ -102,6 +118,4 @@ for (const [page, entry] of Object.entries(PAGE_ENTRIES)) {
   writeFile(join(dist, `${entry}.js`), await pageScript(page));
 }
 writeFile(join(root, PREBUILT_CLOCK_SCRIPT), readFileSync(clockScript(), 'utf8'));
-// Only editors and validators read the schemas, and indentation would be most of their size.
-for (const [name, text] of publishedSchemas())
-  writeFile(join(dist, 'schemas', name), JSON.stringify(JSON.parse(text)));
+for (const [name, text] of publishedSchemas()) writeFile(join(dist, 'schemas', name), text);
