@@ -143,6 +143,8 @@ export async function searchNearby(state: ShrinkState): Promise<void> {
   if (state.current.replicas < REPLICAS_MIN) return;
   let smallest = state.current;
   let attempts = 0;
+  // A long random walk would otherwise end at another bug with a related signature.
+  state.pinned = state.failedRuns.get(smallest)?.judgement.signature ?? null;
   while (countParts(smallest) > SMALL_ENOUGH_PARTS && !isBudgetExhausted(state)) {
     if (attempts++ >= Math.min(ATTEMPTS_MAX, ATTEMPTS_PER_PART * countParts(smallest))) break;
     await tryCandidate(state, variationOf(state.current, attempts, state.shrinking));
@@ -151,5 +153,5 @@ export async function searchNearby(state: ShrinkState): Promise<void> {
     smallest = state.current;
     attempts = 0;
   }
-  state.current = smallest;
+  [state.current, state.pinned] = [smallest, null];
 }

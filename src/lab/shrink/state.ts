@@ -55,6 +55,8 @@ export interface ShrinkState extends TargetFailure {
   decide: ReproductionTest;
   /** Returns whether a signature matches the target failure. */
   matchesTarget: (signature: string | null) => boolean;
+  /** If not null, the only one of the matching signatures that a candidate may have. */
+  pinned: string | null;
   isOutOfTime: () => boolean;
   execute: Execute;
   /** The operation definitions of a user-defined system, or null for kvpaxos. */
@@ -105,6 +107,7 @@ export function newShrinkState(
   return {
     decide: singleRunTest,
     matchesTarget: (signature) => signature === target.signature,
+    pinned: null,
     isOutOfTime: () => false,
     execute,
     operations,
@@ -130,6 +133,9 @@ export function newShrinkState(
 
 export const isBudgetExhausted = (state: ShrinkState): boolean =>
   state.runs >= state.runsMax || state.isOutOfTime();
+
+const accepts = ({ pinned, matchesTarget }: ShrinkState, signature: string | null): boolean =>
+  pinned === null ? matchesTarget(signature) : signature === pinned;
 
 export function tallyOf(state: ShrinkState, scenario: Scenario): RunTally {
   return state.tallies.get(JSON.stringify(scenario)) ?? { runs: 0, reproduced: 0 };
@@ -157,14 +163,18 @@ async function runForSignature(
       sessionMapping(scenario),
       state.statesMax,
     );
-    if (state.matchesTarget(judgement.signature)) {
+    if (accepts(state, judgement.signature)) {
       state.lastFailedRun = { outcome, judgement };
       state.failedRuns.set(scenario, state.lastFailedRun);
       if (isGuess) guesses.push(scenario);
       else if (weightOf(scenario) <= weightOf(state.smallest)) state.smallest = scenario;
       const conflict = reduceToConflict(scenario, outcome, judgement);
       if (conflict !== null) state.conflicts.push(conflict);
-    } else if (isGuess && judgement.signature !== null) {
+    } else if (
+      isGuess &&
+      judgement.signature !== null &&
+      !state.matchesTarget(judgement.signature)
+    ) {
       // Another failure is reported, so it needs the full wait.
       return await runForSignature(state, scenario, null);
     }
@@ -182,11 +192,15 @@ async function runForSignature(
 export async function runOnce(state: ShrinkState, scenario: Scenario): Promise<boolean> {
   state.runs++;
   const signature = await runForSignature(state, scenario);
-  const isMatch = state.matchesTarget(signature);
+  const isMatch = accepts(state, signature);
   const { runs, reproduced } = tallyOf(state, scenario);
   const tally = { runs: runs + 1, reproduced: reproduced + (isMatch ? 1 : 0) };
   state.tallies.set(JSON.stringify(scenario), tally);
-  if (signature !== null && !isMatch && !state.otherFailures.has(signature)) {
+  if (
+    signature !== null &&
+    !state.matchesTarget(signature) &&
+    !state.otherFailures.has(signature)
+  ) {
     state.otherFailures.set(signature, scenario);
   }
   return isMatch;
