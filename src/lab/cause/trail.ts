@@ -55,7 +55,12 @@ export function valuesOf({ outcome, judgement }: FailedRun): string[] {
   const argumentsOf = (some: typeof operations): string[] =>
     some.flatMap(({ input }) => stringsIn({ ...input, kind: null }));
   const [all, core] = [
-    argumentsOf(operations),
+    // The final checks write values of their own.
+    argumentsOf(
+      operations.filter(
+        ({ process }, index) => process < FIRST_PROBE_PROCESS || judgement.core.includes(index),
+      ),
+    ),
     argumentsOf(judgement.core.flatMap((index) => operations[index] ?? [])),
   ];
   const filters = [
