@@ -4,36 +4,63 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { runCampaign } from '../../../src/index.ts';
+import { parseScenario, runCampaign } from '../../../src/index.ts';
+import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
-it.skipIf(missing('zookeeper')).each([
-  ['', 1],
-  ['1', 0],
-])(
-  'with BARRIER=%s, partitioning the leader and a follower gives %i findings',
-  async (barrier, count) => {
-    vi.stubEnv('BARRIER', barrier).resetModules();
-    const { system } = await import('../../../examples/zookeeper.ts');
-    const limits = { faults: ['partition'] } as const;
-    const { findings, verdicts, unknowns } = await runCampaign({
-      system,
-      seed: 1,
-      // The short cases show the stale read only by chance, and the first long case follows them.
-      casesMax: count === 0 ? 3 : 8,
-      findingsMax: 1,
-      shrink: false,
-      limits,
-    });
-    const reasons = JSON.stringify(unknowns, (key, value) =>
-      key === 'scenario' ? undefined : value,
-    );
-    expect([findings.length, verdicts.unknown], reasons).toEqual([count, 0]);
-  },
-  900_000,
+async function loadExample(barrier: string) {
+  vi.stubEnv('BARRIER', barrier).resetModules();
+  return (await import('../../../examples/zookeeper.ts')).system;
+}
+
+/** A follower that is cut off keeps serving reads until `syncLimit` has passed. */
+const STALE_FOLLOWER = parseScenario(
+  `format: linlab/system-scenario@1
+replicas: 3
+clients:
+  - operations: [{ afterMs: 100, operation: { kind: put, key: x, value: '1.' } }]
+  - operations: [{ afterMs: 700, operation: { kind: get, key: x } }]
+faults:
+  - { kind: partition, shape: { kind: isolate, target: 1 }, connections: hold, atMs: 0, forMs: 1400 }
+`,
+  'stale-follower.yaml',
 );
+
+it.skipIf(missing('zookeeper')).each([
+  ['', 'violation', 5],
+  ['1', 'linearizable', 1],
+])(
+  'with BARRIER=%s, a read at an isolated follower gives the verdict %s',
+  async (barrier, verdict, times) => {
+    const system = await loadExample(barrier);
+    const replay = await replayScenario({
+      system,
+      scenario: STALE_FOLLOWER,
+      host: 'live',
+      times,
+      isExact: true,
+    });
+    expect(replay.verdict, replay.record.judgement.explanation).toBe(verdict);
+    if (verdict === 'violation') expect(replay.record.judgement.anomaly).toBe('stale-read');
+  },
+);
+
+it.skipIf(missing('zookeeper'))('with BARRIER=1, a campaign with partitions passes', async () => {
+  const { findings, verdicts, unknowns } = await runCampaign({
+    system: await loadExample('1'),
+    seed: 1,
+    casesMax: 3,
+    findingsMax: 1,
+    shrink: false,
+    limits: { faults: ['partition'] },
+  });
+  const reasons = JSON.stringify(unknowns, (key, value) =>
+    key === 'scenario' ? undefined : value,
+  );
+  expect([findings.length, verdicts.unknown], reasons).toEqual([0, 0]);
+});
 
 it('ignores a handshake response that arrives after the connection was closed', async () => {
   vi.doMock('linlab', async (original) => ({
