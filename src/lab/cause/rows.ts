@@ -154,7 +154,7 @@ export function limitRows(
     const [earlier, copies] = [countEarlier(key, kind), countEarlier(node, atMs, content)];
     if (needed.some((other) => other.atMs === atMs && other.node === node && other.peer === peer))
       return Infinity;
-    const isFile = peer === undefined && !filesMatter;
+    const isFile = kind === 'file' && !filesMatter;
     // A second message may be the bug, as in a duplicate.
     const allowed = isFile ? Number(carries && !isSent) : carries || count <= RARE_MAX ? 2 : 1;
     if (kind === 'connect' || earlier >= allowed) return 0;

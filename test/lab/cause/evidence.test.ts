@@ -113,6 +113,12 @@ it('a long story keeps a rare message rather than further saves of the followed 
   expect(steps.map(({ text }) => text)).toEqual(['write log 1. term 0', 'voted']);
 });
 
+it('a long story keeps the statements of an embedded database', () => {
+  const { peer: _, ...update } = message(1, 'update jobs set done = 1', { kind: 'local' });
+  const pings = Array.from({ length: 20 }, (_, nth) => message(2 + nth, `ping ${String(nth)}`));
+  expect(limitRows(toRows(trailOf(), [update, ...pings]))[0]?.text).toBe(update.text);
+});
+
 describe('the text of a step', () => {
   const textsOf = (...steps: RecordedStep[]): string[] =>
     toRows(trailOf(runOf(steps)), steps).map(({ step }) => step.text);
@@ -219,7 +225,13 @@ it('a fault has no window that only names the next file call', async () => {
     failing: run,
     run: execute as never,
   };
-  expect(await findWindow(search, { fault: 0, fromMs: 15, toMs: 16, replica: 0 }, run)).toBeNull();
+  expect(
+    await findWindow(
+      search,
+      { fault: 0, fromMs: 15, toMs: 16, replica: 0, point: { call: 'open' } },
+      run,
+    ),
+  ).toBeNull();
 });
 
 it('a diagram skips the ordinary operations before the followed value', () => {
