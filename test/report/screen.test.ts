@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { parseRun } from '../../src/builtin/formats.ts';
 import { screenOf } from '../../src/builtin/reports.ts';
+import { formatRun } from '../../src/schemas/run.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 
 const cli = createCliHarness();
@@ -142,6 +143,26 @@ it('the replay of a mutant fits the terminal', async () => {
     "
   `);
 });
+
+it(
+  'the report of a failing campaign ignores a passing run that an earlier part has left',
+  { tags: 'slow' },
+  async () => {
+    const flags = [
+      '--host=sim',
+      '--cases=24',
+      '--findings=1',
+      '--seed=1',
+      '--workers=1',
+      '--no-shrink',
+    ];
+    await cli.run('run', '--system', 'kvpaxos:minority-quorum', ...flags, '--out', 'fail');
+    cli.write('fail/passing.run.json', formatRun(VOTE));
+    await cli.run('report', 'fail', '--out', 'fail.html');
+    expect(cli.read('fail.html')).toContain('id="finding-1"');
+    expect(cli.read('fail.html').includes('One passing case')).toBe(false);
+  },
+);
 
 it('the report of a passing campaign shows a history, also when it is written again', async () => {
   await cli.run(

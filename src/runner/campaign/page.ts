@@ -81,10 +81,12 @@ export function buildReportData(io: Workspace, page: CampaignPage): CampaignRepo
 export async function renderCampaignPage(io: Workspace, page: CampaignPage): Promise<string> {
   const { campaign, findings } = buildReportData(io, page);
   const path = join(page.campaign.out, EXAMPLE_FILE);
-  const example = page.example && {
-    record: withPlugin(page.example),
+  // A resumed campaign may have failed after an earlier part saved its passing run.
+  const passed = page.campaign.verdicts.violation === 0 ? page.example : undefined;
+  const example = passed && {
+    record: withPlugin(passed),
     extra: {
-      command: replayCommandForRun(io, path, page.example, page.systemGiven, undefined),
+      command: replayCommandForRun(io, path, passed, page.systemGiven, undefined),
       version: VERSION,
     },
   };
