@@ -1,5 +1,5 @@
 // Defines which directories may import which. The rules also apply to type-only imports.
-const KVPAXOS = 'src/systems/kvpaxos';
+const KVPAXOS = 'src/kvpaxos';
 /** The store that users deploy. */
 const STORE = `${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|runtime)`;
 const PURE = `^(checker/src/(?!(cli|page/client|race|record|text|vitest|wire)/)|src/base/|${KVPAXOS}/(kv|protocol|storage|paxos|replica|client|server|testing/(sim|world|mutants))/)`;
@@ -77,44 +77,40 @@ const allow = {
   ],
   'checker/src': [],
   'src/base': [],
-  'src/systems/kvpaxos/kv': ['checker/src/index.ts', 'src/base'],
-  'src/systems/kvpaxos/protocol': [
+  'src/kvpaxos/kv': ['checker/src/index.ts', 'src/base'],
+  'src/kvpaxos/protocol': [
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
+    'src/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
   ],
-  'src/systems/kvpaxos/storage': ['src/base', 'src/systems/kvpaxos/protocol'],
+  'src/kvpaxos/storage': ['src/base', 'src/kvpaxos/protocol'],
   'src/lab/faults': ['src/base', 'src/lab/generate/(draft|pick)[.]ts', 'src/lab/scenario'],
-  'src/systems/kvpaxos/paxos': [
+  'src/kvpaxos/paxos': ['src/base', 'src/kvpaxos/protocol', 'src/kvpaxos/kv'],
+  'src/kvpaxos/replica': [
     'src/base',
-    'src/systems/kvpaxos/protocol',
-    'src/systems/kvpaxos/kv',
+    'src/kvpaxos/kv',
+    'src/kvpaxos/protocol',
+    'src/kvpaxos/paxos',
   ],
-  'src/systems/kvpaxos/replica': [
+  'src/kvpaxos/client': [
     'src/base',
-    'src/systems/kvpaxos/kv',
-    'src/systems/kvpaxos/protocol',
-    'src/systems/kvpaxos/paxos',
+    'src/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
+    'src/kvpaxos/protocol',
   ],
-  'src/systems/kvpaxos/client': [
+  'src/kvpaxos/server': [
     'src/base',
-    'src/systems/kvpaxos/kv/(commit|describe-commit|operation|stream-operations)',
-    'src/systems/kvpaxos/protocol',
+    'src/kvpaxos/kv',
+    'src/kvpaxos/protocol',
+    'src/kvpaxos/replica',
   ],
-  'src/systems/kvpaxos/server': [
-    'src/base',
-    'src/systems/kvpaxos/kv',
-    'src/systems/kvpaxos/protocol',
-    'src/systems/kvpaxos/replica',
-  ],
-  'src/systems/kvpaxos/runtime': ['src/base', 'src/platform/host.ts', STORE],
-  'src/systems/kvpaxos/testing': [
+  'src/kvpaxos/runtime': ['src/base', 'src/platform/host.ts', STORE],
+  'src/kvpaxos/testing': [
     CHECKER_API,
     'src/(base|platform|lab|doctor/probe|systems/shared)',
     STORE,
     `${KVPAXOS}/(schemas/(scenario|settings)|report/narrative/(cluster-descriptions|names))`,
   ],
-  'src/systems/kvpaxos/report': [CHECKER_API, 'src/(base|lab|report)', STORE, `${KVPAXOS}/testing`],
-  'src/systems/kvpaxos/schemas': [
+  'src/kvpaxos/report': [CHECKER_API, 'src/(base|lab|report)', STORE, `${KVPAXOS}/testing`],
+  'src/kvpaxos/schemas': [
     CHECKER_API,
     'src/(base|lab|schemas)',
     STORE,
@@ -156,7 +152,7 @@ const allow = {
   ],
   'src/report': [CHECKER_API, 'src/(base|platform|lab)'],
   'src/schemas': [CHECKER_API, 'src/(base|lab)'],
-  'src/builtin': [CHECKER_API, 'src/(platform|lab|report|schemas|systems)'],
+  'src/builtin': [CHECKER_API, 'src/(platform|lab|report|schemas|systems|kvpaxos)'],
   'src/runner': [
     'checker/src/(|page/|text/)index.ts',
     'src/(base|platform|lab|report|schemas|builtin|systems/(maelstrom|process))',

@@ -73,7 +73,7 @@ const SIMULATOR_FILES = sharableFilesIn(
 /** These integration tests share processes, and so load and optimize the sources only once. */
 const SHARED_FILES = [
   /^checker\/test\/(cli|formats|page|transactions)\//,
-  /^test\/(cli|lab\/campaign|report|schemas|systems\/(kvpaxos|maelstrom))\//,
+  /^test\/(cli|kvpaxos|lab\/campaign|report|schemas|systems\/maelstrom)\//,
   /^test\/(tools\/|released\/(commands|files|outputs|programs|routes|settings|store)\.)/,
 ].flatMap((directories) => sharableFilesIn(directories));
 
@@ -81,7 +81,7 @@ const SHARED_FILES = [
 const SERVICE_FILES = sharableFilesIn(/^checker\/test\/race\/services\//, '.realtime');
 
 /** These tests start replicas, servers and workers, whose programs each process bundles once. */
-const SERVER_FILES = sharableFilesIn(/^test\/(cli|released|systems)\//, '.realtime');
+const SERVER_FILES = sharableFilesIn(/^test\/(cli|kvpaxos|released|systems)\//, '.realtime');
 
 const NODE_SHARE = process.env['LINLAB_NODE_SHARE'];
 

@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import { checkRun } from '../src/lab/run/check-run.ts';
 import type { Scenario } from '../src/lab/scenario/scenario.ts';
 import { parseScenario } from '../src/builtin/formats.ts';
-import { simulate } from '../src/systems/kvpaxos/testing/sim/simulate.ts';
-import { findSystem } from '../src/systems/kvpaxos/testing/registry.ts';
+import { simulate } from '../src/kvpaxos/testing/sim/simulate.ts';
+import { findSystem } from '../src/kvpaxos/testing/registry.ts';
 
 export const SCENARIOS_DIRECTORY = new URL('../scenarios/', import.meta.url);
 

@@ -3,12 +3,12 @@
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { simulate } from '../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../src/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../src/lab/run/check-run.ts';
 import { sizeOf } from '../src/lab/shrink/parts.ts';
-import { PROTOCOL_VERSION } from '../src/systems/kvpaxos/protocol/version.ts';
-import { MUTANTS } from '../src/systems/kvpaxos/testing/mutants/mutants.ts';
-import { CORRECT_STORE, findSystem } from '../src/systems/kvpaxos/testing/registry.ts';
+import { PROTOCOL_VERSION } from '../src/kvpaxos/protocol/version.ts';
+import { MUTANTS } from '../src/kvpaxos/testing/mutants/mutants.ts';
+import { CORRECT_STORE, findSystem } from '../src/kvpaxos/testing/registry.ts';
 import { expectSameOverZeromq, SCENARIOS_DIRECTORY, scenariosIn } from './saved-scenarios.ts';
 
 const mutants = scenariosIn('mutants');

@@ -15,10 +15,10 @@ import { batchResultSchema, progressSchema } from '../schemas/progress.ts';
 import { systemRunSchema } from '../schemas/run.ts';
 import { layOutScenario } from '../schemas/scenario-layout.ts';
 import { systemScenarioSchema } from '../schemas/system-scenario.ts';
-import { runSchema } from '../systems/kvpaxos/schemas/run.ts';
-import { storeScenarioSchema } from '../systems/kvpaxos/schemas/scenario.ts';
+import { runSchema } from '../kvpaxos/schemas/run.ts';
+import { storeScenarioSchema } from '../kvpaxos/schemas/scenario.ts';
 
-export { parseHistory } from '../systems/kvpaxos/schemas/history.ts';
+export { parseHistory } from '../kvpaxos/schemas/history.ts';
 
 /** Accepts both scenario formats and fills in defaults for omitted fields. */
 export const scenarioSchema = z.discriminatedUnion('format', [

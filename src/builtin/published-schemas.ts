@@ -2,11 +2,11 @@
 // programs in other languages. The build writes them to dist/schemas.
 
 import * as z from 'zod';
-import { storeScenarioSchema } from '../systems/kvpaxos/schemas/scenario.ts';
+import { storeScenarioSchema } from '../kvpaxos/schemas/scenario.ts';
 import { compareSchema } from '../schemas/compare.ts';
 import { countsFileSchema } from '../schemas/counts.ts';
-import { historySchema } from '../systems/kvpaxos/schemas/history.ts';
-import { kvpaxosConfigSchema } from '../systems/kvpaxos/schemas/config.ts';
+import { historySchema } from '../kvpaxos/schemas/history.ts';
+import { kvpaxosConfigSchema } from '../kvpaxos/schemas/config.ts';
 import { isolationSchema } from '../schemas/isolation.ts';
 import { liveSchema, servingSchema, watchSchema } from '../schemas/live.ts';
 import {
@@ -18,10 +18,10 @@ import {
   shrinkSchema,
 } from '../schemas/output.ts';
 import { systemRunSchema } from '../schemas/run.ts';
-import { runSchema } from '../systems/kvpaxos/schemas/run.ts';
+import { runSchema } from '../kvpaxos/schemas/run.ts';
 import { statusSchema } from '../schemas/status.ts';
 import { systemScenarioSchema } from '../schemas/system-scenario.ts';
-import { traceEntrySchema } from '../systems/kvpaxos/schemas/trace.ts';
+import { traceEntrySchema } from '../kvpaxos/schemas/trace.ts';
 import { correctVariantsSchema, mutationBenchmarkSchema } from '../schemas/mutation-benchmark.ts';
 
 const SCHEMAS = {

@@ -11,13 +11,10 @@ import type { ScreenOptions } from '../report/outputs/screen.ts';
 import { formatScreen } from '../report/outputs/screen.ts';
 import type { ReportedRun, ReportPlugin } from '../report/plugin.ts';
 import type { CampaignSummary, FindingReport, RunReportOptions } from '../report/report.ts';
-import { STORE_REPORT_PLUGIN } from '../systems/kvpaxos/report/plugin.ts';
-import { replayForReport } from '../systems/kvpaxos/report/replay.ts';
+import { STORE_REPORT_PLUGIN } from '../kvpaxos/report/plugin.ts';
+import { replayForReport } from '../kvpaxos/report/replay.ts';
 
-export {
-  explainBrokenRule,
-  formatBrokenRule,
-} from '../systems/kvpaxos/report/explanation/broken-rule.ts';
+export { explainBrokenRule, formatBrokenRule } from '../kvpaxos/report/explanation/broken-rule.ts';
 
 const DEFAULT_PLUGIN: ReportPlugin = { faults: {}, ...TRANSACTION_WORDING };
 

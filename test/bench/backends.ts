@@ -15,7 +15,7 @@ import type { CampaignResult } from '../../src/lab/campaign/campaign.ts';
 import { runCampaign } from '../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import { LINEARIZABLE } from '../../src/lab/scenario/guarantee.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { startRedis } from '../cli/queue/redis.ts';
 import { spawnLinlab, until } from '../cli/child-processes.ts';
 

@@ -4,25 +4,25 @@
 // Usage: npm run bench -- bounded
 
 import { assert } from '../../src/base/assert.ts';
-import { CORRECT_RULES } from '../../src/systems/kvpaxos/paxos/rules.ts';
-import { firstConfiguration } from '../../src/systems/kvpaxos/protocol/configuration.ts';
-import { clientId, replicaId, sessionAt } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { PeerMessage } from '../../src/systems/kvpaxos/protocol/message.ts';
-import { DEFAULT_SETTINGS } from '../../src/systems/kvpaxos/protocol/settings.ts';
-import { initialRecords, initialSnapshot } from '../../src/systems/kvpaxos/replica/bootstrap.ts';
-import type { Effect, Input } from '../../src/systems/kvpaxos/replica/io.ts';
-import type { Replica } from '../../src/systems/kvpaxos/replica/replica.ts';
-import { newReplica } from '../../src/systems/kvpaxos/replica/replica.ts';
-import { step } from '../../src/systems/kvpaxos/replica/step.ts';
-import { SECTOR } from '../../src/systems/kvpaxos/storage/sectors.ts';
-import { listDiskFiles } from '../../src/systems/kvpaxos/storage/simulated-image.ts';
-import type { SimulatedDisk } from '../../src/systems/kvpaxos/storage/simulated.ts';
+import { CORRECT_RULES } from '../../src/kvpaxos/paxos/rules.ts';
+import { firstConfiguration } from '../../src/kvpaxos/protocol/configuration.ts';
+import { clientId, replicaId, sessionAt } from '../../src/kvpaxos/protocol/ids.ts';
+import type { PeerMessage } from '../../src/kvpaxos/protocol/message.ts';
+import { DEFAULT_SETTINGS } from '../../src/kvpaxos/protocol/settings.ts';
+import { initialRecords, initialSnapshot } from '../../src/kvpaxos/replica/bootstrap.ts';
+import type { Effect, Input } from '../../src/kvpaxos/replica/io.ts';
+import type { Replica } from '../../src/kvpaxos/replica/replica.ts';
+import { newReplica } from '../../src/kvpaxos/replica/replica.ts';
+import { step } from '../../src/kvpaxos/replica/step.ts';
+import { SECTOR } from '../../src/kvpaxos/storage/sectors.ts';
+import { listDiskFiles } from '../../src/kvpaxos/storage/simulated-image.ts';
+import type { SimulatedDisk } from '../../src/kvpaxos/storage/simulated.ts';
 import {
   complete,
   formattedDisk,
   recover,
   submitWrite,
-} from '../../src/systems/kvpaxos/storage/simulated.ts';
+} from '../../src/kvpaxos/storage/simulated.ts';
 
 const OPERATIONS = 100_000;
 const SAMPLE_EVERY = 5000;

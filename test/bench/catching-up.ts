@@ -4,10 +4,10 @@
 // Usage: npm run bench -- catch-up [operations]
 
 import type { Fault } from '../../src/lab/faults/fault.ts';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import type { PlannedOperation, Scenario } from '../../src/lab/scenario/scenario.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
-import { countSnapshotChunks } from '../systems/kvpaxos/testing/sim/snapshot-chunks.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
+import { countSnapshotChunks } from '../kvpaxos/testing/sim/snapshot-chunks.ts';
 
 const [totalOperations = '2000'] = process.argv.slice(2);
 const CLIENTS = 8;

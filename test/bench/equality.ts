@@ -2,10 +2,10 @@
 // simulator, and measures ZeroMQ throughput with and without crashes.
 // Usage: npm run bench -- equal [cases] [seed]
 
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/systems/kvpaxos/testing/generate/generator.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 
 const [cases = '500', seed = '1'] = process.argv.slice(2);
 const limits = { operationsMin: 40, operationsMax: 40, faultsMax: 8 };

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { connect } from '../../src/systems/kvpaxos/runtime/client/connect.ts';
+import { connect } from '../../src/kvpaxos/runtime/client/connect.ts';
 
 const SECONDS = 20;
 const KILL_AFTER_SECONDS = 5;

@@ -2,12 +2,12 @@
 // The simulator stops after 500,000 steps, so larger runs concatenate copies of a shorter one.
 
 import type { TraceEntry } from '../../src/lab/run/outcome.ts';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
 import type { PlannedOperation, Scenario } from '../../src/lab/scenario/scenario.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 
 const KEYS = 100;
 /** The number of operations that safely fits within the simulator's step limit. */

@@ -1,13 +1,13 @@
 // Strategy sets and the JSON Lines result format for benchmarks that search for mutant failures.
 
 import { existsSync, readFileSync } from 'node:fs';
-import { FAULT_KINDS } from '../../src/systems/kvpaxos/testing/faults.ts';
+import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import type { Generator } from '../../src/lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import {
   newGenerator,
   EXTENDED_STORE_CASES,
-} from '../../src/systems/kvpaxos/testing/generate/generator.ts';
+} from '../../src/kvpaxos/testing/generate/generator.ts';
 import type { CampaignStrategy } from '../../src/lab/generate/strategies.ts';
 import { NOVELTY, PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';

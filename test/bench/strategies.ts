@@ -6,7 +6,7 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { searchCases } from '../../src/lab/campaign/search.ts';
 import { mutationBenchmarkSchema } from '../../src/schemas/mutation-benchmark.ts';
-import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { rankTest } from './rank-test.ts';
 import type { Search } from './searches.ts';
 import { generatorFor, readSearches, STRATEGY_SETS } from './searches.ts';

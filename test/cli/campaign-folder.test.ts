@@ -20,7 +20,7 @@ import { EMPTY_SUM } from '../../src/lab/campaign/batch.ts';
 import type { CampaignResult } from '../../src/lab/campaign/campaign.ts';
 import type { Finding } from '../../src/lab/campaign/finding.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { createCliHarness } from './cli-harness.ts';
 
 const cli = createCliHarness();

@@ -5,7 +5,7 @@ import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { executeOnce } from '../../src/lab/replay/execute.ts';
 import { formatRun } from '../../src/schemas/run.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { executeOnce } from '../../src/lab/replay/execute.ts';
 import { detectFileKind } from '../../src/runner/load/load-file.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

@@ -5,9 +5,9 @@ import { resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { measureFalseAlarms } from '../../src/cli/mutants/correct-variants.ts';
 import type { Io } from '../../src/cli/io/io.ts';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import type { Trial, MutantSummary } from '../../src/lab/benchmark/mutation-benchmark.ts';
@@ -20,7 +20,7 @@ import {
   parseMutationBenchmark,
   correctVariantsSchema,
 } from '../../src/schemas/mutation-benchmark.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { withStableCases } from './fixtures/stable-cases.ts';
 

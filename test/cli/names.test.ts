@@ -4,16 +4,16 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { FAULT_KINDS } from '../../src/systems/kvpaxos/testing/faults.ts';
+import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { STRATEGIES } from '../../src/lab/generate/strategies.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { findUnknownNames } from '../../src/lab/scenario/vocabulary.ts';
-import { CLIENT_CODECS } from '../../src/systems/kvpaxos/protocol/codec/client-messages.ts';
+import { CLIENT_CODECS } from '../../src/kvpaxos/protocol/codec/client-messages.ts';
 import { formatRun } from '../../src/schemas/run.ts';
-import { STORE_VOCABULARY } from '../../src/systems/kvpaxos/testing/vocabulary.ts';
+import { STORE_VOCABULARY } from '../../src/kvpaxos/testing/vocabulary.ts';
 import { simulateRecord, STALE_READ } from '../report/records.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 

@@ -15,7 +15,7 @@ import { newProgram } from '../../src/cli/main.ts';
 import { newStoreProgram } from '../../src/cli/store/program.ts';
 import type { CliResult } from './cli-harness.ts';
 import type { RunningSystem, SystemUnderTest } from '../../src/lab/run/system.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { createStoreCli } from './store/cli-harness.ts';
 

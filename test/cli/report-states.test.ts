@@ -4,13 +4,13 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { findingReport } from '../../src/runner/report-parts.ts';
-import { codeOf } from '../../src/systems/kvpaxos/report/replay.ts';
+import { codeOf } from '../../src/kvpaxos/report/replay.ts';
 import { guaranteeRows } from '../../src/report/guarantees-section.ts';
 import { renderRunReport } from '../../src/builtin/reports.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { simulateRecord, STALE_READ } from '../report/records.ts';
-import type { ObservedStep } from '../../src/systems/kvpaxos/testing/observed-run.ts';
+import type { ObservedStep } from '../../src/kvpaxos/testing/observed-run.ts';
 import { withPlugin } from '../../src/builtin/reports.ts';
 
 const IO = { command: 'npx linlab' };

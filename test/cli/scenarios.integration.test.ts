@@ -3,15 +3,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { FAULT_KINDS } from '../../src/systems/kvpaxos/testing/faults.ts';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { Expectation, Scenario } from '../../src/lab/scenario/scenario.ts';
 import { parseReplay } from '../../src/schemas/output.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

@@ -4,7 +4,7 @@ import { afterAll, expect, it } from 'vitest';
 import { formatScenario, parseRun } from '../../src/builtin/formats.ts';
 import { LOST_WRITE } from '../report/records.ts';
 import { executeOnce } from '../../src/lab/replay/execute.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { formatRun } from '../../src/schemas/run.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 

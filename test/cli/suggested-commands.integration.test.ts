@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { kvpaxos } from '../../src/systems/kvpaxos/testing/system.ts';
+import { kvpaxos } from '../../src/kvpaxos/testing/system.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 import { missing } from '../setup/prerequisites.ts';
 

@@ -7,7 +7,9 @@ import { CODE_BLOCK, MANUAL, pagesIn, readPage } from './markdown.ts';
 const PAGES = new Set([
   ...MANUAL,
   ...['.', 'reports'].flatMap((directory) => pagesIn(directory, { recursive: false })),
-  ...['src', 'checker/src', 'test/systems'].flatMap((directory) => pagesIn(directory)),
+  ...['src', 'checker/src', 'test/kvpaxos', 'test/systems'].flatMap((directory) =>
+    pagesIn(directory),
+  ),
   'test/released/README.md',
 ]);
 

@@ -2,13 +2,13 @@
 // from then on. Timestamps become ages and disks become their recovered state, so that states that
 // differ only in their past are merged.
 
-import { digestOf } from '../../src/systems/kvpaxos/kv/apply.ts';
-import { recoverAcceptor } from '../../src/systems/kvpaxos/paxos/acceptor.ts';
-import type { Leader, Role, FollowerProgress } from '../../src/systems/kvpaxos/paxos/proposer.ts';
-import type { GrantedLease } from '../../src/systems/kvpaxos/paxos/rules.ts';
-import type { RecoveredRecord } from '../../src/systems/kvpaxos/protocol/record.ts';
-import type { Snapshot } from '../../src/systems/kvpaxos/protocol/snapshot.ts';
-import type { Replica } from '../../src/systems/kvpaxos/replica/replica.ts';
+import { digestOf } from '../../src/kvpaxos/kv/apply.ts';
+import { recoverAcceptor } from '../../src/kvpaxos/paxos/acceptor.ts';
+import type { Leader, Role, FollowerProgress } from '../../src/kvpaxos/paxos/proposer.ts';
+import type { GrantedLease } from '../../src/kvpaxos/paxos/rules.ts';
+import type { RecoveredRecord } from '../../src/kvpaxos/protocol/record.ts';
+import type { Snapshot } from '../../src/kvpaxos/protocol/snapshot.ts';
+import type { Replica } from '../../src/kvpaxos/replica/replica.ts';
 import { sortedByKey, canonicalText } from './plain-data.ts';
 
 /**

@@ -1,12 +1,12 @@
 // Building blocks for the model checker's configurations: replicas, client requests, setup steps
 // (prologues) and limits on the number of faults (budgets).
 
-import type { KvOperation } from '../../src/systems/kvpaxos/kv/operation.ts';
-import type { Change } from '../../src/systems/kvpaxos/protocol/configuration.ts';
-import type { ReplicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import { replicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import { DEFAULT_SETTINGS } from '../../src/systems/kvpaxos/protocol/settings.ts';
-import type { Settings } from '../../src/systems/kvpaxos/protocol/settings.ts';
+import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import type { Change } from '../../src/kvpaxos/protocol/configuration.ts';
+import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import { replicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import { DEFAULT_SETTINGS } from '../../src/kvpaxos/protocol/settings.ts';
+import type { Settings } from '../../src/kvpaxos/protocol/settings.ts';
 import type { Budget, Configuration, PrologueStep, PlannedRequest } from './types.ts';
 
 /** A clock tick small enough not to change command timestamps, which are whole milliseconds. */

@@ -1,9 +1,9 @@
 // The configurations that the state-space explorer checks. Each is a small cluster that exercises
 // one part of the protocol.
 
-import { CORRECT_SESSION_RULES } from '../../src/systems/kvpaxos/client/outcome.ts';
-import { CORRECT_RULES } from '../../src/systems/kvpaxos/paxos/rules.ts';
-import type { Settings } from '../../src/systems/kvpaxos/protocol/settings.ts';
+import { CORRECT_SESSION_RULES } from '../../src/kvpaxos/client/outcome.ts';
+import { CORRECT_RULES } from '../../src/kvpaxos/paxos/rules.ts';
+import type { Settings } from '../../src/kvpaxos/protocol/settings.ts';
 import {
   append,
   BASE,

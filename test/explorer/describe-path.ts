@@ -1,12 +1,12 @@
 // Formats a path through the state space as text, with one line per event followed by its effects.
 
-import type { KvOperation } from '../../src/systems/kvpaxos/kv/operation.ts';
-import { argumentsOf } from '../../src/systems/kvpaxos/kv/operation-arguments.ts';
-import { formatMessageSubject } from '../../src/systems/kvpaxos/protocol/message-descriptors.ts';
-import { formatBallot } from '../../src/systems/kvpaxos/protocol/ballot.ts';
-import type { Command } from '../../src/systems/kvpaxos/protocol/command.ts';
-import type { ClientReply } from '../../src/systems/kvpaxos/protocol/message.ts';
-import type { Effect } from '../../src/systems/kvpaxos/replica/io.ts';
+import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import { argumentsOf } from '../../src/kvpaxos/kv/operation-arguments.ts';
+import { formatMessageSubject } from '../../src/kvpaxos/protocol/message-descriptors.ts';
+import { formatBallot } from '../../src/kvpaxos/protocol/ballot.ts';
+import type { Command } from '../../src/kvpaxos/protocol/command.ts';
+import type { ClientReply } from '../../src/kvpaxos/protocol/message.ts';
+import type { Effect } from '../../src/kvpaxos/replica/io.ts';
 import type { NodeEvent } from './transition-cache.ts';
 import { nodeEventAt } from './transition-cache.ts';
 import type { DiskLoss } from './node.ts';

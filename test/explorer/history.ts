@@ -7,16 +7,16 @@
 import type { HistoryEvent } from 'linlab/porcupine';
 import { checkEvents, kvModel } from 'linlab/porcupine';
 import { assert } from '../../src/base/assert.ts';
-import type { SessionRules } from '../../src/systems/kvpaxos/client/outcome.ts';
-import { newKvStore } from '../../src/systems/kvpaxos/kv/apply.ts';
-import { modelFor } from '../../src/systems/kvpaxos/kv/model.ts';
-import type { KvOperation, KvResult } from '../../src/systems/kvpaxos/kv/operation.ts';
-import { beginSession, newSessionTable } from '../../src/systems/kvpaxos/kv/sessions.ts';
-import type { Configuration as Membership } from '../../src/systems/kvpaxos/protocol/configuration.ts';
-import { clientId, sessionAt, slotAt } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { ClientMessage, ClientReply } from '../../src/systems/kvpaxos/protocol/message.ts';
-import type { Snapshot } from '../../src/systems/kvpaxos/protocol/snapshot.ts';
-import { appliedDigest } from '../../src/systems/kvpaxos/replica/digest.ts';
+import type { SessionRules } from '../../src/kvpaxos/client/outcome.ts';
+import { newKvStore } from '../../src/kvpaxos/kv/apply.ts';
+import { modelFor } from '../../src/kvpaxos/kv/model.ts';
+import type { KvOperation, KvResult } from '../../src/kvpaxos/kv/operation.ts';
+import { beginSession, newSessionTable } from '../../src/kvpaxos/kv/sessions.ts';
+import type { Configuration as Membership } from '../../src/kvpaxos/protocol/configuration.ts';
+import { clientId, sessionAt, slotAt } from '../../src/kvpaxos/protocol/ids.ts';
+import type { ClientMessage, ClientReply } from '../../src/kvpaxos/protocol/message.ts';
+import type { Snapshot } from '../../src/kvpaxos/protocol/snapshot.ts';
+import { appliedDigest } from '../../src/kvpaxos/replica/digest.ts';
 import type { PlannedRequest } from './types.ts';
 import { canonicalText } from './plain-data.ts';
 

@@ -2,30 +2,26 @@
 // acts as the replica's host. Node states are immutable, so applying an event returns a new state.
 
 import { assert } from '../../src/base/assert.ts';
-import { NO_BALLOT } from '../../src/systems/kvpaxos/protocol/ballot.ts';
-import type { ReplicaId, Slot } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import { slotAt } from '../../src/systems/kvpaxos/protocol/ids.ts';
+import { NO_BALLOT } from '../../src/kvpaxos/protocol/ballot.ts';
+import type { ReplicaId, Slot } from '../../src/kvpaxos/protocol/ids.ts';
+import { slotAt } from '../../src/kvpaxos/protocol/ids.ts';
 import type {
   ClientMessage,
   ClientReply,
   PeerMessage,
-} from '../../src/systems/kvpaxos/protocol/message.ts';
-import type { RecoveredRecord } from '../../src/systems/kvpaxos/protocol/record.ts';
-import type { ClusterSettings } from '../../src/systems/kvpaxos/protocol/cluster-settings.ts';
-import { clusterSettingsOf } from '../../src/systems/kvpaxos/protocol/cluster-settings.ts';
-import type { Settings } from '../../src/systems/kvpaxos/protocol/settings.ts';
-import type { Snapshot } from '../../src/systems/kvpaxos/protocol/snapshot.ts';
-import type { Invariants } from '../../src/systems/kvpaxos/replica/invariants.ts';
-import {
-  newInvariants,
-  observeStep,
-  observeStart,
-} from '../../src/systems/kvpaxos/replica/invariants.ts';
-import type { Effect, Input } from '../../src/systems/kvpaxos/replica/io.ts';
-import type { Replica } from '../../src/systems/kvpaxos/replica/replica.ts';
-import { newReplica } from '../../src/systems/kvpaxos/replica/replica.ts';
-import { step } from '../../src/systems/kvpaxos/replica/step.ts';
-import type { Rules } from '../../src/systems/kvpaxos/paxos/rules.ts';
+} from '../../src/kvpaxos/protocol/message.ts';
+import type { RecoveredRecord } from '../../src/kvpaxos/protocol/record.ts';
+import type { ClusterSettings } from '../../src/kvpaxos/protocol/cluster-settings.ts';
+import { clusterSettingsOf } from '../../src/kvpaxos/protocol/cluster-settings.ts';
+import type { Settings } from '../../src/kvpaxos/protocol/settings.ts';
+import type { Snapshot } from '../../src/kvpaxos/protocol/snapshot.ts';
+import type { Invariants } from '../../src/kvpaxos/replica/invariants.ts';
+import { newInvariants, observeStep, observeStart } from '../../src/kvpaxos/replica/invariants.ts';
+import type { Effect, Input } from '../../src/kvpaxos/replica/io.ts';
+import type { Replica } from '../../src/kvpaxos/replica/replica.ts';
+import { newReplica } from '../../src/kvpaxos/replica/replica.ts';
+import { step } from '../../src/kvpaxos/replica/step.ts';
+import type { Rules } from '../../src/kvpaxos/paxos/rules.ts';
 import type { ExplorerViolation, Observation } from './observations.ts';
 import { observationsOf } from './observations.ts';
 import { canonicalDisk, serializeReplica } from './canonical-state.ts';

@@ -3,12 +3,12 @@
 // are checked against all sets at once. Observations are never removed, so a violation persists and
 // the order of independent observations does not matter.
 
-import type { ReplicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import { slotAt } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { PeerMessage } from '../../src/systems/kvpaxos/protocol/message.ts';
-import type { InvariantId } from '../../src/systems/kvpaxos/replica/invariants.ts';
-import { newInvariants, observeStep } from '../../src/systems/kvpaxos/replica/invariants.ts';
-import type { Effect } from '../../src/systems/kvpaxos/replica/io.ts';
+import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import { slotAt } from '../../src/kvpaxos/protocol/ids.ts';
+import type { PeerMessage } from '../../src/kvpaxos/protocol/message.ts';
+import type { InvariantId } from '../../src/kvpaxos/replica/invariants.ts';
+import { newInvariants, observeStep } from '../../src/kvpaxos/replica/invariants.ts';
+import type { Effect } from '../../src/kvpaxos/replica/io.ts';
 
 /**
  * A violated invariant, an exception in replica code (`crash`) or a non-linearizable history

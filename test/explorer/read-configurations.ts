@@ -1,7 +1,7 @@
 // Explorer configurations for read-index reads, lease reads and follower reads.
 
-import type { ReplicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { Settings } from '../../src/systems/kvpaxos/protocol/settings.ts';
+import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import type { Settings } from '../../src/kvpaxos/protocol/settings.ts';
 import {
   BASE,
   change,

@@ -12,10 +12,10 @@
 // the tests verify.
 
 import { assert } from '../../src/base/assert.ts';
-import type { PossibleResponse } from '../../src/systems/kvpaxos/protocol/message-descriptors.ts';
-import { MESSAGES } from '../../src/systems/kvpaxos/protocol/message-descriptors.ts';
-import type { ReplicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { PeerMessage } from '../../src/systems/kvpaxos/protocol/message.ts';
+import type { PossibleResponse } from '../../src/kvpaxos/protocol/message-descriptors.ts';
+import { MESSAGES } from '../../src/kvpaxos/protocol/message-descriptors.ts';
+import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import type { PeerMessage } from '../../src/kvpaxos/protocol/message.ts';
 import type { NodeEvent } from './transition-cache.ts';
 import { nodeEventAt, getTransition, nodeAt } from './transition-cache.ts';
 import type { Event, ExplorerContext, World } from './world.ts';

@@ -3,9 +3,9 @@
 // short list of IDs, and most transitions cost one cache lookup.
 
 import { assert } from '../../src/base/assert.ts';
-import type { ReplicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { ClientReply } from '../../src/systems/kvpaxos/protocol/message.ts';
-import type { Effect } from '../../src/systems/kvpaxos/replica/io.ts';
+import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import type { ClientReply } from '../../src/kvpaxos/protocol/message.ts';
+import type { Effect } from '../../src/kvpaxos/replica/io.ts';
 import type { ExplorerViolation, Observation } from './observations.ts';
 import { checkClusterInvariants } from './observations.ts';
 import type { StepResult, NodeState, Stimulus, NodeConfig } from './node.ts';

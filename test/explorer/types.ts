@@ -1,13 +1,13 @@
 // The types of an explorer configuration: a small cluster, its client requests, a prologue that
 // runs before the exploration, and a fault budget.
 
-import type { SessionRules } from '../../src/systems/kvpaxos/client/outcome.ts';
-import type { KvOperation } from '../../src/systems/kvpaxos/kv/operation.ts';
-import type { Rules } from '../../src/systems/kvpaxos/paxos/rules.ts';
-import type { Change } from '../../src/systems/kvpaxos/protocol/configuration.ts';
-import type { ReplicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { PeerMessage, ReadMode } from '../../src/systems/kvpaxos/protocol/message.ts';
-import type { Settings } from '../../src/systems/kvpaxos/protocol/settings.ts';
+import type { SessionRules } from '../../src/kvpaxos/client/outcome.ts';
+import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import type { Rules } from '../../src/kvpaxos/paxos/rules.ts';
+import type { Change } from '../../src/kvpaxos/protocol/configuration.ts';
+import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import type { PeerMessage, ReadMode } from '../../src/kvpaxos/protocol/message.ts';
+import type { Settings } from '../../src/kvpaxos/protocol/settings.ts';
 
 /** A request from a client or an operator. Each client sends its requests in order. */
 export interface PlannedRequest {

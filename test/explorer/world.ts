@@ -2,12 +2,12 @@
 // reorder and delay messages arbitrarily. A message that is never delivered counts as lost.
 
 import { assert } from '../../src/base/assert.ts';
-import { firstConfiguration } from '../../src/systems/kvpaxos/protocol/configuration.ts';
-import type { ReplicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import { replicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import type { ClientReply } from '../../src/systems/kvpaxos/protocol/message.ts';
-import { initialRecords } from '../../src/systems/kvpaxos/replica/bootstrap.ts';
-import type { Effect } from '../../src/systems/kvpaxos/replica/io.ts';
+import { firstConfiguration } from '../../src/kvpaxos/protocol/configuration.ts';
+import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import { replicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import type { ClientReply } from '../../src/kvpaxos/protocol/message.ts';
+import { initialRecords } from '../../src/kvpaxos/replica/bootstrap.ts';
+import type { Effect } from '../../src/kvpaxos/replica/io.ts';
 import type { TransitionCache, NodeEvent, Transition } from './transition-cache.ts';
 import {
   violationsAt,

@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest';
 import { runs } from '../../checker/test/trust/runs.ts';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 
 function scenario(seed: number, index: number) {
   const replicas = index % 4 === 3 ? 5 : 3;

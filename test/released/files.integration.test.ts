@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { formatHistory } from '../../src/systems/kvpaxos/schemas/history.ts';
+import { formatHistory } from '../../src/kvpaxos/schemas/history.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { parseRun } from '../../src/builtin/formats.ts';
 import { formatStatus, parseStatus } from '../../src/schemas/status.ts';

@@ -7,7 +7,7 @@ import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { connect } from 'linlab/client';
 import { formatMetrics } from 'linlab/replica';
 import { ownProgram } from '../../src/runner/workers/own-program.ts';
-import { findCluster } from '../../src/systems/kvpaxos/runtime/client/cluster.ts';
+import { findCluster } from '../../src/kvpaxos/runtime/client/cluster.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
 import { ROOT, spawnProgram, until } from '../cli/child-processes.ts';
 import { freePort } from '../cli/queue/redis.ts';

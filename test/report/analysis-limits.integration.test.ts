@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import { renderRunReport } from '../../src/builtin/reports.ts';
-import { explainBrokenRule } from '../../src/systems/kvpaxos/report/explanation/broken-rule.ts';
-import { findBreach } from '../../src/systems/kvpaxos/report/explanation/breach.ts';
-import { replicaRowsOf, hasSameRows } from '../../src/systems/kvpaxos/report/panels/state-rows.ts';
-import type { ObservedReplica } from '../../src/systems/kvpaxos/testing/observed-run.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
-import { observeRun } from '../../src/systems/kvpaxos/testing/sim/observe.ts';
+import { explainBrokenRule } from '../../src/kvpaxos/report/explanation/broken-rule.ts';
+import { findBreach } from '../../src/kvpaxos/report/explanation/breach.ts';
+import { replicaRowsOf, hasSameRows } from '../../src/kvpaxos/report/panels/state-rows.ts';
+import type { ObservedReplica } from '../../src/kvpaxos/testing/observed-run.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
+import { observeRun } from '../../src/kvpaxos/testing/sim/observe.ts';
 import { mixedFaultScenario, simulateRecord, STALE_READ } from './records.ts';
 
 const file = new URL('fixtures/unshrunk-stale-read.json', import.meta.url);

@@ -10,7 +10,7 @@ import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
 import type { CampaignSummary, FindingReport } from '../../src/report/report.ts';
 import { renderCampaignReport } from '../../src/builtin/reports.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { LOST_WRITE, simulateRecord, STALE_READ } from './records.ts';
 import { createReportOptions } from './observed-runs.ts';
 import { sharedFixture } from '../setup/shared-fixture.ts';

@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { describeAnomaly } from '../../src/report/report.ts';
-import { replicaId } from '../../src/systems/kvpaxos/protocol/ids.ts';
-import { showMessage } from '../../src/systems/kvpaxos/report/panels/message-descriptions.ts';
-import { describeRuleDifference } from '../../src/systems/kvpaxos/report/panels/rule-results.ts';
+import { replicaId } from '../../src/kvpaxos/protocol/ids.ts';
+import { showMessage } from '../../src/kvpaxos/report/panels/message-descriptions.ts';
+import { describeRuleDifference } from '../../src/kvpaxos/report/panels/rule-results.ts';
 
 describe('description of a nack message', () => {
   const ballot = { round: 2, replica: replicaId(1) };

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { pairEvents } from 'porcupine-ts';
-import type { KvOperation, KvResult } from '../../src/systems/kvpaxos/kv/operation.ts';
+import type { KvOperation, KvResult } from '../../src/kvpaxos/kv/operation.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { runTables, buildRunView } from './with-plugin.ts';

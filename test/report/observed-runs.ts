@@ -3,13 +3,13 @@
 
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import type { RunReportOptions } from '../../src/report/report.ts';
-import { explainBrokenRule } from '../../src/systems/kvpaxos/report/explanation/broken-rule.ts';
-import { observeRun } from '../../src/systems/kvpaxos/testing/sim/observe.ts';
+import { explainBrokenRule } from '../../src/kvpaxos/report/explanation/broken-rule.ts';
+import { observeRun } from '../../src/kvpaxos/testing/sim/observe.ts';
 import type { ReplayInput, StepLogs } from '../../src/report/plugin.ts';
-import { buildStepLogs } from '../../src/systems/kvpaxos/report/view/build-step-log.ts';
+import { buildStepLogs } from '../../src/kvpaxos/report/view/build-step-log.ts';
 import { buildRunView } from './with-plugin.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
-import { RULE_QUESTIONS } from '../../src/systems/kvpaxos/report/explanation/rule-questions.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
+import { RULE_QUESTIONS } from '../../src/kvpaxos/report/explanation/rule-questions.ts';
 import { simulateRecord } from './records.ts';
 
 const codeOf = (mutant: string | null) =>

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/builtin/formats.ts';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
 import type { CampaignSummary, ReportedFinding } from '../../src/report/report.ts';
@@ -12,7 +12,7 @@ import {
   formatJUnit,
   formatCampaignMarkdown,
 } from '../../src/report/report.ts';
-import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { withPlugin } from '../../src/builtin/reports.ts';
 
 const INJECTION_TEXT = ']]> <b>&amp;</b> "quoted" `code` | # [x](y) \u0007\ufffe\n::error::no';

@@ -1,14 +1,14 @@
 // Scenarios and simulated run records for report tests.
 
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
 import { sessionMapping } from '../../src/lab/run/guarantees.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { LINEARIZABLE } from '../../src/lab/scenario/guarantee.ts';
 import type { PlannedOperation, Scenario } from '../../src/lab/scenario/scenario.ts';
-import type { KvOperation } from '../../src/systems/kvpaxos/kv/operation.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
 
 const after = (afterMs: number, operation: KvOperation): PlannedOperation => ({
   afterMs,

@@ -3,17 +3,17 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { observeRun } from '../../src/systems/kvpaxos/testing/sim/observe.ts';
+import { observeRun } from '../../src/kvpaxos/testing/sim/observe.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { buildRunView } from './with-plugin.ts';
 import { firstStep, stepAt, withSharedSteps } from '../../src/report/view/step-navigation.ts';
-import { replicaRowsOf } from '../../src/systems/kvpaxos/report/panels/state-rows.ts';
+import { replicaRowsOf } from '../../src/kvpaxos/report/panels/state-rows.ts';
 import type { StepLogs } from '../../src/report/plugin.ts';
-import { buildStepLogs } from '../../src/systems/kvpaxos/report/view/build-step-log.ts';
+import { buildStepLogs } from '../../src/kvpaxos/report/view/build-step-log.ts';
 import { parsePath, buildStateRows, statesAt } from '../../src/report/view/step-log.ts';
-import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';
-import { MUTANTS } from '../../src/systems/kvpaxos/testing/mutants/mutants.ts';
-import { CORRECT_STORE, findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { PROTOCOL_VERSION } from '../../src/kvpaxos/protocol/version.ts';
+import { MUTANTS } from '../../src/kvpaxos/testing/mutants/mutants.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import {
   createRunWithTwoViolations,
   LOST_WRITE,

@@ -24,7 +24,7 @@ import {
 } from '../../src/report/view/items.ts';
 import type { RunView } from '../../src/report/view/run-view.ts';
 import { escapeInvisible } from '../../src/report/view/format.ts';
-import { showOperation } from '../../src/systems/kvpaxos/report/panels/format.ts';
+import { showOperation } from '../../src/kvpaxos/report/panels/format.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import {
   LOST_WRITE,

@@ -2,13 +2,13 @@
 // rejected with a position.
 
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
 import { parseScenario, parseRun } from '../../src/builtin/formats.ts';
-import { CORRECT_CODE } from '../../src/systems/kvpaxos/testing/protocol-rules.ts';
-import type { HistoryFile } from '../../src/systems/kvpaxos/schemas/history.ts';
-import { formatHistory, parseHistory } from '../../src/systems/kvpaxos/schemas/history.ts';
+import { CORRECT_CODE } from '../../src/kvpaxos/testing/protocol-rules.ts';
+import type { HistoryFile } from '../../src/kvpaxos/schemas/history.ts';
+import { formatHistory, parseHistory } from '../../src/kvpaxos/schemas/history.ts';
 import { parseCampaign, parseErrorOutput, parseReplay } from '../../src/schemas/output.ts';
 import { formatRun } from '../../src/schemas/run.ts';
 

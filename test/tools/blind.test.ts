@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/builtin/formats.ts';
-import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { blindReport, shuffledScenarios } from './blind.ts';
 
 /**

@@ -4,9 +4,9 @@
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
-import { observeRun } from '../../src/systems/kvpaxos/testing/sim/observe.ts';
-import { explainBrokenRule } from '../../src/systems/kvpaxos/report/explanation/broken-rule.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
+import { observeRun } from '../../src/kvpaxos/testing/sim/observe.ts';
+import { explainBrokenRule } from '../../src/kvpaxos/report/explanation/broken-rule.ts';
 import { guaranteesFor } from '../../src/lab/replay/execute.ts';
 import { sessionMapping } from '../../src/lab/run/guarantees.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
@@ -14,10 +14,10 @@ import type { RunRecord } from '../../src/lab/run/record.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
-import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';
+import { PROTOCOL_VERSION } from '../../src/kvpaxos/protocol/version.ts';
 import { renderRunReport } from '../../src/builtin/reports.ts';
-import type { KvpaxosSystem } from '../../src/systems/kvpaxos/testing/system.ts';
-import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import type { KvpaxosSystem } from '../../src/kvpaxos/testing/system.ts';
+import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
 
 const SCENARIOS = new URL('../../scenarios/mutants/', import.meta.url);
 

@@ -26,10 +26,10 @@ const ENTRIES = [
   'cli/kvpaxos',
   'cli/check-main',
   'runner/workers/worker-main',
-  'systems/kvpaxos/testing/registry',
-  'systems/kvpaxos/testing/live/process-main',
-  'systems/kvpaxos/testing/zeromq/find-rules',
-  'systems/kvpaxos/testing/zeromq/process-main',
+  'kvpaxos/testing/registry',
+  'kvpaxos/testing/live/process-main',
+  'kvpaxos/testing/zeromq/find-rules',
+  'kvpaxos/testing/zeromq/process-main',
   'systems/process/power/disk-main',
 ];
 
@@ -111,9 +111,19 @@ function writeCommonJsEntries() {
   }
 }
 
+/** Releases up to 0.6.0 had these modules in dist/systems, where a program may load them by path. */
+function writeReleasedPaths() {
+  for (const module of ['runtime/client/connect', 'runtime/start-replica', 'testing/registry']) {
+    const file = join(dist, 'systems/kvpaxos', `${module}.js`);
+    const target = urlPath(dirname(file), join(dist, 'kvpaxos', `${module}.js`));
+    writeFile(file, `export * from '${target}';\n`);
+  }
+}
+
 resetToDeclarations(root, 'tsconfig.build.json');
 await writeCode();
 writeCommonJsEntries();
+writeReleasedPaths();
 for (const [page, entry] of Object.entries(PAGE_ENTRIES)) {
   writeFile(join(dist, `${entry}.js`), await pageScript(page));
 }

@@ -34,7 +34,7 @@ describe('npm run tool -- coverage', () => {
   });
 
   it('gives the line of an implicit else in a file that the simulator never loads', () => {
-    const path = 'src/systems/kvpaxos/storage/inspect.ts';
+    const path = 'src/kvpaxos/storage/inspect.ts';
     const lines = readFileSync(join(ROOT, path), 'utf8').split('\n');
     const line = lines.findIndex((text) => text.includes('if (')) + 1;
     expect(output).toContain(`${path}:${String(line)} else`);

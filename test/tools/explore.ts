@@ -10,7 +10,7 @@ import type { ExploreResult } from '../explorer/explore.ts';
 import { DEFAULT_OPTIONS, explore } from '../explorer/explore.ts';
 import { describePath } from '../explorer/describe-path.ts';
 import type { Implementation, Configuration } from '../explorer/types.ts';
-import { MUTANTS } from '../../src/systems/kvpaxos/testing/mutants/mutants.ts';
+import { MUTANTS } from '../../src/kvpaxos/testing/mutants/mutants.ts';
 
 const { values } = parseArgs({
   options: {

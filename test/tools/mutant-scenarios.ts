@@ -5,18 +5,18 @@
 // npm run tool -- scenarios from mutant file …
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import type { GeneratedCase } from '../../src/lab/generate/generate.ts';
 import { generateCase } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { sizeOf } from '../../src/lab/shrink/parts.ts';
-import { shrink } from '../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
-import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';
-import { MUTANTS } from '../../src/systems/kvpaxos/testing/mutants/mutants.ts';
-import type { KvpaxosSystem } from '../../src/systems/kvpaxos/testing/system.ts';
-import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { shrink } from '../../src/kvpaxos/testing/shrink/shrinking.ts';
+import { PROTOCOL_VERSION } from '../../src/kvpaxos/protocol/version.ts';
+import { MUTANTS } from '../../src/kvpaxos/testing/mutants/mutants.ts';
+import type { KvpaxosSystem } from '../../src/kvpaxos/testing/system.ts';
+import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { generatorFor, PORTFOLIO_SET } from '../bench/searches.ts';
 
 const [first = '30', second = '600', ...others] = process.argv.slice(2);

@@ -6,10 +6,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describeMismatches, buildCheckedRecord } from '../../src/lab/replay/execute.ts';
 import { withExpected, expectationOf } from '../../src/cli/scenario/update-expected.ts';
-import { simulate } from '../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
-import { PROTOCOL_VERSION } from '../../src/systems/kvpaxos/protocol/version.ts';
-import { findSystem } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { PROTOCOL_VERSION } from '../../src/kvpaxos/protocol/version.ts';
+import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
 
 const directory = new URL('../../scenarios/', import.meta.url);
 const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort();

@@ -14,10 +14,10 @@ import { PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
 import { withStart } from '../../src/lab/run/system.ts';
 import { LINEARIZABLE } from '../../src/lab/scenario/guarantee.ts';
-import { CORRECT_STORE } from '../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const STORE = 'src/systems/kvpaxos';
+const STORE = 'src/kvpaxos';
 
 /** The rows of the table. A file belongs to the most specific directory that contains it. */
 const LOGIC = [

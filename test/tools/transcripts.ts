@@ -3,9 +3,9 @@
 // Usage: npm run tool -- transcripts
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { render } from '../systems/kvpaxos/interaction/transcript.ts';
+import { render } from '../kvpaxos/interaction/transcript.ts';
 
-const directory = new URL('../systems/kvpaxos/interaction/transcripts/', import.meta.url);
+const directory = new URL('../kvpaxos/interaction/transcripts/', import.meta.url);
 
 for (const name of readdirSync(directory)) {
   const file = new URL(name, directory);

@@ -1,10 +1,10 @@
 // One node of `kvpaxos:deployed`: an application that embeds a replica through `linlab/replica`.
 // Usage: replica-main CONFIG_JSON [--init]
 
-import { formatReplica } from '../../systems/kvpaxos/runtime/bootstrap.ts';
-import { FilesError } from '../../systems/kvpaxos/runtime/files/error.ts';
-import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/start-replica.ts';
-import { startReplica } from '../../systems/kvpaxos/runtime/start-replica.ts';
+import { formatReplica } from '../../kvpaxos/runtime/bootstrap.ts';
+import { FilesError } from '../../kvpaxos/runtime/files/error.ts';
+import type { ReplicaConfig } from '../../kvpaxos/runtime/start-replica.ts';
+import { startReplica } from '../../kvpaxos/runtime/start-replica.ts';
 
 /** Every start scans the whole segment. A small one is quick to scan, and a long case fills it. */
 const FIRST_SEGMENT_BYTES = 64 << 10;

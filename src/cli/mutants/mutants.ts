@@ -14,7 +14,7 @@ import { CliError } from '../../runner/errors.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { MutationBenchmarkOutput } from '../../schemas/mutation-benchmark.ts';
 import { parseMutationBenchmark } from '../../schemas/mutation-benchmark.ts';
-import { CORRECT_STORE, SYSTEMS } from '../../systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE, SYSTEMS } from '../../kvpaxos/testing/registry.ts';
 import { makeInterruptible } from '../../runner/event-loop-yield.ts';
 import { commandLine } from '../arguments/front-end.ts';
 import type { Context } from '../io/context.ts';

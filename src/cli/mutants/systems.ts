@@ -1,6 +1,6 @@
 // `linlab systems` lists the built-in systems.
 
-import type { KvpaxosSystem } from '../../systems/kvpaxos/testing/system.ts';
+import type { KvpaxosSystem } from '../../kvpaxos/testing/system.ts';
 import type { SystemSummary } from '../../builtin/systems.ts';
 import { BUILT_IN_SYSTEMS } from '../../builtin/systems.ts';
 import type { Context } from '../io/context.ts';

@@ -6,8 +6,8 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { isEmptyDirectory } from '../../systems/kvpaxos/runtime/empty-directory.ts';
-import { NODE_LAYER } from '../../systems/kvpaxos/runtime/files/node-layer.ts';
+import { isEmptyDirectory } from '../../kvpaxos/runtime/empty-directory.ts';
+import { NODE_LAYER } from '../../kvpaxos/runtime/files/node-layer.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { makeFolder, displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
@@ -28,8 +28,8 @@ interface BackupFlags extends ViewFlags {
 /** Throws CliError unless `dir` is empty, or contains a backup and `replace` is set. */
 async function checkDestination(dir: string, displayDir: string, replace: boolean): Promise<void> {
   if (isEmptyDirectory(dir)) return;
-  const { recoverFiles } = await import('../../systems/kvpaxos/runtime/files/files.ts');
-  const { BACKUP_REPLICA_ID } = await import('../../systems/kvpaxos/runtime/files/owner.ts');
+  const { recoverFiles } = await import('../../kvpaxos/runtime/files/files.ts');
+  const { BACKUP_REPLICA_ID } = await import('../../kvpaxos/runtime/files/owner.ts');
   const owner = await recoverFiles(dir).then(
     (recovery) => recovery.owner?.replica,
     () => null,
@@ -47,8 +47,8 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
   const dir = resolve(io.cwd, dirArg);
   const displayDir = displayPath(io, dir);
   await checkDestination(dir, displayDir, flags.replace === true);
-  const { openView } = await import('../../systems/kvpaxos/runtime/client/view.ts');
-  const { writeBackup } = await import('../../systems/kvpaxos/runtime/backup.ts');
+  const { openView } = await import('../../kvpaxos/runtime/client/view.ts');
+  const { writeBackup } = await import('../../kvpaxos/runtime/backup.ts');
   // Write to a temporary directory and rename it, so that `dir` never contains a partial backup.
   // The random suffix keeps the temporary names distinct from the user's own directories.
   const suffix = randomBytes(6).toString('hex');

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import type { Commit, KvClient } from '../../systems/kvpaxos/runtime/client/connect.ts';
+import type { Commit, KvClient } from '../../kvpaxos/runtime/client/connect.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { examples } from '../arguments/help.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';

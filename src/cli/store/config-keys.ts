@@ -1,11 +1,11 @@
 // Adds encryption keys to the configuration files of a cluster.
 
 import { isSeq, parseDocument } from 'yaml';
-import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
-import type { KeyPair } from '../../systems/kvpaxos/runtime/keys.ts';
-import { newKeyPair, formatKeyedEndpoint } from '../../systems/kvpaxos/runtime/keys.ts';
-import type { ClientRole } from '../../systems/kvpaxos/runtime/roles.ts';
-import { KEY_LISTS } from '../../systems/kvpaxos/runtime/roles.ts';
+import type { ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
+import type { KeyPair } from '../../kvpaxos/runtime/keys.ts';
+import { newKeyPair, formatKeyedEndpoint } from '../../kvpaxos/runtime/keys.ts';
+import type { ClientRole } from '../../kvpaxos/runtime/roles.ts';
+import { KEY_LISTS } from '../../kvpaxos/runtime/roles.ts';
 import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 

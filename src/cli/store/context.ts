@@ -3,8 +3,8 @@
 
 import { Option } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/cluster.ts';
-import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
+import type { ClusterConnection } from '../../kvpaxos/runtime/client/cluster.ts';
+import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { readText } from '../../runner/files.ts';
@@ -117,7 +117,7 @@ export async function withCluster<T>(
     warnNoEffect(io, flags.key === undefined ? 'KVPAXOS_KEY' : '--key', reason);
   }
   // Imported on demand, because help and usage errors do not need the socket library.
-  const { findCluster } = await import('../../systems/kvpaxos/runtime/client/cluster.ts');
+  const { findCluster } = await import('../../kvpaxos/runtime/client/cluster.ts');
   const connection = await findCluster(endpoints, timeoutMs, key?.secret, flags.isOperator).catch(
     (error: unknown) => {
       if (!(error instanceof KvError)) throw error;

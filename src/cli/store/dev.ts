@@ -6,8 +6,8 @@ import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import type { ReplicaAddress, ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
-import type { Level } from '../../systems/kvpaxos/runtime/logger.ts';
+import type { ReplicaAddress, ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
+import type { Level } from '../../kvpaxos/runtime/logger.ts';
 import { claimPorts } from '../../platform/ports.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { readText, displayPath } from '../../runner/files.ts';
@@ -46,8 +46,8 @@ async function newAddresses(count: number, port: number): Promise<ReplicaAddress
 
 /** Creates the configuration files and data directories of a new cluster. */
 async function createCluster(dir: string, count: number, port: number): Promise<void> {
-  const { formatConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
-  const { formatReplica } = await import('../../systems/kvpaxos/runtime/bootstrap.ts');
+  const { formatConfig } = await import('../../kvpaxos/schemas/config.ts');
+  const { formatReplica } = await import('../../kvpaxos/runtime/bootstrap.ts');
   const replicas = await newAddresses(count, port);
   const cluster = randomBytes(8).toString('hex');
   const voters = replicas.map(({ id }) => id);
@@ -62,7 +62,7 @@ async function createCluster(dir: string, count: number, port: number): Promise<
 }
 
 async function loadCluster(io: Io, dir: string): Promise<ReplicaConfig[]> {
-  const { parseConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
+  const { parseConfig } = await import('../../kvpaxos/schemas/config.ts');
   const first = parseConfig(await readText(io, configFile(dir, 0)), configFile(dir, 0));
   const configs: ReplicaConfig[] = [];
   for (const { id } of first.replicas) {
@@ -98,8 +98,8 @@ async function waitForLeader(
   configs: readonly ReplicaConfig[],
   signal: AbortSignal,
 ): Promise<number | null> {
-  const { findCluster } = await import('../../systems/kvpaxos/runtime/client/cluster.ts');
-  const { formatKeyedEndpoint } = await import('../../systems/kvpaxos/runtime/keys.ts');
+  const { findCluster } = await import('../../kvpaxos/runtime/client/cluster.ts');
+  const { formatKeyedEndpoint } = await import('../../kvpaxos/runtime/keys.ts');
   const [first] = configs;
   const endpoints =
     first?.replicas.map(({ client, key }) => formatKeyedEndpoint(client, key)) ?? [];

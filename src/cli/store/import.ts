@@ -3,8 +3,8 @@
 
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import type { KvClient } from '../../systems/kvpaxos/runtime/client/connect.ts';
-import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
+import type { KvClient } from '../../kvpaxos/runtime/client/connect.ts';
+import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
 import { readText } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -99,7 +99,7 @@ async function importAll(
 ): Promise<void> {
   const { io } = context;
   const puts = parsePuts(await readText(io, file), file);
-  const { clientOver } = await import('../../systems/kvpaxos/runtime/client/connect.ts');
+  const { clientOver } = await import('../../kvpaxos/runtime/client/connect.ts');
   const progress = await createProgressLine(io);
   await withCluster(context, flags, async (connection, timeoutMs) => {
     const client = clientOver(connection, timeoutMs);

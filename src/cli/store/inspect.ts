@@ -3,10 +3,10 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { formatBallot } from '../../systems/kvpaxos/protocol/ballot.ts';
-import type { RecoveredRecord } from '../../systems/kvpaxos/protocol/record.ts';
-import type { Recovery } from '../../systems/kvpaxos/storage/disk.ts';
-import { isDamage, describeRecoveryFinding } from '../../systems/kvpaxos/storage/finding.ts';
+import { formatBallot } from '../../kvpaxos/protocol/ballot.ts';
+import type { RecoveredRecord } from '../../kvpaxos/protocol/record.ts';
+import type { Recovery } from '../../kvpaxos/storage/disk.ts';
+import { isDamage, describeRecoveryFinding } from '../../kvpaxos/storage/finding.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
@@ -58,8 +58,7 @@ function summarizeRecovery({ contents, findings }: Recovery) {
 
 async function inspect({ io, setExitCode }: StoreContext, dirArg: string, flags: InspectFlags) {
   const dir = resolve(io.cwd, dirArg);
-  const { inspectFiles, recoverFiles } =
-    await import('../../systems/kvpaxos/runtime/files/files.ts');
+  const { inspectFiles, recoverFiles } = await import('../../kvpaxos/runtime/files/files.ts');
   const inspection = summarizeRecovery(await recoverFiles(dir));
   const displayDir = displayPath(io, dir);
   if (flags.json === true)

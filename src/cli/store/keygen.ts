@@ -5,9 +5,9 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { newKeyPair } from '../../systems/kvpaxos/runtime/keys.ts';
-import type { ClientRole } from '../../systems/kvpaxos/runtime/roles.ts';
-import { CLIENT_ROLES } from '../../systems/kvpaxos/runtime/roles.ts';
+import { newKeyPair } from '../../kvpaxos/runtime/keys.ts';
+import type { ClientRole } from '../../kvpaxos/runtime/roles.ts';
+import { CLIENT_ROLES } from '../../kvpaxos/runtime/roles.ts';
 import { readText, writeText } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -23,7 +23,7 @@ interface KeygenFlags {
 }
 
 async function loadMembers(io: Io, files: readonly string[]): Promise<Member[]> {
-  const { parseConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
+  const { parseConfig } = await import('../../kvpaxos/schemas/config.ts');
   const members: Member[] = [];
   for (const file of files) {
     const text = await readText(io, file);

@@ -4,8 +4,8 @@
 import { once } from 'node:events';
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import type { StateView } from '../../systems/kvpaxos/runtime/client/view.ts';
-import type { KeyRange, PageRequest, ViewMode } from '../../systems/kvpaxos/protocol/queries.ts';
+import type { StateView } from '../../kvpaxos/runtime/client/view.ts';
+import type { KeyRange, PageRequest, ViewMode } from '../../kvpaxos/protocol/queries.ts';
 import { jsonFlag, wholeNumber } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';
@@ -43,7 +43,7 @@ export async function withView<T>(
   request: PageRequest,
   work: (view: StateView) => Promise<T>,
 ): Promise<T> {
-  const { openView } = await import('../../systems/kvpaxos/runtime/client/view.ts');
+  const { openView } = await import('../../kvpaxos/runtime/client/view.ts');
   return withCluster(context, flags, async (connection, timeoutMs) =>
     work(await openView(connection, flags.read, request, timeoutMs)),
   );

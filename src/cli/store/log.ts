@@ -2,8 +2,8 @@
 // and a level.
 
 import { InvalidArgumentError, Option } from 'commander';
-import type { Level, Logger } from '../../systems/kvpaxos/runtime/logger.ts';
-import { LOG_LEVELS } from '../../systems/kvpaxos/runtime/logger.ts';
+import type { Level, Logger } from '../../kvpaxos/runtime/logger.ts';
+import { LOG_LEVELS } from '../../kvpaxos/runtime/logger.ts';
 import type { Io } from '../io/io.ts';
 import { printStderr } from '../io/io.ts';
 

@@ -14,7 +14,7 @@ interface MaelstromFlags {
 }
 
 async function runMaelstromNode({ io }: StoreContext, { dir }: MaelstromFlags): Promise<void> {
-  const { MaelstromNode } = await import('../../systems/kvpaxos/runtime/maelstrom/node.ts');
+  const { MaelstromNode } = await import('../../kvpaxos/runtime/maelstrom/node.ts');
   const lines = createInterface({ input: process.stdin });
   let problem: string | null = null;
   const node = new MaelstromNode({

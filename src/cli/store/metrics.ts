@@ -3,8 +3,8 @@
 
 import { InvalidArgumentError } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { formatMetrics, hasDiverged } from '../../systems/kvpaxos/runtime/metrics.ts';
-import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
+import { formatMetrics, hasDiverged } from '../../kvpaxos/runtime/metrics.ts';
+import type { ReplicaStatus } from '../../kvpaxos/runtime/status.ts';
 
 export interface HttpAddress {
   readonly host: string;

@@ -5,11 +5,7 @@ import type { Command } from 'commander';
 import { Option } from 'commander';
 import { TextError } from 'linlab/porcupine/text';
 import { CliError } from '../../runner/errors.ts';
-import type {
-  KvClient,
-  PutOptions,
-  ReadMode,
-} from '../../systems/kvpaxos/runtime/client/connect.ts';
+import type { KvClient, PutOptions, ReadMode } from '../../kvpaxos/runtime/client/connect.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { jsonFlag, parseSeconds } from '../arguments/flags.ts';
@@ -41,7 +37,7 @@ export async function runOperation(
   flags: ConnectionFlags,
   work: (client: KvClient) => Promise<OperationResult>,
 ): Promise<void> {
-  const { clientOver } = await import('../../systems/kvpaxos/runtime/client/connect.ts');
+  const { clientOver } = await import('../../kvpaxos/runtime/client/connect.ts');
   const { value, values, text, remark, exitCode } = await withCluster(
     context,
     flags,

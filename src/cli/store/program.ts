@@ -3,8 +3,8 @@
 
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
-import { PROTOCOL_VERSION } from '../../systems/kvpaxos/protocol/version.ts';
+import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
+import { PROTOCOL_VERSION } from '../../kvpaxos/protocol/version.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { exitCodes } from '../arguments/help.ts';
@@ -27,8 +27,8 @@ import { addServe } from './serve.ts';
 import { addStatus } from './status.ts';
 import { addVerify } from './verify.ts';
 import { addWatch } from './watch.ts';
-import { FilesError } from '../../systems/kvpaxos/runtime/files/error.ts';
-import { failureMessage } from '../../systems/kvpaxos/runtime/client/failure-message.ts';
+import { FilesError } from '../../kvpaxos/runtime/files/error.ts';
+import { failureMessage } from '../../kvpaxos/runtime/client/failure-message.ts';
 
 const EXIT_CODES = exitCodes({
   [EXIT.linearizable]: 'success',

@@ -4,7 +4,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { replicaId, slotAt } from '../../systems/kvpaxos/protocol/ids.ts';
+import { replicaId, slotAt } from '../../kvpaxos/protocol/ids.ts';
 import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -13,9 +13,9 @@ import { pluralize } from '../../base/numbers.ts';
 import type { StoreContext } from './context.ts';
 import type { ConfigFlags } from './serve.ts';
 import { configFlag, loadConfig, requireEmptyDirectory } from './serve.ts';
-import { ReplayError } from '../../systems/kvpaxos/replica/replay-guard.ts';
-import type { SalvageResult } from '../../systems/kvpaxos/replica/salvage.ts';
-import { LIVE_SETTINGS } from '../../systems/kvpaxos/runtime/config.ts';
+import { ReplayError } from '../../kvpaxos/replica/replay-guard.ts';
+import type { SalvageResult } from '../../kvpaxos/replica/salvage.ts';
+import { LIVE_SETTINGS } from '../../kvpaxos/runtime/config.ts';
 
 /**
  * A restored log starts at the number of microseconds since 1970. No cluster decides a million slots
@@ -28,9 +28,8 @@ const SLOTS_PER_MS = 1000;
 async function restore({ io }: StoreContext, dirArg: string, flags: ConfigFlags): Promise<void> {
   const sourceDir = resolve(io.cwd, dirArg);
   const config = await loadConfig(io, flags.config);
-  const { formatFiles, recoverFiles } =
-    await import('../../systems/kvpaxos/runtime/files/files.ts');
-  const { salvage } = await import('../../systems/kvpaxos/replica/salvage.ts');
+  const { formatFiles, recoverFiles } = await import('../../kvpaxos/runtime/files/files.ts');
+  const { salvage } = await import('../../kvpaxos/replica/salvage.ts');
   const { contents, owner } = await recoverFiles(sourceDir);
   const displayDir = displayPath(io, sourceDir);
   if (owner?.cluster === config.cluster) {

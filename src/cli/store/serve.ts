@@ -5,10 +5,10 @@ import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import type { ReplicaConfig } from '../../systems/kvpaxos/runtime/config.ts';
-import { isEmptyDirectory } from '../../systems/kvpaxos/runtime/empty-directory.ts';
-import type { BoundEndpoints } from '../../systems/kvpaxos/runtime/replica-server.ts';
-import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
+import type { ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
+import { isEmptyDirectory } from '../../kvpaxos/runtime/empty-directory.ts';
+import type { BoundEndpoints } from '../../kvpaxos/runtime/replica-server.ts';
+import type { ReplicaStatus } from '../../kvpaxos/runtime/status.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { readText, displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
@@ -37,9 +37,9 @@ interface ServeFlags extends ConfigFlags, LogFlags {
  * file.
  */
 export async function loadConfig(io: Io, file: string): Promise<ReplicaConfig> {
-  const { parseConfig } = await import('../../systems/kvpaxos/schemas/config.ts');
+  const { parseConfig } = await import('../../kvpaxos/schemas/config.ts');
   const config = parseConfig(await readText(io, file), file);
-  const { checkKeyPair } = await import('../../systems/kvpaxos/runtime/keys.ts');
+  const { checkKeyPair } = await import('../../kvpaxos/runtime/keys.ts');
   const problem = checkKeyPair(config);
   if (problem !== null) throw new CliError('input', `${file}: ${problem}`, file);
   const dir = resolve(io.cwd, dirname(file), config.dir);
@@ -64,7 +64,7 @@ async function initReplica(io: Io, config: ReplicaConfig): Promise<void> {
     throw new CliError('arguments', text, '--config');
   }
   requireEmptyDirectory(io, config.dir, 'run kvpaxos serve without --bootstrap');
-  const { formatReplica } = await import('../../systems/kvpaxos/runtime/bootstrap.ts');
+  const { formatReplica } = await import('../../kvpaxos/runtime/bootstrap.ts');
   await formatReplica(config);
 }
 
@@ -83,8 +83,8 @@ function printListening(
 
 async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Promise<void> {
   const config = await loadConfig(io, flags.config);
-  const live = await import('../../systems/kvpaxos/runtime/serve.ts');
-  const { CORRECT_RULES } = await import('../../systems/kvpaxos/paxos/rules.ts');
+  const live = await import('../../kvpaxos/runtime/serve.ts');
+  const { CORRECT_RULES } = await import('../../kvpaxos/paxos/rules.ts');
   const log = createLogger(io, flags, config.replica);
   for (const name of ['leaseMs', 'clockDriftPerMille'] as const) {
     if (config.settings?.[name] === undefined || config.settings.reads === 'lease') continue;
@@ -92,7 +92,7 @@ async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Prom
   }
   if (flags.bootstrap === true) await initReplica(io, config);
   else if (isEmptyDirectory(config.dir)) {
-    const { formatLearner } = await import('../../systems/kvpaxos/runtime/bootstrap.ts');
+    const { formatLearner } = await import('../../kvpaxos/runtime/bootstrap.ts');
     await formatLearner(config);
     const id = String(config.replica);
     const displayDir = displayPath(io, config.dir);

@@ -2,11 +2,11 @@
 // `kvpaxos transfer` changes its leader.
 
 import type { Command } from 'commander';
-import type { ClusterConnection } from '../../systems/kvpaxos/runtime/client/cluster.ts';
-import type { ReplicaStatus } from '../../systems/kvpaxos/runtime/status.ts';
-import { hasDiverged } from '../../systems/kvpaxos/runtime/metrics.ts';
-import type { Change } from '../../systems/kvpaxos/protocol/configuration.ts';
-import { replicaId } from '../../systems/kvpaxos/protocol/ids.ts';
+import type { ClusterConnection } from '../../kvpaxos/runtime/client/cluster.ts';
+import type { ReplicaStatus } from '../../kvpaxos/runtime/status.ts';
+import { hasDiverged } from '../../kvpaxos/runtime/metrics.ts';
+import type { Change } from '../../kvpaxos/protocol/configuration.ts';
+import { replicaId } from '../../kvpaxos/protocol/ids.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { jsonFlag, parseReplicaId } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -14,7 +14,7 @@ import type { Io } from '../io/io.ts';
 import { print, printJson } from '../io/io.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
-import type { ClusterSettings } from '../../systems/kvpaxos/protocol/cluster-settings.ts';
+import type { ClusterSettings } from '../../kvpaxos/protocol/cluster-settings.ts';
 
 /** A replica that does not respond within this time is shown as unreachable. */
 const STATUS_TIMEOUT_MS = 1000;
@@ -133,7 +133,7 @@ async function applyChange(
   request: Change,
   successMessage: string,
 ): Promise<void> {
-  const { changeCluster } = await import('../../systems/kvpaxos/runtime/client/admin.ts');
+  const { changeCluster } = await import('../../kvpaxos/runtime/client/admin.ts');
   await withCluster(context, { ...flags, isOperator: true }, (connection, timeoutMs) =>
     changeCluster(connection, request, timeoutMs),
   );

@@ -3,13 +3,13 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { replicaId } from '../../systems/kvpaxos/protocol/ids.ts';
-import type { Owner } from '../../systems/kvpaxos/protocol/directory-rules.ts';
+import { replicaId } from '../../kvpaxos/protocol/ids.ts';
+import type { Owner } from '../../kvpaxos/protocol/directory-rules.ts';
 import {
   isDamage,
   isPossibleDataLoss,
   describeRecoveryFinding,
-} from '../../systems/kvpaxos/storage/finding.ts';
+} from '../../kvpaxos/storage/finding.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { displayPath } from '../../runner/files.ts';
@@ -63,10 +63,10 @@ function recoveryAdvice(
  * FilesError if the directory cannot be read.
  */
 export async function verifyDirectory(dir: string): Promise<Verification> {
-  const { recoverFiles } = await import('../../systems/kvpaxos/runtime/files/files.ts');
-  const { describeLockHolder } = await import('../../systems/kvpaxos/runtime/files/lock.ts');
-  const { BACKUP_REPLICA_ID } = await import('../../systems/kvpaxos/runtime/files/owner.ts');
-  const { salvage } = await import('../../systems/kvpaxos/replica/salvage.ts');
+  const { recoverFiles } = await import('../../kvpaxos/runtime/files/files.ts');
+  const { describeLockHolder } = await import('../../kvpaxos/runtime/files/lock.ts');
+  const { BACKUP_REPLICA_ID } = await import('../../kvpaxos/runtime/files/owner.ts');
+  const { salvage } = await import('../../kvpaxos/replica/salvage.ts');
   const lockHolder = await describeLockHolder(dir);
   if (lockHolder !== null) {
     const text = `is in use by ${lockHolder}: stop it first, or verify a backup (kvpaxos backup)`;

@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import { KvError } from '../../systems/kvpaxos/runtime/client/kv-error.ts';
-import type { WatchEvent } from '../../systems/kvpaxos/client/watch.ts';
+import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
+import type { WatchEvent } from '../../kvpaxos/client/watch.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { wholeNumber } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -29,7 +29,7 @@ async function streamChanges(
   { limit = Infinity, after, ...connectionFlags }: WatchFlags,
 ): Promise<void> {
   const signal = io.listenForInterrupt('');
-  const { clientOver } = await import('../../systems/kvpaxos/runtime/client/connect.ts');
+  const { clientOver } = await import('../../kvpaxos/runtime/client/connect.ts');
   await withCluster({ io, setExitCode }, connectionFlags, async (connection, timeoutMs) => {
     const options = { signal, ...(after === undefined ? {} : { after }) };
     let count = 0;

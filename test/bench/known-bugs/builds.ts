@@ -41,8 +41,8 @@ function workingTree(): string {
 function enableMutants(directory: string): void {
   const file = join(directory, 'src/builtin/deployed/replica-main.ts');
   const lines = [
-    "import { CORRECT_RULES } from '../../systems/kvpaxos/paxos/rules.ts';",
-    "import { MUTANTS } from '../../systems/kvpaxos/testing/mutants/mutants.ts';",
+    "import { CORRECT_RULES } from '../../kvpaxos/paxos/rules.ts';",
+    "import { MUTANTS } from '../../kvpaxos/testing/mutants/mutants.ts';",
     "Object.assign(CORRECT_RULES, MUTANTS.find(({ name }) => name === process.env['MUTANT'])?.rules);",
   ];
   writeFileSync(file, [...lines, readFileSync(file, 'utf8')].join('\n'));

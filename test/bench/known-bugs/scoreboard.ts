@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { MUTANTS } from '../../../src/systems/kvpaxos/testing/mutants/mutants.ts';
+import { MUTANTS } from '../../../src/kvpaxos/testing/mutants/mutants.ts';
 import type { Build } from './builds.ts';
 import { digestOf } from './builds.ts';
 import { CASES, classify, isSimulated } from './cases.ts';

@@ -7,9 +7,7 @@ import { hashNumber, mixString, newHash } from '../../../src/base/hash.ts';
 import type { Edit } from './edits.ts';
 import { applyEdit, listEdits } from './edits.ts';
 
-export const KVPAXOS_DIRECTORY = fileURLToPath(
-  new URL('../../../src/systems/kvpaxos/', import.meta.url),
-);
+export const KVPAXOS_DIRECTORY = fileURLToPath(new URL('../../../src/kvpaxos/', import.meta.url));
 
 const MUTATED_DIRECTORIES = ['replica', 'paxos', 'kv', 'client', 'server'];
 /** These files only describe or check a replica and cannot change its behavior. */

@@ -6,13 +6,13 @@ import { reachedSites, activateMutation } from './switchboard.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import {
   newGenerator,
   EXTENDED_STORE_CASES,
-} from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
-import { CORRECT_CODE } from '../../../src/systems/kvpaxos/testing/protocol-rules.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+} from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { SearchResponse, SearchWorkerData, SearchRequest } from './worker-messages.ts';
 
 const SEED = 700_000;

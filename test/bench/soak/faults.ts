@@ -2,7 +2,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { hashNumber, mix, newHash } from '../../../src/base/hash.ts';
-import type { ClusterConnection } from '../../../src/systems/kvpaxos/runtime/client/cluster.ts';
+import type { ClusterConnection } from '../../../src/kvpaxos/runtime/client/cluster.ts';
 import type { Load } from './load.ts';
 import type { Machine } from './machine.ts';
 import { setPartitioned } from './network.ts';

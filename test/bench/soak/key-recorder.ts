@@ -1,10 +1,10 @@
 // Sends requests for one key and records their history.
 
 import { unreachable } from '../../../src/base/assert.ts';
-import type { KvClient } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
-import { KvError } from '../../../src/systems/kvpaxos/runtime/client/kv-error.ts';
+import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import { KvError } from '../../../src/kvpaxos/runtime/client/kv-error.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
-import type { KvResult } from '../../../src/systems/kvpaxos/kv/operation.ts';
+import type { KvResult } from '../../../src/kvpaxos/kv/operation.ts';
 import type { RunCheckResult } from '../../../src/lab/run/check-run.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 

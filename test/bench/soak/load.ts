@@ -4,8 +4,8 @@
 // history is checked as soon as the page is full.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import type { KvClient } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
-import type { KvError } from '../../../src/systems/kvpaxos/runtime/client/kv-error.ts';
+import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import type { KvError } from '../../../src/kvpaxos/runtime/client/kv-error.ts';
 import type { Request } from './key-recorder.ts';
 import { KeyRecorder } from './key-recorder.ts';
 

@@ -14,9 +14,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { ReplicaAddress, ReplicaConfig } from '../../../src/systems/kvpaxos/runtime/config.ts';
+import type { ReplicaAddress, ReplicaConfig } from '../../../src/kvpaxos/runtime/config.ts';
 import { heapEnvironment, heapFlags } from '../../../src/cli/store/heap-flags.ts';
-import { formatConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
+import { formatConfig } from '../../../src/kvpaxos/schemas/config.ts';
 import { ownProgram } from '../../setup/own-program.ts';
 import { addressOf, onHost, silence } from './network.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { claimPorts } from '../../../src/platform/ports.ts';
-import { LIVE_SETTINGS } from '../../../src/systems/kvpaxos/runtime/config.ts';
+import { LIVE_SETTINGS } from '../../../src/kvpaxos/runtime/config.ts';
 import type { LoadStatistics } from './loads.ts';
 import { CONNECTIONS, KEYS, VALUE, WARM_UP_MS } from './loads.ts';
 import type { BenchmarkTarget } from './target.ts';

@@ -5,7 +5,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { findCluster } from '../../../src/systems/kvpaxos/runtime/client/cluster.ts';
+import { findCluster } from '../../../src/kvpaxos/runtime/client/cluster.ts';
 import { ownProgram } from '../../setup/own-program.ts';
 import type { LoadStatistics, Load } from './loads.ts';
 import type { BenchmarkTarget } from './target.ts';

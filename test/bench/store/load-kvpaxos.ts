@@ -2,8 +2,8 @@
 // over IPC.
 
 import { setTimeout as wait } from 'node:timers/promises';
-import type { KvClient } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
-import { connect, KvError } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
+import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import { connect, KvError } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import type { LoadStatistics, Load } from './loads.ts';
 import { CONNECTIONS, computeStatistics, keyOf, KEYS, VALUE, WARM_UP_MS } from './loads.ts';
 

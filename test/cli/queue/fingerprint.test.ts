@@ -3,7 +3,7 @@ import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { withStart } from '../../../src/lab/run/system.ts';
 import { fingerprintOf } from '../../../src/runner/queue/fingerprint.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 
 it('a worker can renew its locks between the slow cases of a fingerprint', async () => {
   const events: string[] = [];

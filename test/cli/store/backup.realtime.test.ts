@@ -3,8 +3,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { RunningReplica } from '../../../src/systems/kvpaxos/runtime/start-replica.ts';
-import { startReplica } from '../../../src/systems/kvpaxos/runtime/start-replica.ts';
+import type { RunningReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
+import { startReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
 import { freePort } from '../queue/redis.ts';
 import { createStoreCli } from './cli-harness.ts';
 

@@ -8,15 +8,15 @@ import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
 import { claimPorts } from '../../../src/platform/ports.ts';
 import { ownProgram } from '../../../src/runner/workers/own-program.ts';
-import type { Format } from '../../../src/systems/kvpaxos/protocol/configuration.ts';
-import { firstConfiguration } from '../../../src/systems/kvpaxos/protocol/configuration.ts';
-import { replicaId } from '../../../src/systems/kvpaxos/protocol/ids.ts';
-import { initialRecords, initialSnapshot } from '../../../src/systems/kvpaxos/replica/bootstrap.ts';
-import { connect } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
-import type { ReplicaConfig } from '../../../src/systems/kvpaxos/runtime/config.ts';
-import { formatFiles } from '../../../src/systems/kvpaxos/runtime/files/files.ts';
-import type { ReplicaStatus } from '../../../src/systems/kvpaxos/runtime/status.ts';
-import { formatConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
+import type { Format } from '../../../src/kvpaxos/protocol/configuration.ts';
+import { firstConfiguration } from '../../../src/kvpaxos/protocol/configuration.ts';
+import { replicaId } from '../../../src/kvpaxos/protocol/ids.ts';
+import { initialRecords, initialSnapshot } from '../../../src/kvpaxos/replica/bootstrap.ts';
+import { connect } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import type { ReplicaConfig } from '../../../src/kvpaxos/runtime/config.ts';
+import { formatFiles } from '../../../src/kvpaxos/runtime/files/files.ts';
+import type { ReplicaStatus } from '../../../src/kvpaxos/runtime/status.ts';
+import { formatConfig } from '../../../src/kvpaxos/schemas/config.ts';
 import { createStoreCli } from './cli-harness.ts';
 
 /** Each status query connects to every replica, so frequent polling would be expensive. */

@@ -10,15 +10,15 @@ import {
   READABLE,
 } from '../../../checker/test/hostile-text.ts';
 import { Dealer } from 'zeromq';
-import type { KvClient } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
-import { connect, KvError } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
-import { formatConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
-import type { ReplicaConfig } from '../../../src/systems/kvpaxos/runtime/start-replica.ts';
-import { startReplica } from '../../../src/systems/kvpaxos/runtime/start-replica.ts';
+import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import { connect, KvError } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import { formatConfig } from '../../../src/kvpaxos/schemas/config.ts';
+import type { ReplicaConfig } from '../../../src/kvpaxos/runtime/start-replica.ts';
+import { startReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
 import { acceptsConnections } from '../../../src/platform/ports.ts';
 import { parseJsonOutput } from '../cli-harness.ts';
 import { freePort } from '../queue/redis.ts';
-import { waitUntil } from '../../systems/kvpaxos/runtime/cluster-harness.ts';
+import { waitUntil } from '../../kvpaxos/runtime/cluster-harness.ts';
 import type { DevCluster } from './cli-harness.ts';
 import { createStoreCli, startDevCluster } from './cli-harness.ts';
 

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { formatFiles, openFiles } from '../../../src/systems/kvpaxos/runtime/files/files.ts';
-import { acceptance } from '../../systems/kvpaxos/storage/arbitrary.ts';
+import { formatFiles, openFiles } from '../../../src/kvpaxos/runtime/files/files.ts';
+import { acceptance } from '../../kvpaxos/storage/arbitrary.ts';
 import { parseJsonOutput } from '../cli-harness.ts';
 import { createStoreCli } from './cli-harness.ts';
 

@@ -4,8 +4,8 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { formatConfig, parseConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
-import type { ReplicaConfig } from '../../../src/systems/kvpaxos/runtime/config.ts';
+import { formatConfig, parseConfig } from '../../../src/kvpaxos/schemas/config.ts';
+import type { ReplicaConfig } from '../../../src/kvpaxos/runtime/config.ts';
 import { parseJsonOutput } from '../cli-harness.ts';
 import { freePort } from '../queue/redis.ts';
 import { createStoreCli, startProgram } from './cli-harness.ts';

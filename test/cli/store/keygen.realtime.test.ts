@@ -3,9 +3,9 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { formatConfig, parseConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
-import type { ReplicaConfig } from '../../../src/systems/kvpaxos/runtime/start-replica.ts';
-import { startReplica } from '../../../src/systems/kvpaxos/runtime/start-replica.ts';
+import { formatConfig, parseConfig } from '../../../src/kvpaxos/schemas/config.ts';
+import type { ReplicaConfig } from '../../../src/kvpaxos/runtime/start-replica.ts';
+import { startReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
 import { parseJsonOutput } from '../cli-harness.ts';
 import { freePort } from '../queue/redis.ts';
 import { createStoreCli } from './cli-harness.ts';

@@ -1,7 +1,7 @@
 // Tests that concurrent writes of large values all succeed, although each is slow to replicate.
 
 import { afterAll, expect, it } from 'vitest';
-import { connect } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
+import { connect } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import { createStoreCli, startDevCluster } from './cli-harness.ts';
 
 const cli = createStoreCli();

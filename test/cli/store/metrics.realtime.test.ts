@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { formatConfig } from '../../../src/systems/kvpaxos/schemas/config.ts';
+import { formatConfig } from '../../../src/kvpaxos/schemas/config.ts';
 import { freePort } from '../queue/redis.ts';
 import { createStoreCli } from './cli-harness.ts';
 

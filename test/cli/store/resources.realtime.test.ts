@@ -3,17 +3,14 @@
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { CORRECT_RULES } from '../../../src/systems/kvpaxos/paxos/rules.ts';
+import { CORRECT_RULES } from '../../../src/kvpaxos/paxos/rules.ts';
 import { serveMetrics } from '../../../src/cli/store/metrics.ts';
-import { formatMetrics } from '../../../src/systems/kvpaxos/runtime/metrics.ts';
-import {
-  ClusterConnection,
-  findCluster,
-} from '../../../src/systems/kvpaxos/runtime/client/cluster.ts';
-import type { KvClient } from '../../../src/systems/kvpaxos/runtime/client/connect.ts';
-import type { FileLayer } from '../../../src/systems/kvpaxos/runtime/files/layer.ts';
-import { NODE_LAYER } from '../../../src/systems/kvpaxos/runtime/files/node-layer.ts';
-import { ReplicaServer } from '../../../src/systems/kvpaxos/runtime/replica-server.ts';
+import { formatMetrics } from '../../../src/kvpaxos/runtime/metrics.ts';
+import { ClusterConnection, findCluster } from '../../../src/kvpaxos/runtime/client/cluster.ts';
+import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import type { FileLayer } from '../../../src/kvpaxos/runtime/files/layer.ts';
+import { NODE_LAYER } from '../../../src/kvpaxos/runtime/files/node-layer.ts';
+import { ReplicaServer } from '../../../src/kvpaxos/runtime/replica-server.ts';
 import { Deployment, PATIENT } from './deployment.ts';
 
 it.skipIf(process.platform === 'win32')(

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
-import { Recorder } from '../../systems/kvpaxos/runtime/recorder.ts';
+import { Recorder } from '../../kvpaxos/runtime/recorder.ts';
 import { Deployment, PATIENT } from './deployment.ts';
 
 const KEYS = Array.from({ length: 16 }, (_, index) => `k${String(index)}`);

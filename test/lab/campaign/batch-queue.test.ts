@@ -9,7 +9,7 @@ import type { CampaignRequest, CampaignResult } from '../../../src/lab/campaign/
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { LINEARIZABLE } from '../../../src/lab/scenario/guarantee.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 
 interface PendingBatch {
   readonly cases: readonly number[];

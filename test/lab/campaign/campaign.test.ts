@@ -15,10 +15,10 @@ import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import {
   newGenerator,
   EXTENDED_STORE_CASES,
-} from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+} from '../../../src/kvpaxos/testing/generate/generator.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import { parseProgress } from '../../../src/builtin/formats.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 
 /** Without faults, coverage reaches a plateau after a few cases. */
 const { faultsOn: _faultsOn, ...store } = CORRECT_STORE;

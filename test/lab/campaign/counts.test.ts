@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FaultPeriod, RunOutcome } from '../../../src/lab/run/outcome.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { CaseStatistics } from '../../../src/lab/campaign/batch.ts';
 import { EMPTY_SUM, newSum, sumAll } from '../../../src/lab/campaign/batch.ts';
 import type { StateSeen } from '../../../src/lab/campaign/discovery.ts';
@@ -19,9 +19,9 @@ import type { ServiceStats } from '../../../src/lab/campaign/service-stats.ts';
 import { newServiceStats, recordServiceStats } from '../../../src/lab/campaign/service-stats.ts';
 import { summarizeCounts } from '../../../src/lab/campaign/summary.ts';
 import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 import { formatCounts, parseCounts } from '../../../src/schemas/counts.ts';
 
 const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: CORRECT_STORE.faults });

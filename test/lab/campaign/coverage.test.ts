@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import type { Coverage } from '../../../src/lab/campaign/coverage.ts';
 import { addCoverage, coverageOf, NO_COVERAGE } from '../../../src/lab/campaign/coverage.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 import { EMPTY_SUM } from '../../../src/lab/campaign/batch.ts';
 import { assessEvidence } from '../../../src/lab/campaign/inconclusive.ts';
 

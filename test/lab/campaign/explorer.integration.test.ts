@@ -27,13 +27,13 @@ import {
   defaultPlan,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import type { Plan } from '../../../src/lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../../src/lab/generate/strategies.ts';
 import { CAMPAIGN_STRATEGIES, NOVELTY, PORTFOLIO } from '../../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import { parseProgress } from '../../../src/builtin/formats.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 import { withStableCases } from '../../cli/fixtures/stable-cases.ts';
 
 const mutant = findSystem('kvpaxos:stale-snapshot');

@@ -13,8 +13,8 @@ import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { AnyModel } from '../../../src/lab/run/operations.ts';
 import type { ClientPlan, Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { countPlannedOperations } from '../../../src/lab/scenario/size.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { createOperations, fresh } from '../../../src/systems/operations.ts';
 
 type Settings = Partial<GeneratorSettings>;

@@ -4,7 +4,7 @@ import {
   FAULT_KINDS,
   FIRST_FAULT_KINDS,
   FOLDER_FAULTS,
-} from '../../../src/systems/kvpaxos/testing/faults.ts';
+} from '../../../src/kvpaxos/testing/faults.ts';
 import { draftArbitrary as genericDraftArbitrary } from '../../../src/lab/generate/draft-arbitrary.ts';
 import {
   DEFAULT_LIMITS,
@@ -16,8 +16,8 @@ import {
   draftArbitrary,
   newGenerator,
   EXTENDED_STORE_CASES,
-} from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
-import { CLUSTER_KNOBS_MAX } from '../../../src/systems/kvpaxos/testing/generate/knobs.ts';
+} from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { CLUSTER_KNOBS_MAX } from '../../../src/kvpaxos/testing/generate/knobs.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import type { GeneratorSettings } from '../../../src/lab/generate/generate.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';

@@ -3,7 +3,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { hashNumber, mix, newHash } from '../../../src/base/hash.ts';
 import type { Draft } from '../../../src/lab/generate/draft.ts';
 import {
@@ -12,7 +12,7 @@ import {
   generateCase,
   scenarioFrom,
 } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { STRATEGIES } from '../../../src/lab/generate/strategies.ts';
 import type { KeyedRandom } from '../../../src/lab/generate/mutate.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import {
   DEFAULT_LIMITS,
   generateCase,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { hasTriggers, PORTFOLIO, STRATEGIES } from '../../../src/lab/generate/strategies.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';

@@ -3,11 +3,11 @@
 
 import type { Operation } from 'porcupine-ts';
 import { operationsOf } from 'porcupine-ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
-import type { KvOperation, KvResult } from '../../../src/systems/kvpaxos/kv/operation.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
+import type { KvOperation, KvResult } from '../../../src/kvpaxos/kv/operation.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 
 export type KvHistory = readonly Operation<KvOperation, KvResult>[];
 

@@ -3,8 +3,8 @@
 
 import fc from 'fast-check';
 import type { Fault, PartitionShape, Target, Trigger } from '../../../src/lab/faults/fault.ts';
-import type { Membership } from '../../../src/systems/kvpaxos/testing/faults.ts';
-import type { KvOperation } from '../../../src/systems/kvpaxos/kv/operation.ts';
+import type { Membership } from '../../../src/kvpaxos/testing/faults.ts';
+import type { KvOperation } from '../../../src/kvpaxos/kv/operation.ts';
 import type { ClusterPlan, Override, Scenario } from '../../../src/lab/scenario/scenario.ts';
 
 /** Generates objects with the ordinary prototype, like those from JSON.parse. */

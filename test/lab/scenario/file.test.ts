@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import { readJson } from '../../../checker/src/text/json-parser.ts';
 import { anyScenario } from './arbitrary.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { readJson } from '../../../checker/src/text/json-parser.ts';
 import { parseWithSchema } from '../../../src/lab/scenario/read.ts';
-import { parseHistory } from '../../../src/systems/kvpaxos/schemas/history.ts';
+import { parseHistory } from '../../../src/kvpaxos/schemas/history.ts';
 
 const anything = z.unknown();
 const read = (text: string, name: string): unknown => parseWithSchema(anything, text, name);

@@ -3,16 +3,16 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
-import { CORRECT_CODE } from '../../../src/systems/kvpaxos/testing/protocol-rules.ts';
+import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
+import { shrink } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
+import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { runs } from '../../../checker/test/trust/runs.ts';
 
 const EMPTY_SCENARIO: Scenario = {

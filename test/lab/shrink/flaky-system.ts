@@ -1,10 +1,10 @@
 // A stub system that fails at a known rate, using seeded randomness.
 
 import { hashInt, mix, newHash, hashToUnitInterval } from '../../../src/base/hash.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
-import { CORRECT_STORE } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 
 /** Returns a seeded generator of uniformly distributed numbers between 0 and 1. */
 function seededUniform(seed: number): () => number {

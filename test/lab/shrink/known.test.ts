@@ -2,20 +2,20 @@
 // with a smaller known scenario that has the same failure signature.
 
 import { describe, expect, test } from 'vitest';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { GeneratedCase } from '../../../src/lab/generate/generate.ts';
 import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { selectSupportedScenarios } from '../../../src/lab/shrink/alternatives.ts';
 import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import type { ShrinkResult } from '../../../src/lab/shrink/shrink.ts';
-import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
+import { shrink } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
 import { mutantScenarios } from '../../saved-scenarios.ts';
-import type { KvpaxosSystem } from '../../../src/systems/kvpaxos/testing/system.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import type { KvpaxosSystem } from '../../../src/kvpaxos/testing/system.ts';
+import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 
 function mutant(name: string): KvpaxosSystem {
   const system = findSystem(`kvpaxos:${name}`);

@@ -3,14 +3,14 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import {
   normalizedFormOf,
   countRemovableParts,
 } from '../../../src/lab/benchmark/shrink-quality.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 
 const file = new URL('../../../scenarios/mutants/local-reads.json', import.meta.url);
 const scenario = parseScenario(readFileSync(file, 'utf8'), 'local-reads.json');

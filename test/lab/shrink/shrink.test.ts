@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { minimize } from 'porcupine-ts';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { partsOf, withParts } from '../../../src/lab/shrink/parts.ts';
-import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
+import { shrink } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
-import type { KvpaxosSystem } from '../../../src/systems/kvpaxos/testing/system.ts';
-import { CORRECT_STORE, SYSTEMS } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import type { KvpaxosSystem } from '../../../src/kvpaxos/testing/system.ts';
+import { CORRECT_STORE, SYSTEMS } from '../../../src/kvpaxos/testing/registry.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 import { SCENARIOS_DIRECTORY } from '../../saved-scenarios.ts';
 

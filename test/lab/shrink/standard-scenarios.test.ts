@@ -3,21 +3,21 @@
 import { describe, expect, test } from 'vitest';
 import { runs, sampleOf } from '../../../checker/test/trust/runs.ts';
 import type { FaultKind } from '../../../src/lab/faults/fault.ts';
-import { FAULT_KINDS } from '../../../src/systems/kvpaxos/testing/faults.ts';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { GeneratedCase } from '../../../src/lab/generate/generate.ts';
 import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/systems/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { shrink } from '../../../src/systems/kvpaxos/testing/shrink/shrinking.ts';
-import type { StandardSetup } from '../../../src/systems/kvpaxos/testing/shrink/standards.ts';
+import { shrink } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
+import type { StandardSetup } from '../../../src/kvpaxos/testing/shrink/standards.ts';
 import {
   withOneFault,
   withoutFaults,
   withTwoFaults,
-} from '../../../src/systems/kvpaxos/testing/shrink/standards.ts';
+} from '../../../src/kvpaxos/testing/shrink/standards.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import {
   LISTS,
@@ -26,10 +26,10 @@ import {
   SWAPS,
   PIPELINED_SWAPS,
   WRITES,
-} from '../../../src/systems/kvpaxos/testing/shrink/workloads.ts';
+} from '../../../src/kvpaxos/testing/shrink/workloads.ts';
 import { normalizedFormOf } from '../../../src/lab/benchmark/shrink-quality.ts';
-import type { KvpaxosSystem } from '../../../src/systems/kvpaxos/testing/system.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import type { KvpaxosSystem } from '../../../src/kvpaxos/testing/system.ts';
+import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 
 const ORIGINALS = Math.max(5, runs(10));
 const FORMS_MAX = 3;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { simulate } from '../../../src/systems/kvpaxos/testing/sim/simulate.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { PlannedOperation, Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { replaceTimesWithTriggers } from '../../../src/lab/shrink/triggers.ts';
@@ -7,7 +7,7 @@ import { removeParts } from '../../../src/lab/shrink/passes.ts';
 import { removePreservingTimes } from '../../../src/lab/shrink/times.ts';
 import type { ShrinkState } from '../../../src/lab/shrink/state.ts';
 import { newShrinkState } from '../../../src/lab/shrink/state.ts';
-import { findSystem } from '../../../src/systems/kvpaxos/testing/registry.ts';
+import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 
 const system = findSystem('kvpaxos:read-without-quorum');
 if (system === undefined) throw new Error('the mutant read-without-quorum does not exist');

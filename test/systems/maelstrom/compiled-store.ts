@@ -3,10 +3,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import {
-  createCodeCache,
-  writeCompiled,
-} from '../../../src/systems/kvpaxos/testing/zeromq/code-cache.ts';
+import { createCodeCache, writeCompiled } from '../../../src/kvpaxos/testing/zeromq/code-cache.ts';
 import { PROGRAMS_ENV } from '../../setup/own-program.ts';
 import { testSourcesPlugin, ROOT } from '../../setup/sources.ts';
 

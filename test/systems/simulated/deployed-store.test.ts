@@ -5,7 +5,7 @@ import v8 from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
 import { runSmokeTest, SMOKE_TESTS } from '../../../src/builtin/deployed/smoke-tests.ts';
 import { FIRST_PROBE_PROCESS } from '../../../src/lab/scenario/size.ts';
-import { NODE_LAYER } from '../../../src/systems/kvpaxos/runtime/files/node-layer.ts';
+import { NODE_LAYER } from '../../../src/kvpaxos/runtime/files/node-layer.ts';
 import { Disk } from '../../../src/systems/simulated/fs/disk.ts';
 import { Learned } from '../../../src/systems/simulated/learned.ts';
 import type { Environment } from '../../../src/systems/simulated/process.ts';

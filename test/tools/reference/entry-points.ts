@@ -61,7 +61,7 @@ export const audiencePage = (audience: string): string => `${LINLAB_API}/${audie
 
 /** Selects the page of an export of `linlab` by the file that declares it. Null is the main page. */
 export function audienceOf(file: string): keyof typeof AUDIENCES | null {
-  if (file.includes('systems/kvpaxos/')) return 'kvpaxos';
+  if (file.includes('src/kvpaxos/')) return 'kvpaxos';
   return /src\/(?:systems\/|test-system|lab\/campaign\/library)/.test(file) ? null : 'advanced';
 }
 

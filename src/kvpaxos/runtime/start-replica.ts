@@ -1,0 +1,97 @@
+// The `linlab/replica` entry point. Embeds the replica that `kvpaxos serve` runs in an
+// application's own process.
+
+import { assertZeromqWorks } from '../../platform/host.ts';
+import { CORRECT_RULES } from '../paxos/rules.ts';
+import { formatLearner, formatReplica } from './bootstrap.ts';
+import type { ReplicaConfig } from './config.ts';
+import { isEmptyDirectory } from './empty-directory.ts';
+import { ReplicaServer } from './replica-server.ts';
+import { checkKeyPair } from './keys.ts';
+import { describeStopReason } from './serve.ts';
+import type { ReplicaStatus } from './status.ts';
+import { resolveLogger } from './start-options.ts';
+import type { StartOptions } from './start-options.ts';
+
+export type { ReplicaAddress, ReplicaConfig, ReplicaKeys } from './config.ts';
+export {
+  formatMetrics,
+  /** @deprecated Use `formatMetrics`. */
+  formatMetrics as metricsOf,
+} from './metrics.ts';
+export type { ReplicaStatus } from './status.ts';
+export type {
+  Level,
+  Logger,
+  /** @deprecated Use `Logger`. */
+  Logger as Tell,
+} from './logger.ts';
+export type { StartOptions } from './start-options.ts';
+
+/** A handle to a replica started by `startReplica`. */
+export interface RunningReplica {
+  /** The bound endpoint for clients: `tcp://HOST:PORT`. */
+  readonly client: string;
+  /** The bound endpoint for other replicas: `tcp://HOST:PORT`. */
+  readonly peer: string;
+  /** Returns the replica's current role, log positions and counters. */
+  status(): ReplicaStatus;
+  /**
+   * Resolves when the replica has stopped: to null after `stop()`, or to an error message after a
+   * failure.
+   */
+  readonly ended: Promise<string | null>;
+  /** Stops the replica gracefully. Restarting it afterward is always safe. */
+  stop(): Promise<void>;
+}
+
+async function prepareDirectory(config: ReplicaConfig, shouldBootstrap: boolean): Promise<void> {
+  const { dir, replica, voters } = config;
+  const isSoleVoter = voters.length === 1 && voters[0] === replica;
+  if (isEmptyDirectory(dir)) {
+    await (shouldBootstrap || isSoleVoter ? formatReplica(config) : formatLearner(config));
+  } else if (shouldBootstrap) {
+    throw new Error(
+      `${dir} is not empty, and bootstrapping again would discard the replica's Paxos promises; omit \`bootstrap\` to start from the existing data`,
+    );
+  }
+}
+
+/**
+ * Starts a kvpaxos replica in this process. Rejects if the data directory or a port is unavailable.
+ *
+ * @example
+ * ```ts
+ * import { startReplica } from 'linlab/replica';
+ *
+ * const replica = await startReplica({
+ *   cluster: '3f1c5a7be2d94c06',
+ *   replica: 0,
+ *   dir: 'data/r0',
+ *   voters: [0],
+ *   replicas: [{ id: 0, peer: 'tcp://127.0.0.1:7100', client: 'tcp://127.0.0.1:7000' }],
+ * });
+ * console.log(replica.status().role);
+ * await replica.stop();
+ * ```
+ */
+export async function startReplica(
+  config: ReplicaConfig,
+  options: StartOptions = {},
+): Promise<RunningReplica> {
+  assertZeromqWorks();
+  const logger = resolveLogger(options);
+  const problem = checkKeyPair(config);
+  if (problem !== null) throw new Error(problem);
+  await prepareDirectory(config, options.bootstrap ?? false);
+  const { server, listening } = await ReplicaServer.start(config, {
+    rules: CORRECT_RULES,
+    tell: logger,
+  });
+  return {
+    ...listening,
+    status: () => server.status(),
+    ended: server.ended.then((reason) => describeStopReason(reason, config.replica)),
+    stop: () => server.stop(),
+  };
+}

@@ -1,0 +1,69 @@
+// Tests that a replica catches up over real sockets after missing more maximum-size values than fit
+// in one message or send queue.
+
+import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import type { LabCluster } from '../../../src/kvpaxos/testing/live/lab-cluster.ts';
+import { Connection } from '../../../src/kvpaxos/runtime/client/connection.ts';
+import type { ReplicaStatus } from '../../../src/kvpaxos/runtime/status.ts';
+import { invokeOk, waitUntil, ClusterHarness } from './cluster-harness.ts';
+
+/** These tests run in real time, so they take much longer on a loaded machine. */
+vi.setConfig({ testTimeout: 400_000 });
+
+const harness = new ClusterHarness();
+afterEach(() => harness.cleanUp(), 30_000);
+afterAll(() => harness.close(), 30_000);
+
+/** Each character encodes to three bytes, so the 24 writes total 72 MiB. */
+const LARGEST_VALUE = '\uffff'.repeat(1 << 20);
+const WRITES = 24;
+const LAGGING_REPLICA = 2;
+
+/** The retry interval is long because resending a large request only slows the cluster down. */
+const RETRY_MS = 5000;
+
+/** Kills one replica, writes all the values, then restarts the replica. */
+async function writeWhileReplicaIsDown(cluster: LabCluster): Promise<void> {
+  await cluster.replicas[LAGGING_REPLICA]?.kill();
+  harness.prespawn();
+  const client = harness.createClient(cluster, 0, RETRY_MS);
+  for (let nth = 0; nth < WRITES; nth++) {
+    await invokeOk(client, { kind: 'put', key: `k${String(nth)}`, value: LARGEST_VALUE });
+  }
+  await cluster.replicas[LAGGING_REPLICA]?.start();
+}
+
+/**
+ * Waits until the lagging replica has every key. Uses a direct connection, because a client would
+ * fail over to another replica.
+ */
+async function waitForCatchUp({ links, cluster }: LabCluster): Promise<void> {
+  const endpoint = links.endpoint(null, LAGGING_REPLICA);
+  const connection = new Connection({ endpoint, cluster, format: 2, onReply: () => undefined });
+  onTestFinished(() => connection.close());
+  await waitUntil('the lagging replica has every key', async () => {
+    const status = (await connection.query('status', RETRY_MS)) as ReplicaStatus | null;
+    return status?.keys === WRITES;
+  });
+}
+
+it.each([
+  ['the log', {}],
+  ['a snapshot', { snapshotEverySlots: 8, keepSlots: 0 }],
+])(
+  'a replica that missed large values catches up from %s and can then join a quorum',
+  async (_, settings) => {
+    const cluster = await harness.startCluster({ cluster: { settings } });
+    await writeWhileReplicaIsDown(cluster);
+    await waitForCatchUp(cluster);
+    // After the leader is killed, every quorum needs the replica that has just caught up.
+    await cluster.replicas[cluster.leader() ?? 0]?.kill();
+    await waitUntil('another replica is the leader', () => cluster.leader() !== null);
+    const client = harness.createClient(cluster, LAGGING_REPLICA, RETRY_MS);
+    await invokeOk(client, { kind: 'put', key: 'x', value: 'a' });
+    expect(await invokeOk(client, { kind: 'get', key: `k${String(WRITES - 1)}` })).toBe(
+      LARGEST_VALUE,
+    );
+    expect(cluster.unexpectedExits).toStrictEqual([]);
+  },
+);

@@ -1,0 +1,163 @@
+// Tests `startReplica`, which embeds a replica in the calling process.
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { WatchEvent } from 'linlab/client';
+import { connect } from 'linlab/client';
+import type { ReplicaConfig, RunningReplica } from 'linlab/replica';
+import { formatMetrics, startReplica } from 'linlab/replica';
+import { freePort } from '../../cli/queue/redis.ts';
+import { bytesUsed } from './bytes-used.ts';
+import { waitUntil } from './cluster-harness.ts';
+
+let directory: string;
+let config: ReplicaConfig;
+const running: RunningReplica[] = [];
+
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'linlab-test-'));
+  const [peer, client] = [await freePort(), await freePort()].map(
+    (port) => `tcp://127.0.0.1:${String(port)}`,
+  );
+  const replicas = [{ id: 0, peer: peer as string, client: client as string }];
+  config = {
+    cluster: '00000000000000ab',
+    replica: 0,
+    dir: join(directory, 'r0'),
+    voters: [0],
+    replicas,
+  };
+});
+afterEach(async () => {
+  for (const replica of running.splice(0)) await replica.stop();
+  rmSync(directory, { recursive: true });
+});
+
+async function start(...args: Parameters<typeof startReplica>): Promise<RunningReplica> {
+  const replica = await startReplica(...args);
+  running.push(replica);
+  return replica;
+}
+
+it('an embedded replica serves clients and keeps its data across a restart', async () => {
+  const first = await start(config);
+  const store = await connect({ endpoints: [first.client] });
+  await store.put('x', '1');
+  const swap = { if: { x: '1', y: null }, set: { x: null, y: '2' } };
+  expect(await store.commit(swap)).toEqual({ done: true });
+  expect(await store.commit(swap)).toEqual({ done: false, values: { x: null, y: '2' } });
+  await store.put('short', '1', { ttlMs: 1 });
+  while ((await store.get('short')) !== null);
+  await store.close();
+  await first.stop();
+  expect(await first.ended).toBeNull();
+  const second = await start(config);
+  const secondClient = await connect({ endpoints: [second.client] });
+  expect(await secondClient.get('x')).toBeNull();
+  expect(await secondClient.get('y')).toBe('2');
+  await secondClient.close();
+});
+
+it('a replica frees the memory of values recovered from disk after they are deleted', async () => {
+  const keys = Array.from({ length: 128 }, (_, nth) => String(nth));
+  const value = 'x'.repeat(1 << 19);
+  const frequentSnapshots = {
+    ...config,
+    settings: { snapshotEverySlots: keys.length, keepSlots: 1 },
+  };
+  const first = await start(frequentSnapshots);
+  const store = await connect({ endpoints: [first.client] });
+  for (const key of keys) await store.put(key, value);
+  await store.close();
+  await first.stop();
+  const before = bytesUsed();
+  const secondClient = await connect({ endpoints: [(await start(frequentSnapshots)).client] });
+  const halfDataBytes = (keys.length * value.length) / 2;
+  expect(await secondClient.get('0')).toBe(value);
+  expect(bytesUsed() - before).toBeGreaterThan(halfDataBytes);
+  await waitUntil('a new snapshot has released the deleted values', async () => {
+    await Promise.all(keys.map((key) => secondClient.delete(key)));
+    return bytesUsed() - before < halfDataBytes;
+  });
+  await secondClient.close();
+});
+
+it('watch() streams changes under a prefix, resumes from a revision and stops when aborted', async () => {
+  const replica = await start(config);
+  const store = await connect({ endpoints: [replica.client] });
+  await store.put('a/1', 'old');
+  const abort = new AbortController();
+  const events = store.watch('a/', { signal: abort.signal });
+  const next = async (): Promise<WatchEvent | undefined> =>
+    (await events.next()).value ?? undefined;
+  const first = await next();
+  expect(first).toMatchObject({ kind: 'state', entries: new Map([['a/1', 'old']]) });
+  const writes = [
+    store.append('a/1', 'er'),
+    store.put('b', 'outside the prefix'),
+    store.commit({ set: { 'a/1': null, 'a/2': 'new' } }),
+  ];
+  await Promise.all(writes);
+  const second = await next();
+  expect(second).toMatchObject({ kind: 'change', changes: [['a/1', 'older']] });
+  const third = {
+    changes: [
+      ['a/1', null],
+      ['a/2', 'new'],
+    ],
+  };
+  expect(await next()).toMatchObject(third);
+  const resumedWatch = store.watch('a/', { after: second?.revision ?? 0 });
+  expect((await resumedWatch.next()).value).toMatchObject(third);
+  const pendingEvent = next();
+  abort.abort('enough');
+  await expect(pendingEvent).rejects.toMatchObject({ code: 'fail', cause: 'enough' });
+  await expect(store.put('a/3', '', { signal: abort.signal })).rejects.toMatchObject({
+    code: 'fail',
+  });
+  expect(await store.get('a/3')).toBeNull();
+  await store.close();
+  await expect(resumedWatch.next()).rejects.toThrow('the client is closed');
+});
+
+it('the status of an embedded replica can be formatted as Prometheus metrics', async () => {
+  const replica = await start(config);
+  await waitUntil('the replica is the leader', () => replica.status().role === 'leader');
+  expect(formatMetrics(replica.status())).toContain('\nkvpaxos_leads{replica="0"} 1\n');
+});
+
+it('a replica with an empty directory starts as a learner if the cluster has other voters', async () => {
+  const replica = await start({
+    ...config,
+    voters: [0, 1],
+    replicas: [
+      ...config.replicas,
+      { id: 1, peer: 'tcp://127.0.0.1:1', client: 'tcp://127.0.0.1:1' },
+    ],
+  });
+  expect(replica.status()).toMatchObject({ role: 'learner', leader: null });
+});
+
+it('startReplica rejects bootstrap on a directory that already has data', async () => {
+  await (await start(config, { bootstrap: true })).stop();
+  await expect(start(config, { bootstrap: true })).rejects.toThrow(
+    /is not empty, .* omit `bootstrap`/,
+  );
+});
+
+it.each(['logger', 'tell'])('a replica sends log messages to the `%s` option', async (option) => {
+  const lines: string[] = [];
+  const replica = await start(config, { [option]: (line: string) => lines.push(line) });
+  const store = await connect({ endpoints: [replica.client] });
+  await store.put('x', '1');
+  await store.close();
+  expect(lines).not.toEqual([]);
+});
+
+it('startReplica rejects `logger` together with its deprecated alias `tell`', async () => {
+  await expect(start(config, { logger: () => undefined, tell: () => undefined })).rejects.toThrow(
+    '`logger` and its deprecated alias `tell` are both set',
+  );
+});
