@@ -40,9 +40,10 @@ function workingTree(): string {
 /** Lets `MUTANT` select the rules of `kvpaxos:deployed`. The published replica has no such switch. */
 function enableMutants(directory: string): void {
   const file = join(directory, 'src/builtin/deployed/replica-main.ts');
+  const store = existsSync(join(directory, 'src/kvpaxos')) ? 'kvpaxos' : 'systems/kvpaxos';
   const lines = [
-    "import { CORRECT_RULES } from '../../kvpaxos/paxos/rules.ts';",
-    "import { MUTANTS } from '../../kvpaxos/testing/mutants/mutants.ts';",
+    `import { CORRECT_RULES } from '../../${store}/paxos/rules.ts';`,
+    `import { MUTANTS } from '../../${store}/testing/mutants/mutants.ts';`,
     "Object.assign(CORRECT_RULES, MUTANTS.find(({ name }) => name === process.env['MUTANT'])?.rules);",
   ];
   writeFileSync(file, [...lines, readFileSync(file, 'utf8')].join('\n'));
