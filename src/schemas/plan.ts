@@ -30,6 +30,7 @@ const stepSchema = z.strictObject({
   timeMs: z.number(),
   operations: count('Operations that had started.'),
   shape: z.string(),
+  isIdle: z.literal(true).optional(),
   request: z.strictObject({ peer: count('The receiver.'), label: z.string() }).optional(),
   lost: tornStateSchema.optional(),
 });
@@ -47,6 +48,7 @@ export const observationSchema = z.strictObject({
   nodeNames: z.array(z.string()),
   steps: z.array(stepSchema),
   timersMs: z.record(z.string(), z.number()),
+  shortestTimeoutMs: z.number().optional(),
   events: count('Simulated events.'),
   endMs: z.number(),
   canTear: z.boolean().nullable(),

@@ -58,9 +58,15 @@ export class Durations {
     return Math.round(1 + (ms * this.#eventsPerMs) / (this.#healthy.events + START_EVENTS));
   }
 
-  /** The duration of a silence that makes a request time out. */
+  /** The duration of a silence that makes every request time out. */
   get silenceMs(): number {
     return this.#limit(Math.max(SHORT_MS, 1.2 * this.#timeoutMs));
+  }
+
+  /** A request arrives after this silence while its sender still recovers from the first timeout. */
+  get briefSilenceMs(): number | null {
+    const ms = Math.ceil(1.2 * (this.#healthy.shortestTimeoutMs ?? Infinity));
+    return 1.5 * ms < this.silenceMs ? ms : null;
   }
 
   /** The time in which interrupted work is taken up again, after its lease and a periodic check. */

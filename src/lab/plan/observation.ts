@@ -9,6 +9,7 @@ import type { SeenCall, SeenRequest } from '../run/activity.ts';
 import type { Operation } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { idlePollsOf } from './polls.ts';
 import { shapeOf } from './workload.ts';
 
 export const PHASES = ['operation', 'background', 'recovery', 'first-start'] as const;
@@ -26,6 +27,8 @@ export interface Step {
   /** The shape of the latest of them. */
   readonly shape: string;
   readonly request?: SeenRequest | undefined;
+  /** Whether the step is a poll that found no work. */
+  readonly isIdle?: true | undefined;
   /** If present, the step stands for this one state in which a power loss can leave the disk. */
   readonly lost?: TornState | undefined;
 }
@@ -44,6 +47,8 @@ export interface Observation {
   readonly steps: readonly Step[];
   /** The longest delay of the timers at each line. */
   readonly timersMs: Readonly<Record<string, number>>;
+  /** The delay of the shortest timer that seems to be a timeout. */
+  readonly shortestTimeoutMs?: number | undefined;
   /** The number of simulated events, which measures the cost of the run. */
   readonly events: number;
   /** The time at which the clients finished. */
@@ -74,6 +79,7 @@ function stepsOf(
   { faults }: Scenario,
   { history, faultPeriods, virtualMs }: RunOutcome,
   { replica: node, timesMs, requests, unsynced = [], call, stack, reply }: SeenCall,
+  isIdle: (occurrence: number) => boolean,
 ): Step[] {
   const restarts = faultPeriods.filter(
     ({ replica, fault }) =>
@@ -115,6 +121,7 @@ function stepsOf(
       operations: invoked.length,
       shape: input === undefined ? '' : shapeOf(input as Operation),
       request: requests?.[index] ?? undefined,
+      ...(isIdle(index) && { isIdle: true }),
     };
   });
   // During the first operation, there is no acknowledged write to lose.
@@ -124,7 +131,7 @@ function stepsOf(
     .sort((left, right) => Number(isEarly(left.step)) - Number(isEarly(right.step)));
   const byContext = new Map<string, Step>();
   for (const { step } of candidates) {
-    const context = JSON.stringify([step.phase, step.shape, step.request]);
+    const context = JSON.stringify([step.phase, step.shape, step.request, step.isIdle]);
     if (!byContext.has(context) && byContext.size < CONTEXTS_MAX) byContext.set(context, step);
   }
   const torn = PHASES.flatMap((phase) => {
@@ -140,10 +147,13 @@ function stepsOf(
 export function observe(scenario: Scenario, outcome: RunOutcome): Observation {
   const { calls = [], timers = [] } = outcome.activity ?? {};
   const byDelay = timers.toSorted((left, right) => left.ms - right.ms);
+  const timeout = byDelay.find(({ hasFired, isSignal }) => !hasFired || isSignal);
+  const isIdle = idlePollsOf(outcome);
   return {
     nodeNames: outcome.nodeNames ?? [],
-    steps: calls.flatMap((call) => stepsOf(scenario, outcome, call)),
+    steps: calls.flatMap((call) => stepsOf(scenario, outcome, call, (nth) => isIdle(call, nth))),
     timersMs: Object.fromEntries(byDelay.map(({ place, ms }) => [place, ms])),
+    ...(timeout && { shortestTimeoutMs: timeout.ms }),
     events: outcome.steps,
     endMs: outcome.virtualMs,
     canTear: calls.some(({ call }) => call === 'write') ? !isTooSmallToTear(calls) : null,

@@ -15,6 +15,7 @@ import {
   diskErrorsAt,
   disturbancesAt,
   failuresAt,
+  isJobCall,
   outageOf,
   OUTAGES,
   pausesAt,
@@ -32,6 +33,10 @@ const LATER = {
   repeatedLine: 1,
   otherShape: 2,
   underFault: 1,
+  idlePoll: 4,
+  // A job that calls a service changes two stores, and no transaction covers both.
+  serviceCall: -7,
+  serviceOutage: -2,
 } as const;
 
 /** One line gets entries for at most this many different requests. */
@@ -128,21 +133,32 @@ export class Points {
     for (const { request } of steps)
       if (request) this.#dependencies.add(this.#roleOf(request.peer));
     // No client notices when a worker is interrupted, so workers hide the most bugs.
-    const ordered = steps.toSorted(
-      (left, right) => this.#roleOf(right.node) - this.#roleOf(left.node),
-    );
-    return ordered.flatMap((step) => {
-      const { node, phase, request } = step;
-      const isRunning = phase === 'operation' || phase === 'background';
-      if (node < this.#settings.stage.servers || !isRunning) return this.#entriesAt(probe, step);
-      // A supporting node serves other nodes or works on its own, independently of the clients.
-      const isServing = request === undefined && this.#dependencies.has(this.#roleOf(node));
-      return this.#entriesAt(probe, {
-        ...step,
-        phase: isServing ? 'operation' : 'background',
-        shape: isServing ? '' : step.shape,
-      });
-    });
+    const ordered = steps
+      .map((step) => this.#withRoleOfNode(step))
+      .sort((left, right) => this.#roleOf(right.node) - this.#roleOf(left.node));
+    const siteOf = ({ node, point, request }: Step): string =>
+      JSON.stringify([this.#roleOf(node), point.stack, point.reply, request?.label]);
+    const working = ordered.filter(({ isIdle, phase }) => !isIdle && phase === 'background');
+    const busySites = new Set(working.map(siteOf));
+    const isWasted = (step: Step): boolean =>
+      step.isIdle === true && step.phase === 'background' && busySites.has(siteOf(step));
+    return [
+      ...ordered.flatMap((step) => (isWasted(step) ? [] : this.#entriesAt(probe, step))),
+      ...ordered.flatMap((step) =>
+        isWasted(step) ? postpone(this.#entriesAt(probe, step), LATER.idlePoll) : [],
+      ),
+    ];
+  }
+
+  /** A supporting node serves other nodes or works on its own, independently of the clients. */
+  #withRoleOfNode(step: Step): Step {
+    const { node, phase, request } = step;
+    const isRunning = phase === 'operation' || phase === 'background';
+    if (node < this.#settings.stage.servers || !isRunning) return step;
+    const isServing = request === undefined && this.#dependencies.has(this.#roleOf(node));
+    return isServing
+      ? { ...step, phase: 'operation', shape: '' }
+      : { ...step, phase: 'background' };
   }
 
   #entriesAt(probe: Scenario, step: Step): Entry[] {
@@ -167,7 +183,9 @@ export class Points {
     const variant = this.#add([site, peer, request?.label], followsShape && !lost ? shape : '');
     if (variant === null || (variant > 0 && !isHealthy)) return [];
     if ((this.#add(site, [peer, request?.label]) ?? 0) >= REQUESTS_MAX) return [];
-    const isRepeat = (this.#add(['line', phase, call, stack[0], reply, lost], site) ?? 0) > 0;
+    // A `fetch` has no stack, so only its label tells it from the others.
+    const line = ['line', phase, call, stack[0] ?? request?.label, reply, lost];
+    const isRepeat = (this.#add(line, site) ?? 0) > 0;
     const readDelay = isRead && phase === 'operation' ? LATER.read : 0;
     const delay =
       (isOwnCode(step) ? 0 : LATER.library) +
@@ -205,7 +223,14 @@ export class Points {
         ...this.#entryOf(probe, step, this.#placeOf(step), treatment),
         ...this.#strikeOf(step, treatment),
       }));
-    return [...postpone(entries, delay + readDelay), ...postpone(outages, readDelay)];
+    const isUrgent =
+      this.#settings.settles && isJobCall(stage, step) && !step.isIdle && delay === 0;
+    return [
+      ...entries.flatMap((entry) =>
+        postpone([entry], isUrgent && entry.rank < 1 ? LATER.serviceCall : delay + readDelay),
+      ),
+      ...postpone(outages, isUrgent ? LATER.serviceOutage : readDelay),
+    ];
   }
 
   /** If only the final state counts, the later writes of a storm can hide a loss. */
@@ -271,9 +296,7 @@ export class Points {
       return [{ ...entry, expand }];
     };
     // Jobs that call a service often give up after a few attempts, so this outage precedes the crashes.
-    const callsService =
-      step?.phase === 'background' && Boolean(step.request?.label) && target >= stage.servers;
-    const refusedRank = callsService ? -4 : 0;
+    const refusedRank = step && isJobCall(stage, step) ? -4 : 0;
     return ways.flatMap((way) =>
       entriesOf(way, SHORT_MS, (way === 'refused' ? refusedRank : 2) + (step ? 0 : 1), 0),
     );

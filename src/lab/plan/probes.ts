@@ -104,7 +104,7 @@ export function firstProbe(settings: PlanSettings): Entry {
       const durations = new Durations(busy, idle, allowsLongFaults(settings));
       const points = new Points(settings, durations);
       return [
-        ...sweepsOf(settings, idle),
+        ...sweepsOf(settings, idle, durations.briefSilenceMs),
         ...points.entriesFor(quiet, idle),
         ...laterProbes(settings, { ...idle, endMs: busy.endMs }, durations, points),
         ...points.remainingOutages(quiet),

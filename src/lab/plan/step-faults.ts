@@ -180,16 +180,30 @@ export function outageOf(
   return candidates[way].find((fault) => allowsFault(stage, fault));
 }
 
+/** Returns whether the step is an HTTP request to a node that serves no clients. */
+const callsService = ({ servers }: Stage, { request }: Step): boolean =>
+  request !== undefined && request.label !== '' && request.peer >= servers;
+
+export const isJobCall = (stage: Stage, step: Step): boolean =>
+  step.phase === 'background' && callsService(stage, step);
+
 /** Makes one request fail after it was sent. */
 export function failuresAt(stage: Stage, step: Step, durations: Durations): Treatment[] {
   const { request, point } = step;
   if (request === undefined || point.reply) return [];
-  return (['reset', 'silent'] as const).flatMap((way) => {
-    const forMs = way === 'silent' ? durations.silenceMs : stage.outageMs;
+  // The client of a job has finished, so only a rival can act while the request is in doubt.
+  const isJob = isJobCall(stage, step);
+  const failure = (way: Outage, forMs: number, rank: number): Treatment[] => {
     const fault = outageOf(stage, way, request.peer, step, forMs);
-    const name = `${way} for ${formatDuration(forMs)}`;
-    return fault ? { name, rank: way === 'reset' ? 0 : 2, faults: [fault], continues: true } : [];
-  });
+    const [name, hasRival] = [`${way} for ${formatDuration(forMs)}`, isJob && rank === 0];
+    return fault ? [{ name, rank, faults: [fault], continues: true, hasRival }] : [];
+  };
+  const { briefSilenceMs: briefMs, silenceMs } = durations;
+  const silences = briefMs && callsService(stage, step) ? [briefMs, silenceMs] : [silenceMs];
+  return [
+    ...failure('reset', stage.outageMs, 0),
+    ...silences.flatMap((forMs, nth) => failure('silent', forMs, isJob && nth === 0 ? 0 : 2)),
+  ];
 }
 
 export function diskErrorsAt(stage: Stage, step: Step): Treatment[] {

@@ -24,16 +24,21 @@ function statementsIn({ steps }: Observation): Step[] {
 export function sweepsOf(
   { stage, workload, scenarioOf }: PlanSettings,
   seen: Observation,
+  briefSilenceMs: number | null,
 ): Entry[] {
-  const periodMs = stage.outageMs + RECOVERY_MS;
   const kinds: Record<string, (step: Step) => Fault | undefined> = {
     crash: (step) => crashesAt(stage, step, false)[0]?.faults[0],
     refused: (step) => outageOf(stage, 'refused', step.request?.peer ?? 0, step, stage.outageMs),
+    silent: (step) =>
+      briefSilenceMs === null
+        ? undefined
+        : outageOf(stage, 'silent', step.request?.peer ?? 0, step, briefSilenceMs),
   };
   return Object.entries(kinds).flatMap(([fault, faultAt]) => {
     const waiting = statementsIn(seen).flatMap(
       ({ point: { nth: _, ...point }, ...step }) => faultAt({ ...step, point }) ?? [],
     );
+    const periodMs = Math.max(stage.outageMs, waiting[0]?.forMs ?? 0) + RECOVERY_MS;
     const entries: Entry[] = [];
     while (waiting.length >= LENGTH.min) {
       const faults = waiting

@@ -80,6 +80,9 @@ export class PlanWorkload {
     const writes = Array.from({ length }).flatMap((_, round) =>
       this.#round(round * this.roundLength, (kind) => seeds.get(kind)?.[round - 1] ?? this.#seed),
     );
+    // A later step, such as a cancellation, may prevent the background work of every workflow.
+    const producers = writes.flatMap((write) => producersOf(write));
+    writes.push(...this.#round(writes.length).filter(({ kind }) => producers.includes(kind)));
     return [...writes, ...this.#readsOf(writes.at(-1))].map((operation) => stepOf(operation));
   }
 

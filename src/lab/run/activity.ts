@@ -37,6 +37,8 @@ export interface SeenTimer {
   /** The longest delay. */
   readonly ms: number;
   readonly hasFired: boolean;
+  /** Whether it belongs to `AbortSignal.timeout`, which fires even after its request has ended. */
+  readonly isSignal?: boolean;
 }
 
 export interface Activity {

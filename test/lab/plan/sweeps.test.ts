@@ -31,13 +31,17 @@ function sweep(sites: string[], nodeFaults?: Stage['nodeFaults']) {
     workload: new PlanWorkload(operations, 1),
     scenarioOf: (clients: unknown, faults: unknown) => ({ clients, faults }) as Scenario,
   };
-  return sweepsOf(settings as never, { ...NO_OBSERVATION, steps }).map(({ scenario }) =>
+  return sweepsOf(settings as never, { ...NO_OBSERVATION, steps }, 960).map(({ scenario }) =>
     scenario(null),
   );
 }
 
 it('gives each statement a fault and a write of its own, one after another', () => {
-  const [crashes, refusals, ...others] = sweep([...statements(4), ...statements(4), 'app.mjs:3']);
+  const [crashes, refusals, silences, ...others] = sweep([
+    ...statements(4),
+    ...statements(4),
+    'app.mjs:3',
+  ]);
   expect(crashes?.faults).toEqual(
     statements(4).map((site, turn) => ({
       kind: 'crash',
@@ -53,16 +57,20 @@ it('gives each statement a fault and a write of its own, one after another', () 
       operation: { kind: 'add', value },
     })),
   );
+  expect(silences?.faults.slice(0, 2)).toMatchObject(
+    [1, 2461].map((atMs) => ({ connections: 'hold', atMs, forMs: 960 })),
+  );
   expect(others).toEqual([]);
 });
 
 it('splits a long sweep, and omits a short one', () => {
-  expect(sweep(statements(17)).map(({ faults }) => faults.length)).toEqual([12, 5, 12, 5]);
+  expect(sweep(statements(17)).map(({ faults }) => faults.length)).toEqual([12, 5, 12, 5, 12, 5]);
   expect(sweep(statements(3))).toEqual([]);
 });
 
 it('uses only the faults that a role allows', () => {
   expect(sweep(statements(4), [[], undefined]).map(({ faults }) => faults[0]?.kind)).toEqual([
+    'partition',
     'partition',
   ]);
 });
