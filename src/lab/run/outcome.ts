@@ -176,6 +176,8 @@ export interface RunOutcome extends RunLog, Observations {
    * or if `isImpatient` shortened that wait.
    */
   readonly mayCatchUp?: true;
+  /** Present if the wait for a backlog ended early, because the programs only polled. */
+  readonly wasStill?: true;
   /** The verdicts on convergence and delivery, if the run had such guarantees. */
   readonly eventual?: readonly EventualOutcome[];
   /**

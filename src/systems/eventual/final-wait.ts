@@ -45,6 +45,10 @@ export interface SettlingHost {
   readonly isImpatient?: boolean;
   /** Wrong results get at least this long to change, because a retry may still be pending. */
   readonly backoffMs?: number;
+  /** Absent if the host cannot tell that the programs only poll. */
+  readonly sleepUntilStill?:
+    | ((ms: number, goal: Record<'minMs' | 'jobs', number>) => Promise<boolean>)
+    | undefined;
   /** Returns the reason why waiting is pointless, such as a node that has exited, or null. */
   readonly findObstacle: () => string | null;
 }
@@ -55,13 +59,17 @@ export const describeQuiet = (ms: number, state = 'nothing changed'): string =>
 export class FinalWait {
   /** The time from the last change to the start of the latest round. */
   quietMs = 0;
-  outcome: Pick<RunOutcome, 'mayCatchUp'> = {};
+  outcome: Pick<RunOutcome, 'mayCatchUp' | 'wasStill'> = {};
   readonly #host: SettlingHost;
   readonly #configuredMs: number | undefined;
   readonly #seen = new Set<string>();
   /** The places of the timers that have prolonged the wait. A periodic timer does so only once. */
   readonly #awaitedTimers = new Set<string>();
   #prolongedUntilMs = 0;
+  /** The time at which the last of the awaited timers fires. */
+  #timersDueMs = 0;
+  /** Whether the programs only polled before the latest round, and therefore have no backlog. */
+  #isStill = false;
   #changedMs = 0;
   #changesLeft = 0;
   #errorRetries = 0;
@@ -80,7 +88,7 @@ export class FinalWait {
 
   /** Returns the wait after which no retry is pending. A configured wait counts once per job in `backlog`. */
   fullMs(backlog = 1): number {
-    const jobs = this.#configuredMs === undefined ? 1 : backlog;
+    const jobs = this.#configuredMs === undefined || this.#isStill ? 1 : backlog;
     return Math.max(jobs * this.settleMs, this.#host.backoffMs ?? 0);
   }
 
@@ -90,7 +98,8 @@ export class FinalWait {
       this.outcome = { mayCatchUp: true };
       return this.fullMs();
     }
-    return Math.max(this.fullMs(backlog), Math.ceil(this.#prolongedUntilMs - this.#changedMs));
+    const untilMs = this.#isStill ? this.#timersDueMs + this.fullMs() : this.#prolongedUntilMs;
+    return Math.max(this.fullMs(backlog), Math.ceil(untilMs - this.#changedMs));
   }
 
   /**
@@ -104,11 +113,13 @@ export class FinalWait {
       ({ place, ms }) => ms > settleMs && ms <= TIMER.maxMs && !this.#awaitedTimers.has(place),
     );
     if (timers.length === 0 && this.quietMs >= fullMs) return false;
-    this.outcome = { mayCatchUp: true };
+    this.outcome = { ...this.outcome, mayCatchUp: true };
     for (const { place } of timers) this.#awaitedTimers.add(place);
     const dueMs = timers.map(({ leftMs }) => nowMs() + leftMs);
-    if (isPatient) this.#prolongedUntilMs = Math.max(this.#changedMs, ...dueMs) + fullMs;
-    return isPatient;
+    if (!isPatient) return false;
+    this.#timersDueMs = Math.max(this.#timersDueMs, ...dueMs);
+    this.#prolongedUntilMs = Math.max(this.#changedMs, ...dueMs) + fullMs;
+    return true;
   }
 
   /** Returns whether a round that starts now can end a wait of `neededMs`. */
@@ -132,6 +143,7 @@ export class FinalWait {
     if (isChange || !this.#seen.has(text)) {
       this.#changedMs = this.#host.nowMs();
       this.#changesLeft--;
+      this.#isStill = false;
     }
     this.#seen.add(text);
     this.quietMs = Math.max(0, startMs - this.#changedMs);
@@ -149,6 +161,17 @@ export class FinalWait {
     const leftMs = Math.ceil(this.#changedMs + neededMs - this.#host.nowMs()) + 1;
     const backoffMs = Math.max(PAUSE.minMs, Math.ceil(PAUSE.factor * this.quietMs));
     return Math.max(0, Math.min(leftMs, backoffMs, Math.ceil(this.#host.leftMs())));
+  }
+
+  /** Pauses while wrong results wait for a backlog. The pause ends early if no job is left. */
+  async pauseForBacklog(neededMs: number, jobs: number): Promise<void> {
+    const { sleepUntilStill, nowMs } = this.#host;
+    const [pauseMs, minMs] = [this.pauseMs(neededMs), this.fullMs()];
+    this.#isStill = false;
+    if (!sleepUntilStill || pauseMs <= minMs || nowMs() + pauseMs <= this.#timersDueMs)
+      return new Promise((resume) => setTimeout(resume, pauseMs));
+    this.#isStill = await sleepUntilStill(pauseMs, { minMs, jobs });
+    if (this.#isStill) this.outcome = { ...this.outcome, wasStill: true };
   }
 
   /** Explains why there is no verdict if the run ends before the next round. */

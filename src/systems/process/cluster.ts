@@ -39,6 +39,7 @@ export class Cluster {
   readonly nodes: readonly RunningNode[];
   readonly #definition: ProcessDefinition;
   readonly #platform: Platform;
+  readonly sleepUntilStill: Platform['sleepUntilStill'];
   /** The network between the nodes, where network faults are injected. */
   readonly network: Network;
   /** The nodes' private disks. Null unless the cluster was prepared for disk faults. */
@@ -65,6 +66,7 @@ export class Cluster {
     this.#definition = definition;
     this.#platform = platform;
     this.disks = platform.disks;
+    this.sleepUntilStill = platform.sleepUntilStill?.bind(platform);
     this.exits = new ExitLog(definition.strict === true);
     const { nodes = 1, ports: names = ['port'] } = definition;
     const roles = nodeRolesOf(definition);

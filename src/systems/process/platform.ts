@@ -19,6 +19,9 @@ export interface NodeClock {
   close(): void;
 }
 
+/** The programs must poll for at least `minMs`, and often enough to finish this many jobs. */
+export type StillnessGoal = Readonly<Record<'minMs' | 'jobs', number>>;
+
 /** Observes the system calls of one node, across restarts. */
 export interface CallWatcher {
   /** False if the node's program hides its calls, so that `stopAt` would never find one. */
@@ -85,6 +88,8 @@ export interface Platform {
   verify(nodes: readonly RunningNode[], context: unknown): Promise<void>;
   /** Resolves in linlab's own process. A simulated node that has ended can run no timer. */
   leaveNode?(): Promise<void>;
+  /** Sleeps for at most `ms`. Resolves to true as soon as the programs have only polled for long enough. */
+  sleepUntilStill?(ms: number, goal: StillnessGoal): Promise<boolean>;
   /** Records the process groups to kill if linlab itself is killed. */
   track(groups: readonly number[]): void;
   /** Releases the ports and files. All programs must have ended. */

@@ -112,6 +112,7 @@ function finalPhasesFor(
     isPatient: !cluster.isSimulated || scenario.isPatient === true,
     isImpatient: cluster.isSimulated && clients.isImpatient === true,
     backoffMs: backoffMsOf(scenario),
+    sleepUntilStill: scenario.ignoresStillness ? undefined : cluster.sleepUntilStill,
     findObstacle: () =>
       cluster.describeUnexpectedExit() ??
       (effects.isRecovering ? 'a node has exited' : null) ??

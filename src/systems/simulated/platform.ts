@@ -7,7 +7,13 @@ import type { ProcessDefinition } from '../process/definition.ts';
 import type { Disks } from '../process/disks.ts';
 import type { ClusterLayout, Network } from '../process/network.ts';
 import { launchOf } from '../process/node-program.ts';
-import type { NodeClock, NodeParts, NodeSettings, Platform } from '../process/platform.ts';
+import type {
+  NodeClock,
+  NodeParts,
+  NodeSettings,
+  Platform,
+  StillnessGoal,
+} from '../process/platform.ts';
 import { nodeRolesOf } from '../process/roles.ts';
 import { SimulatedCalls } from './call-sites.ts';
 import { SimulatedDatabase } from './database.ts';
@@ -16,6 +22,7 @@ import { SimulatedNetwork } from './net/network.ts';
 import type { Environment, Machine } from './process.ts';
 import { currentProcess } from './process.ts';
 import { SimulatedProgram } from './program.ts';
+import { Stillness } from './stillness.ts';
 import type { RandomInt } from '../process/power/content.ts';
 import { createRandom } from '../process/power/content.ts';
 
@@ -141,6 +148,21 @@ export class SimulatedPlatform implements Platform {
       () => this.network?.startedMs ?? 0,
     ));
     return { dir, program, calls, clock: clockOf(environment, machine) };
+  }
+
+  sleepUntilStill(ms: number, goal: StillnessGoal): Promise<boolean> {
+    const { world } = this.#environment;
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        world.stillness = null;
+        resolve(false);
+      }, ms);
+      world.stillness = new Stillness(world, goal, () => {
+        world.stillness = null;
+        clearTimeout(timer);
+        this.#lab?.after(0, () => resolve(true));
+      });
+    });
   }
 
   leaveNode = (): Promise<void> => new Promise((resolve) => this.#lab?.after(0, resolve));

@@ -46,6 +46,7 @@ export interface Exchange {
 export interface TimerRecord {
   readonly place: string;
   hasFired: boolean;
+  isSignal?: boolean;
 }
 
 export interface CallRecorder {
@@ -221,8 +222,10 @@ export class SimulatedProcess implements Actor, VirtualClock {
     dueMs,
     fire,
     hasRef,
+    isSignal = false,
   }: Parameters<VirtualClock['schedule']>[0]): () => void {
     const length = this.#chainLength + 1;
+    const mayWork = !isSignal && !this.setsInternalTimer;
     const recorded = this.setsInternalTimer ? null : this.machine.calls?.recordTimer(delayMs);
     // An interval restarts itself, without the program on the stack.
     const timer = recorded ?? (kind === 'interval' ? this.#firingTimer : null);
@@ -238,10 +241,12 @@ export class SimulatedProcess implements Actor, VirtualClock {
           )
         : this.world.schedule(this.#startedMs + dueMs, this, () => {
             if (timer) timer.hasFired = true;
+            if (mayWork) this.world.stillness?.onTimer(delayMs);
             this.#firingTimer = timer;
             fire();
           });
     event.hasRef = hasRef;
+    if (timer && isSignal) timer.isSignal = true;
     if (timer) event.timer = { place: timer.place, ms: delayMs };
     return () => void (event.run = null);
   }
@@ -259,6 +264,7 @@ export class SimulatedProcess implements Actor, VirtualClock {
   afterCall(call: SystemCall, stack = this.callerStack, exchange?: Exchange): void {
     if (++this.#systemCalls === BURST_CALLS.min) allowLongComputation(true);
     else if (this.#systemCalls === BURST_CALLS.max) this.#selectComputationLimit();
+    if (call !== 'send') this.world.stillness?.onChange();
     const { calls } = this.machine;
     if (calls && !this.isDead && !exchange?.reply)
       this.environment.recorder?.afterCall(this, { call, stack: stack ?? calls.stack() });

@@ -6,6 +6,7 @@ import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { hashInt, hashToUnitInterval, mix, mixBytes, mixString, newHash } from '../../base/hash.ts';
 import { push, pop } from '../../base/heap.ts';
+import type { Stillness } from './stillness.ts';
 
 /** Captured before virtual time replaces the timer functions. */
 const setRealImmediate = setImmediate;
@@ -87,6 +88,8 @@ export class World {
   lastActor: Actor | null = null;
   /** Functions that release resources that Node.js would otherwise retain after the run. */
   readonly cleanups: (() => void)[] = [];
+  /** Observes the programs during a pause of the final wait. */
+  stillness: Stillness | null = null;
   readonly #seed: number;
   readonly #stepsMax: number;
   readonly #heap: Event[] = [];
@@ -123,12 +126,15 @@ export class World {
     return () => hashToUnitInterval(key, ++draws);
   }
 
-  /** Adds bytes that a process sends to the trace. */
-  traceBytes(bytes: Buffer): void {
+  /** Adds bytes that a socket sends to the trace. */
+  traceBytes(socket: object, parts: readonly Buffer[]): void {
+    this.stillness?.onSend(socket, parts);
     if (this.hasUnseededBytes) return;
-    mixBytes(this.hash, bytes);
-    if (this.journal !== null)
-      this.#note(this.lastActor, `sent ${bytes.toString('latin1', 0, JOURNAL_BYTES)}`);
+    for (const bytes of parts) {
+      mixBytes(this.hash, bytes);
+      if (this.journal !== null)
+        this.#note(this.lastActor, `sent ${bytes.toString('latin1', 0, JOURNAL_BYTES)}`);
+    }
   }
 
   #note(actor: Actor | null, text: string): void {

@@ -11,7 +11,7 @@ import type { ClientEvent } from '../../shared/clients.ts';
 import type { Control } from './control.ts';
 import { stepsOf } from './control.ts';
 import type { PatientScenario } from './patience.ts';
-import { withPatience } from './patience.ts';
+import { withPatience, withSavedWait } from './patience.ts';
 import type { RestedScenario } from '../turns.ts';
 import { judgeStalledTurn } from '../turns.ts';
 
@@ -86,7 +86,7 @@ async function judgeSuspicions(
 export function withFollowUps(system: SystemUnderTest, mainCount: number): SystemUnderTest {
   const mainNodes = Array.from({ length: mainCount }, (_, index) => index);
   return withStart(system, async (host) => {
-    const running = withPatience(await system.start(host));
+    const running = withSavedWait(withPatience(await system.start(host)));
     return {
       stop: () => running.stop(),
       async execute(scenario, options) {

@@ -8,6 +8,8 @@ import type { Scenario } from '../../../lab/scenario/scenario.ts';
 export interface PatientScenario extends Scenario {
   /** Prolongs the final wait while a timer or a backlog may repair wrong results. */
   readonly isPatient?: true;
+  /** Waits for a backlog even if the programs only poll, as linlab did up to 0.6.0. */
+  readonly ignoresStillness?: true;
 }
 
 const anomaliesOf = ({ complaint, suspicions = [], eventual = [] }: RunOutcome): string =>
@@ -45,3 +47,15 @@ export function withPatience(running: RunningSystem): RunningSystem {
     },
   };
 }
+
+/** A failure that an earlier release saved expects the trace of the whole wait. */
+export const withSavedWait = (running: RunningSystem): RunningSystem => ({
+  stop: () => running.stop(),
+  async execute(scenario, options) {
+    const outcome = await running.execute(scenario, options);
+    const savedHash = scenario.expected?.traceHash ?? outcome.traceHash;
+    if (outcome.wasStill !== true || savedHash === outcome.traceHash) return outcome;
+    const whole: PatientScenario = { ...scenario, ignoresStillness: true };
+    return running.execute(whole, options);
+  },
+});

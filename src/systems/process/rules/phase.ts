@@ -61,7 +61,7 @@ export class RulePhase {
       .map(([name, check]) => ({ name, check, awaits: new AwaitCheck(host) }));
   }
 
-  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp' | 'doubts'> {
+  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp' | 'wasStill' | 'doubts'> {
     const doubts = [...this.#silent].flatMap(({ name, check }) =>
       doubtsOfUndefined('rule', name, check),
     );
@@ -211,7 +211,9 @@ export class RulePhase {
           return this.#pass(results);
         await sleep(Math.min(Math.max(RECHECK_MS, restMs), leftMs()));
       }
-      await sleep(wait.pauseMs(neededMs));
+      await (wrong.length > 0
+        ? wait.pauseForBacklog(neededMs, backlog.whole)
+        : sleep(wait.pauseMs(neededMs)));
     }
     if (watched !== 'statuses') return this.#settle(operations, 'statuses');
     return {

@@ -240,7 +240,7 @@ export class Connection {
     const isBytes = Buffer.isBuffer(segment);
     this.#bytes.sent += sizeOf(segment);
     const parts = isBytes ? [segment] : segment;
-    for (const part of parts) this.process.world.traceBytes(part);
+    this.process.world.traceBytes(this, parts);
     const onArrival = this.#network.record(
       this.process,
       this.remoteMachine,

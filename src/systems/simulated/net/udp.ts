@@ -152,7 +152,7 @@ class UdpHandle {
     const target = network.route(this.#process, host, address);
     const destination = network.destinationOf(host);
     const source = network.sourceOf(machine.id, destination, this.#local?.address);
-    world.traceBytes(bytes);
+    world.traceBytes(this, [bytes]);
     network.carriesUdp ||=
       target !== machine.id && machine.id !== CLIENT_MACHINE && target !== CLIENT_MACHINE;
     const onArrival = network.record(this.#process, target, () => describeMessage([bytes], 'UDP'), {

@@ -13,6 +13,8 @@ export interface Alarm {
   readonly fire: () => void;
   /** Returns whether the alarm keeps its process running. Default: it does. */
   readonly hasRef?: () => boolean;
+  /** Whether the alarm only aborts the signal of `AbortSignal.timeout`. Default: `false`. */
+  readonly isSignal?: boolean;
 }
 
 /** The time and the timers of one simulated process. */

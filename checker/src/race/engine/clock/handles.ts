@@ -55,7 +55,7 @@ export class Timeout extends Handle {
   _destroyed = false;
   readonly _idleTimeout: number;
   readonly #clock: VirtualClock;
-  readonly #kind: 'timeout' | 'interval';
+  readonly #kind: 'timeout' | 'interval' | 'signal';
   readonly #args: readonly unknown[];
   #callback: Callback | null;
   #cancel: (() => void) | undefined;
@@ -63,7 +63,7 @@ export class Timeout extends Handle {
 
   constructor(
     clock: VirtualClock,
-    kind: 'timeout' | 'interval',
+    kind: 'timeout' | 'interval' | 'signal',
     callback: Callback,
     delay: unknown,
     args: readonly unknown[] = [],
@@ -111,7 +111,8 @@ export class Timeout extends Handle {
     this.#cancel?.();
     this._destroyed = false;
     this.#cancel = this.#clock.schedule({
-      kind: this.#kind,
+      kind: this.#kind === 'signal' ? 'timeout' : this.#kind,
+      isSignal: this.#kind === 'signal',
       delayMs: this._idleTimeout,
       dueMs: startMs + this._idleTimeout,
       fire: () => this.#fire(),

@@ -118,7 +118,7 @@ function timeoutSignal(clock: VirtualClock, delay: number): unknown {
   const controller = new AbortController();
   const abort = (): void =>
     controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-  new Timeout(clock, 'timeout', abort, delay).unref();
+  new Timeout(clock, 'signal', abort, delay).unref();
   return controller.signal;
 }
 
