@@ -47,6 +47,8 @@ const SUBJECTS: readonly Subject[] = [
   { ...blind, name: 'registry', kind: 'consensus', service: 'directory' },
   { ...blind, name: 'payouts', kind: 'application', service: 'postgres' },
   { ...blind, name: 'auctions', kind: 'race', service: 'postgres' },
+  { ...blind, name: 'trips', kind: 'application', service: 'postgres' },
+  { ...blind, name: 'rota', kind: 'race', service: 'postgres' },
   { ...seen, name: 'raft', kind: 'consensus', root: EXAMPLES, definition: 'raft.ts' },
   {
     ...consensus,
