@@ -324,3 +324,119 @@
   file: views/replica.mjs
   find: 'this.log.forEach('
   replace: 'this.log.slice(0, this.commit).forEach('
+
+- name: trips-release
+  bug: A worker releases only tickets, and lets holds expire
+  file: trips/worker.mjs
+  find: "['new', 'held', 'ticketed'].includes(status)"
+  replace: status === 'ticketed'
+
+- name: trips-expired
+  bug: An expired hold does not fail the booking
+  file: trips/worker.mjs
+  find: status === 'sold-out' || status === 'expired'
+  replace: status === 'sold-out'
+
+- name: trips-idle
+  bug: A worker marks a changed trip as idle
+  file: trips/worker.mjs
+  find: |-
+    where id = $1 and revision = $2', [
+        id,
+        revision,
+      ]);
+  replace: where id = $1', [id]);
+
+- name: trips-retry
+  bug: A retry starts before the last attempt is released
+  file: trips/api.mjs
+  find: trip.state !== 'failed'
+  replace: "!['unwinding', 'failed'].includes(trip.state)"
+
+- name: trips-create
+  bug: A trip is inserted outside the transaction of its legs
+  file: trips/api.mjs
+  find: const inserted = await client.query(
+  replace: const inserted = await pool.query(
+
+- name: trips-lease
+  bug: A claim never expires
+  file: trips/worker.mjs
+  find: due_at = now() + interval '3 seconds'
+  replace: due_at = null
+
+- name: trips-name
+  bug: A worker records the trip's name version instead of the airline's
+  file: trips/worker.mjs
+  find: reservation.nameVersion,
+  replace: trip.name_version,
+
+- name: trips-lock
+  bug: A request changes a trip without locking it
+  file: trips/api.mjs
+  find: await lockTrip(client, id);
+  replace: await readTrip(client, id);
+
+- name: rota-capacity
+  bug: Joining does not lock the shift
+  file: rota/rota.mjs
+  find: |-
+    async join(db, person, name) {
+        const [shift] = await lockShifts(db, name);
+  replace: |-
+    async join(db, person, name) {
+        const shift = await readShift(db, name);
+
+- name: rota-leave
+  bug: Booking leave reads the shifts before it locks the person
+  file: rota/rota.mjs
+  find: |-
+    const [{ leave_days }] = await lockPeople(db, person);
+        const shifts = await shiftsOf(db, person);
+  replace: |-
+    const shifts = await shiftsOf(db, person);
+        const [{ leave_days }] = await lockPeople(db, person);
+
+- name: rota-order
+  bug: Rows are locked in the order of the arguments
+  file: rota/rota.mjs
+  find: names.toSorted()
+  replace: names
+
+- name: rota-snapshot
+  bug: Reads do not use a snapshot
+  file: rota/rota.mjs
+  find: begin isolation level repeatable read read only
+  replace: begin read only
+
+- name: rota-refund
+  bug: Canceling leave does not lock the person
+  file: rota/rota.mjs
+  find: |-
+    async cancelLeave(db, person, day) {
+        await lockPeople(db, person);
+  replace: async cancelLeave(db, person, day) {
+
+- name: rota-cover
+  bug: Covering a shift locks only the person who offered it
+  file: rota/rota.mjs
+  find: lockPeople(db, offer.person, person)
+  replace: lockPeople(db, offer.person)
+
+- name: rota-move
+  bug: Moving locks only the target shift
+  file: rota/rota.mjs
+  find: const [source, target] = await lockShifts(db, from, to);
+  replace: |-
+    const source = await readShift(db, from);
+        const [target] = await lockShifts(db, to);
+
+- name: rota-crew
+  bug: Canceling a shift reads its crew before it locks the shift
+  file: rota/rota.mjs
+  find: |-
+    const [shift] = await lockShifts(db, name);
+        const crew = (await crewOf(db, name)).map(({ person }) => person);
+  replace: |-
+    const crew = (await crewOf(db, name)).map(({ person }) => person);
+        const [shift] = await lockShifts(db, name);
