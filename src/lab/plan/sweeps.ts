@@ -11,7 +11,10 @@ import { TURN_MS } from './workload.ts';
 
 /** A shorter sweep saves nothing, and a longer one is slow to shrink. */
 const LENGTH = { min: 4, max: 12 } as const;
-const [RANK, COST] = [-5, 3];
+const COST = 3;
+
+/** One sweep of crashes and one of refusals precede the faults at a job's requests. */
+const RANK = { first: -8, further: -5 } as const;
 
 /** Returns the first occurrence of each statement, because nodes of one role send the same ones. */
 function statementsIn({ steps }: Observation): Step[] {
@@ -49,7 +52,8 @@ export function sweepsOf(
         operations: workload.turnOfSweep(turn, atMs + TURN_MS),
       }));
       const scenario: Entry['scenario'] = () => scenarioOf(clients, faults);
-      entries.push({ place: 'each statement in turn', fault, rank: RANK, cost: COST, scenario });
+      const rank = entries.length === 0 && fault !== 'silent' ? RANK.first : RANK.further;
+      entries.push({ place: 'each statement in turn', fault, rank, cost: COST, scenario });
     }
     return entries;
   });
