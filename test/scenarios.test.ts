@@ -19,8 +19,9 @@ test('every mutant has a saved scenario', () => {
   expect(new Set(names)).toEqual(new Set(MUTANTS.map(({ name }) => name)));
 });
 
-test('scenarios/ contains only scenario and status files', () => {
-  for (const subdirectory of readdirSync(SCENARIOS_DIRECTORY)) {
+test('the directories of scenarios/ contain only scenario and status files', () => {
+  const subdirectories = readdirSync(SCENARIOS_DIRECTORY).filter((name) => name !== 'README.md');
+  for (const subdirectory of subdirectories) {
     for (const name of readdirSync(new URL(subdirectory, SCENARIOS_DIRECTORY))) {
       expect(name).toMatch(/\.(json|ya?ml)$|^status\.jsonl$/);
     }
