@@ -15,7 +15,7 @@ const ROWS_MAX = 8;
 export interface DivergenceContext {
   readonly system: string;
   /** The name of the unmodified system. */
-  readonly sound: string;
+  readonly baselineName: string;
   /** The index of the run on the page, used in links. */
   readonly run: number;
   /** The step at which the failure became visible. */
@@ -56,12 +56,16 @@ function renderRuleResults(
 
 function rulesMarkup(
   { rules }: RunDivergence,
-  { system, sound, questions }: DivergenceContext,
+  { system, baselineName, questions }: DivergenceContext,
 ): Markup {
   if (rules.length === 0) return NOTHING;
-  const items = rules.map(({ rule, mine: actual, sound: expected }) => {
+  const items = rules.map(({ rule, mine: actual, expected }) => {
     const question = questions[rule] ?? 'A rule returns a different result.';
-    return renderRuleResults({ rule, question, mine: actual, expected, note: null }, system, sound);
+    return renderRuleResults(
+      { rule, question, mine: actual, expected, note: null },
+      system,
+      baselineName,
+    );
   });
   const title = rules.length === 1 ? 'The rule that differs' : 'The rules that differ';
   return html`<h3>${title}</h3>
@@ -76,7 +80,7 @@ function rulesMarkup(
  */
 function explainInaction({ rules }: RunDivergence, { questions }: DivergenceContext): string {
   const results = rules.map(
-    ({ rule, sound }) => `for “${questions[rule] ?? rule}” its rule returns ${sound}`,
+    ({ rule, expected }) => `for “${questions[rule] ?? rule}” its rule returns ${expected}`,
   );
   return results.length === 0 ? '' : `: ${results.join(', ')}`;
 }
@@ -100,7 +104,7 @@ function renderEffects(
   </div>`;
 }
 
-function rowsMarkup({ rows }: RunDivergence, { system, sound }: DivergenceContext): Markup {
+function rowsMarkup({ rows }: RunDivergence, { system, baselineName }: DivergenceContext): Markup {
   if (rows.length === 0) return NOTHING;
   const shown = rows.slice(0, ROWS_MAX).map(
     ({ lane, label, actual, baseline: expected }) =>
@@ -121,7 +125,7 @@ function rowsMarkup({ rows }: RunDivergence, { system, sound }: DivergenceContex
         <tr>
           <th scope="col">State after this step</th>
           <th scope="col">${system}</th>
-          <th scope="col">${sound}</th>
+          <th scope="col">${baselineName}</th>
         </tr>
       </thead>
       <tbody>
@@ -169,11 +173,11 @@ function renderFailureLink(
 }
 
 function differenceMarkup(divergence: RunDivergence, context: DivergenceContext): Markup {
-  const { system, sound, run } = context;
+  const { system, baselineName, run } = context;
   return html`${renderIntroduction(divergence)} ${rulesMarkup(divergence, context)}
     <div class="sides">
       ${renderEffects(system, divergence.mutantEffects, divergence.baselineEffects, '')}
-      ${renderEffects(sound, divergence.baselineEffects, divergence.mutantEffects, explainInaction(divergence, context))}
+      ${renderEffects(baselineName, divergence.baselineEffects, divergence.mutantEffects, explainInaction(divergence, context))}
     </div>
     ${rowsMarkup(divergence, context)}
     <p>
@@ -190,10 +194,10 @@ export function divergenceSection(
   divergence: RunDivergence | null,
   context: DivergenceContext,
 ): Markup {
-  const { system, sound } = context;
+  const { system, baselineName } = context;
   const identicalNote = html`<p>
-    There is no divergence. In this scenario, ${system} and ${sound} behave identically at every
-    step.
+    There is no divergence. In this scenario, ${system} and ${baselineName} behave identically at
+    every step.
   </p>`;
   return html`<section class="parting">
     <h2>First divergence from unmodified kvpaxos</h2>
@@ -203,7 +207,7 @@ export function divergenceSection(
 
 function renderRuleViolation(
   breach: RuleBreach,
-  { system, sound, run, turn }: RuleViolationContext,
+  { system, baselineName, run, turn }: RuleViolationContext,
 ): Markup {
   const {
     step,
@@ -223,7 +227,7 @@ function renderRuleViolation(
   };
   const location = `At ${String(atMs)} ms, in ${actor}`;
   return html`<ul class="rules">
-      ${renderRuleResults({ ...results, expected: escapeInvisible(expected) }, system, sound)}
+      ${renderRuleResults({ ...results, expected: escapeInvisible(expected) }, system, baselineName)}
     </ul>
     <p class="moment">
       ${location}: <a class="to-step" href="${stepLink(run, step)}">see step ${step}</a>.

@@ -105,8 +105,8 @@ export function nodeFileLinks(paths: readonly string[] = []): Markup {
  * Formats the number of steps. The total matches the step-by-step view, which also counts network
  * and fault events.
  */
-function formatStepCount({ steps }: ReportedRun, { travel }: RunView): string {
-  const total = travel.kind === 'travel' ? travel.travel.count : steps;
+function formatStepCount({ steps }: ReportedRun, { stepping }: RunView): string {
+  const total = stepping.kind === 'steps' ? stepping.stepLog.count : steps;
   const breakdown =
     steps === total ? '' : `, including ${steps.toLocaleString('en')} replica and client steps`;
   return `${total.toLocaleString('en')}${breakdown}`;
@@ -287,14 +287,14 @@ function renderLongestPrefix({ stuck, operations }: RunView): Markup {
   </div>`;
 }
 
-function renderStepper({ travel }: RunView): Markup {
-  if (travel.kind === 'none') {
-    if (travel.why === '') return NOTHING;
+function renderStepper({ stepping }: RunView): Markup {
+  if (stepping.kind === 'none') {
+    if (stepping.why === '') return NOTHING;
     return html`<h2>Step by step</h2>
-      <p class="note">${travel.why}</p>`;
+      <p class="note">${stepping.why}</p>`;
   }
-  const { count: steps } = travel.travel;
-  return html`<details class="travel">
+  const { count: steps } = stepping.stepLog;
+  return html`<details class="step-by-step">
     <summary>Step by step <span class="count">${pluralize(steps, 'step')}</span></summary>
     <h2 class="unseen">Steps of the run</h2>
     <div class="stepper">
@@ -324,7 +324,7 @@ function timelineMarkup(
     class="run"
     id="run-${run}"
     data-system="${escapeInvisible(record.system)}"
-    data-sound-of="${baselineFor}"
+    data-baseline-for="${baselineFor}"
     aria-label="Timeline of ${escapeInvisible(record.system)}${labelSuffix}"
   >
     <div class="timeline">
@@ -345,7 +345,7 @@ function renderBaselineRun(
   run: number,
 ): Markup {
   if (baseline === undefined || view === null) return NOTHING;
-  return html`<details class="sound">
+  return html`<details class="baseline">
     <summary>
       The same scenario on <code>${escapeInvisible(baseline.system)}</code>:
       <span class="badge ${baseline.judgement.verdict}"
@@ -381,10 +381,10 @@ function ruleMarkup(
   if (broken === undefined || broken === null) {
     return context === null ? NOTHING : divergenceSection(divergence, context);
   }
-  const turn = view.travel.kind === 'travel' ? view.travel.travel.turn : null;
+  const turn = view.stepping.kind === 'steps' ? view.stepping.stepLog.turn : null;
   const names = {
     system: escapeInvisible(system),
-    sound: escapeInvisible(baseline?.system ?? 'unmodified kvpaxos'),
+    baselineName: escapeInvisible(baseline?.system ?? 'unmodified kvpaxos'),
   };
   const comparison =
     divergence === null || context === null ? null : { found: divergence, context };

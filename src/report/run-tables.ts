@@ -116,8 +116,8 @@ function tablesOfView(record: ReportedRun, view: RunView, stepLog: StepLog | nul
   return [guarantees, ...others, ...stepTables(stepLog)];
 }
 
-const stepLogOf = ({ travel: result }: RunView): StepLog | null =>
-  result.kind === 'none' ? null : result.travel;
+const stepLogOf = ({ stepping }: RunView): StepLog | null =>
+  stepping.kind === 'none' ? null : stepping.stepLog;
 
 /**
  * Builds the tables of the baseline run, which executes the mutant's scenario on unmodified

@@ -98,10 +98,10 @@ function withRuleViolation(view: RunView, broken: BrokenRule | null | undefined)
 }
 
 function withStepLog(view: RunView, stepLog: StepLog | null, questions: Questions): RunView {
-  if (stepLog === null) return { ...view, travel: { kind: 'none', why: REPLAY_MISMATCH_NOTE } };
+  if (stepLog === null) return { ...view, stepping: { kind: 'none', why: REPLAY_MISMATCH_NOTE } };
   return {
     ...view,
-    travel: { kind: 'travel', travel: stepLog, questions: selectUsedQuestions(stepLog, questions) },
+    stepping: { kind: 'steps', stepLog, questions: selectUsedQuestions(stepLog, questions) },
   };
 }
 
@@ -134,7 +134,7 @@ export function buildRunViews(
   if (states === undefined || buildStepLogs === undefined)
     return { view, baselineView, divergence: null, context: null };
   if (states.kind === 'none') {
-    return { view: { ...view, travel: states }, baselineView, divergence: null, context: null };
+    return { view: { ...view, stepping: states }, baselineView, divergence: null, context: null };
   }
   const { watch, watchSound, questions } = states;
   const mainRun = { record, operations: view.operations, steps: watch() };
@@ -151,7 +151,7 @@ export function buildRunViews(
     stepLogs.main === null ? null : { ...stepLogs.main, decided: broken?.breach?.step ?? null };
   const names = {
     system: escapeInvisible(record.system),
-    sound: escapeInvisible(baseline?.system ?? ''),
+    baselineName: escapeInvisible(baseline?.system ?? ''),
   };
   return {
     view: withStepLog(view, mainLog, questions),

@@ -213,13 +213,13 @@ ${FAULTS}
 
 const TABLES = `
 .tables{margin-top:22px;display:grid;grid-template-columns:minmax(0,1fr);gap:8px}
-details.table,details.sound,details.finding,details.travel{background:var(--card);border:1px solid var(--rule);border-radius:10px}
+details.table,details.baseline,details.finding,details.step-by-step{background:var(--card);border:1px solid var(--rule);border-radius:10px}
 summary{padding:9px 15px;cursor:pointer;font-weight:600}.unseen{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%);margin:0}
 summary .count{color:var(--dim);font-weight:400;margin-left:5px}
-details.sound,details.finding,details.kept,details.about-run,details.travel{margin-top:14px}
+details.baseline,details.finding,details.kept,details.about-run,details.step-by-step{margin-top:14px}
 .about-run .facts{padding:0 16px 14px}
-details.sound>section,details.finding>:not(summary){margin-left:16px;margin-right:16px}
-details.sound>section,details.finding>section{margin-bottom:16px}
+details.baseline>section,details.finding>:not(summary){margin-left:16px;margin-right:16px}
+details.baseline>section,details.finding>section{margin-bottom:16px}
 details.finding>table{width:calc(100% - 32px)}
 details.finding>header{margin-top:0;margin-bottom:8px}.finding .size{color:var(--dim);font-weight:400;margin-left:10px}.explains{margin-left:10px}
 .unknowns{list-style:none;margin:10px 0 0;padding:0;display:grid;gap:12px}.unknowns p{max-width:95ch}
@@ -258,7 +258,7 @@ h1{font-size:20px}h2{margin-top:18px;font-size:11px}h1,h2,h3,h4,summary,thead{br
 table,.legend,.note,.status{font-size:10.5px}th{position:static;font-size:10.5px}th,td{padding:3px 8px}
 .top,.cause{grid-template-columns:minmax(0,1fr)}.command code{border-radius:4px}
 .desk{grid-template-columns:1fr}.stage{break-inside:avoid}.plot{height:auto}.names{display:none}.plot .paper-name{display:inline;font-weight:700}.stage{grid-template-columns:1fr}
-.scroll{max-height:none;overflow:visible}details.table,details.finding,details.sound{border:0}summary{padding:9px 0 4px}tr{break-inside:avoid}
+.scroll{max-height:none;overflow:visible}details.table,details.finding,details.baseline{border:0}summary{padding:9px 0 4px}tr{break-inside:avoid}
 td{overflow-wrap:anywhere;min-width:0}
 .data th,.data td,.data th[scope=row]{font-size:9px;padding:2px 4px}.data th,.data th[scope=row]{white-space:normal;overflow-wrap:anywhere;min-width:0}
 td.drawn,th.drawn{min-width:40px;width:12%}td.count{overflow-wrap:normal}.data{overflow:visible}

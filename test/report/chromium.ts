@@ -101,7 +101,7 @@ export interface PageOpener {
 /** Shows all messages and opens the step-by-step panel for every run on the page. */
 function showEverything(page: Page): Promise<void> {
   return page.evaluate(`new Promise((done) => {
-    for (const box of document.querySelectorAll('details.travel')) box.open = true;
+    for (const box of document.querySelectorAll('details.step-by-step')) box.open = true;
     for (const choice of document.querySelectorAll('.scope button:last-child')) choice.click();
     requestAnimationFrame(() => requestAnimationFrame(done));
   })`);

@@ -30,7 +30,7 @@ describe('describeRuleDifference', () => {
     expect(describeRuleDifference({ rule: 'voterFor', answer: 99, other: 1 })).toEqual({
       rule: 'voterFor',
       mine: 'a replica that does not exist',
-      sound: 'r1',
+      expected: 'r1',
     });
     expect(describeRuleDifference({ rule: 'leaseLastsMs', answer: 99, other: 1 }).mine).toBe('99');
   });

@@ -158,7 +158,7 @@ describe.skipIf(isChromiumMissing)('printed reports', () => {
     expect(await page.locator('#run-1 .plot .operation').count()).toBeGreaterThan(0);
     expect(await page.locator('#run-1 .replicas .replica').count()).toBeGreaterThan(0);
     await page.evaluate("dispatchEvent(new Event('afterprint'))");
-    expect(await page.locator('details.sound').getAttribute('open')).toBeNull();
+    expect(await page.locator('details.baseline').getAttribute('open')).toBeNull();
     await page.close();
   });
 

@@ -148,7 +148,7 @@ describe('first divergence', () => {
     expect(divergence?.step).toBe(first + 1);
     expect(divergence).toMatchObject({
       baselineSentence: null,
-      rules: [{ mine: 'yes', sound: 'no' }],
+      rules: [{ mine: 'yes', expected: 'no' }],
     });
     expect(divergence?.mutantEffects.join()).toContain('responds to');
     expect(divergence?.baselineEffects.join()).toContain('heartbeat');
@@ -335,7 +335,7 @@ describe('rule results in a step', () => {
     } = simulateStepLogs(loadMutantScenario(`${name}.json`), name);
     if (stepLog === null || baseline === null) throw new Error('expected a step log');
     const step = stepAt(stepLog, divergence?.step ?? 0);
-    expect(step?.rules).toEqual([{ rule: 'mayAcceptBeyondGap', mine: 'yes', sound: 'no' }]);
+    expect(step?.rules).toEqual([{ rule: 'mayAcceptBeyondGap', mine: 'yes', expected: 'no' }]);
     const fullLog = withSharedSteps(baseline, stepLog);
     expect(fullLog.steps.flatMap(({ rules }) => rules)).toEqual([]);
     expect(stepAt(fullLog, divergence?.step ?? 0)?.effects).toEqual([]);

@@ -117,11 +117,18 @@ export async function examineFailure(examination: Examination): Promise<Examinat
     // Shrinking takes about five times as many runs if it must preserve the exact failure
     // signature. If runs are slow, also accept an unreported signature that may have the same
     // cause.
-    const willDo = (actual: string): boolean =>
+    const acceptsSignature = (actual: string): boolean =>
       isExpensive && mayBeSameFailure(actual, signature) && !isFound(actual);
     const { finding = null, slipped = [] } =
       findings.size < findingsMax
-        ? await reduceFailure({ ...examination, ...next, scenario, isFlaky, deadlineMs, willDo })
+        ? await reduceFailure({
+            ...examination,
+            ...next,
+            scenario,
+            isFlaky,
+            deadlineMs,
+            acceptsSignature,
+          })
         : {};
     if (finding === null) others.set(signature, { signature, case: firstCase, scenario });
     else if (isFlaky) findings.set(finding.signature, finding);

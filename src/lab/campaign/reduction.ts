@@ -30,7 +30,7 @@ export interface Failure extends Examination {
   /** The `performance.now()` time at which shrinking must end. */
   readonly deadlineMs: number;
   /** Decides whether shrinking may change the signature to the given one. */
-  readonly willDo: (signature: string) => boolean;
+  readonly acceptsSignature: (signature: string) => boolean;
 }
 
 export interface Reduction {
@@ -117,7 +117,7 @@ async function explainOriginal(failure: Failure): Promise<Failure> {
 
 /** `isDone` also receives the milliseconds since the first run began. */
 function repeat(
-  { running, signature, guarantees, statesMax, isFlaky, willDo }: Failure,
+  { running, signature, guarantees, statesMax, isFlaky, acceptsSignature }: Failure,
   scenario: Scenario,
   isDone: (...soFar: [...Parameters<RepeatRequest['isDone']>, ms: number]) => boolean,
   reference?: RunOutcome,
@@ -128,7 +128,7 @@ function repeat(
     const actual = judgement.signature;
     const isSame = isFlaky
       ? mayBeSameFailure(actual, signature)
-      : actual === signature || (actual !== null && willDo(actual));
+      : actual === signature || (actual !== null && acceptsSignature(actual));
     return isSame ? judgement : null;
   };
   return repeatScenario({
@@ -313,11 +313,11 @@ async function reduceFlaky(
 
 /** Shrinks a failure, and accepts each candidate after one failing run. */
 async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<ShrinkResult> {
-  const { system, running, scenario, signature, guarantees, statesMax, willDo } = failure;
+  const { system, running, scenario, signature, guarantees, statesMax, acceptsSignature } = failure;
   const { drawn, judged, budget } = failure;
   return shrink({
     ...(await loadShrinkOptions(system)),
-    ...{ scenario, signature, guarantees, statesMax, willDo },
+    ...{ scenario, signature, guarantees, statesMax, willDo: acceptsSignature },
     ...(drawn && { drawn }),
     ...(judged && { failed: judged }),
     ...(budget && { runsMax: budget.runsMax }),

@@ -59,8 +59,8 @@ function dataOf(section: HTMLElement): RunData {
   return data;
 }
 
-function ruleQuestionsOf({ travel }: RunView): Readonly<Record<string, string>> {
-  return travel.kind === 'none' ? {} : travel.questions;
+function ruleQuestionsOf({ stepping }: RunView): Readonly<Record<string, string>> {
+  return stepping.kind === 'none' ? {} : stepping.questions;
 }
 
 /**
@@ -71,9 +71,9 @@ function stepLogOf(run: number): StepLog | null {
   const all = sections();
   const section = all[run];
   if (section === undefined) return null;
-  const { travel: own } = dataOf(section).view;
+  const { stepping: own } = dataOf(section).view;
   if (own.kind === 'none') return null;
-  return withSharedSteps(own.travel, own.travel.shared > 0 ? stepLogOf(run - 1) : null);
+  return withSharedSteps(own.stepLog, own.stepLog.shared > 0 ? stepLogOf(run - 1) : null);
 }
 
 /**
@@ -82,9 +82,10 @@ function stepLogOf(run: number): StepLog | null {
  */
 function referenceRunOf(run: number): ReferenceRun | null {
   const section = sections()[run + 1];
-  const name = section?.dataset['soundOf'] === String(run) ? section.dataset['system'] : undefined;
+  const name =
+    section?.dataset['baselineFor'] === String(run) ? section.dataset['system'] : undefined;
   const stepLog = name === undefined ? null : stepLogOf(run + 1);
-  return name === undefined || stepLog === null ? null : { name, travel: stepLog };
+  return name === undefined || stepLog === null ? null : { name, stepLog };
 }
 
 /** Updates the URL fragment so that it links to the current view. */
@@ -144,9 +145,9 @@ function mountStepper(section: HTMLElement, run: number, timeline: Timeline): St
   const stepper = createStepper({
     minimap: minimap.root,
     view: loadStepMessages(dataOf(section), stepLog),
-    travel: stepLog,
+    stepLog,
     name: section.dataset['system'] ?? '',
-    sound: referenceRunOf(run),
+    reference: referenceRunOf(run),
     questions: ruleQuestionsOf(timeline.view),
     link: run === 0 ? '#' : `#run=${String(run)}&`,
     onLook: () => {
@@ -182,8 +183,8 @@ function attachStepKeys(section: HTMLElement, { stepper }: MountedRun): void {
 function syncStepper({ timeline, stepper }: MountedRun, name: string | null): void {
   const item = timeline.items.get(name ?? '');
   if (stepper === null || item === undefined) return;
-  goToStep(stepper, stepOfItem(stepper.travel, item), false);
-  timeline.cursorMs = stepAt(stepper.travel, stepper.number)?.atMs ?? null;
+  goToStep(stepper, stepOfItem(stepper.stepLog, item), false);
+  timeline.cursorMs = stepAt(stepper.stepLog, stepper.number)?.atMs ?? null;
 }
 
 /** Creates a run's timeline and stepper on first use. */

@@ -31,7 +31,7 @@ function initialWindow({ layout, view, isFailure }: Timeline, widthPx: number): 
   if (isFailure) return wholeRun;
   const focus = failureTimeRange(view);
   if (wholeRun.pxPerUnit >= LEGIBLE_PX_PER_UNIT || focus === null) return wholeRun;
-  const cause = view.travel.kind === 'travel' ? causeMs(view.travel.travel) : null;
+  const cause = view.stepping.kind === 'steps' ? causeMs(view.stepping.stepLog) : null;
   const fromMs = Math.min(cause ?? Infinity, focus.fromMs);
   const withCause = fitRange(layout, wholeRun, fromMs, focus.toMs);
   return withCause.pxPerUnit >= CAUSE_MIN_PX_PER_UNIT

@@ -12,17 +12,17 @@ const IN_FLIGHT_MAX = 10;
 /** The run of the same scenario on unmodified kvpaxos, used for comparison. */
 export interface ReferenceRun {
   readonly name: string;
-  readonly travel: StepLog;
+  readonly stepLog: StepLog;
 }
 
 /** A run and its current step. */
 export interface StepContext {
   readonly view: RunView;
   /** The recorded steps of the run. */
-  readonly travel: StepLog;
+  readonly stepLog: StepLog;
   readonly name: string;
   /** The run on unmodified kvpaxos to compare against, or null if there is none. */
-  readonly sound: ReferenceRun | null;
+  readonly reference: ReferenceRun | null;
   /**
    * Describes each protocol rule as a question, such as "Which replica does the client try next?".
    * Keyed by rule name.
@@ -44,10 +44,10 @@ const ENVIRONMENT_LANES = new Set(['faults', 'network']);
 
 /** Lists the rules violated in this step, with the mutant's result and the correct result. */
 function renderViolations(
-  { questions, name, sound: reference }: StepContext,
+  { questions, name, reference }: StepContext,
   step: StepView,
 ): HTMLElement {
-  const items = step.rules.map(({ rule, mine, sound: expected }) => {
+  const items = step.rules.map(({ rule, mine, expected }) => {
     const question = element('span', 'question', questions[rule] ?? rule);
     const results = element('span', 'answers', element('strong', '', `${name}: ${mine}`));
     results.append(
@@ -64,12 +64,12 @@ function renderViolations(
  * only to the first step that differs, because later steps start from different states.
  */
 function explainNoEffect(
-  { travel: stepLog, number, questions }: StepContext,
+  { stepLog, number, questions }: StepContext,
   step: StepView | undefined,
 ): string {
   if (number !== stepLog.parts || step === undefined) return '';
   const results = step.rules.map(
-    ({ rule, sound }) => `the rule “${questions[rule] ?? rule}” returns ${sound}`,
+    ({ rule, expected }) => `the rule “${questions[rule] ?? rule}” returns ${expected}`,
   );
   return results.length === 0 ? '' : ` Reason: ${results.join(', ')}.`;
 }
@@ -96,10 +96,7 @@ function renderStep(
  * Describes how the run compares with the reference run at this step. Returns null if there is no
  * reference run.
  */
-function describeDivergence(
-  { travel: stepLog, sound: reference }: StepContext,
-  number: number,
-): string | null {
+function describeDivergence({ stepLog, reference }: StepContext, number: number): string | null {
   if (reference === null) return null;
   const { parts } = stepLog;
   if (parts === null) return `The entire run is identical to the run on ${reference.name}.`;
@@ -107,13 +104,13 @@ function describeDivergence(
     return `Up to this step, the run is identical to the run on ${reference.name}.`;
   if (number === parts)
     return `This is the first step that differs from the run on ${reference.name}.`;
-  const referenceStep = matchingBaselineStep(stepLog, reference.travel, number);
-  const step = stepAt(reference.travel, referenceStep);
+  const referenceStep = matchingBaselineStep(stepLog, reference.stepLog, number);
+  const step = stepAt(reference.stepLog, referenceStep);
   return `At this point, ${reference.name} is at step ${String(referenceStep)} (${formatMs(step?.atMs ?? 0)}).`;
 }
 
 function renderInFlight(context: StepContext): HTMLElement {
-  const { view, travel: stepLog, number, link } = context;
+  const { view, stepLog, number, link } = context;
   const all = messagesInFlight(view, stepLog, number);
   const items = all.slice(0, IN_FLIGHT_MAX).map(({ message, dueMs }) => {
     const { id, kind, about, from, to } = message;
@@ -134,7 +131,7 @@ export function renderStepDetails(
   referenceStep: StepView | undefined,
   showComparison: boolean,
 ): HTMLElement[] {
-  const { name, sound: reference, number } = context;
+  const { name, reference, number } = context;
   const divergenceText = describeDivergence(context, number);
   const columns = showComparison
     ? [

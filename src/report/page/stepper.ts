@@ -55,16 +55,7 @@ function snapshotAt(stepLog: StepLog, number: number): StepSnapshot {
 }
 
 export function drawStep(stepper: Stepper): void {
-  const {
-    view,
-    travel: stepLog,
-    sound: reference,
-    number,
-    scrubber,
-    counter,
-    details,
-    cards,
-  } = stepper;
+  const { view, stepLog, reference, number, scrubber, counter, details, cards } = stepper;
   const snapshot = snapshotAt(stepLog, number);
   scrubber.value = String(number);
   const atMs = formatMs(snapshot.step?.atMs ?? 0);
@@ -73,13 +64,13 @@ export function drawStep(stepper: Stepper): void {
   const showComparison =
     reference !== null && stepper.isComparing && number >= (stepLog.parts ?? Infinity);
   const referenceNumber =
-    reference === null ? 0 : matchingBaselineStep(stepLog, reference.travel, number);
-  const referenceStep = reference === null ? undefined : stepAt(reference.travel, referenceNumber);
+    reference === null ? 0 : matchingBaselineStep(stepLog, reference.stepLog, number);
+  const referenceStep = reference === null ? undefined : stepAt(reference.stepLog, referenceNumber);
   details.replaceChildren(
     ...renderStepDetails(stepper, snapshot.step, referenceStep, showComparison),
   );
   const comparison: ComparisonRun | null = showComparison
-    ? { name: reference.name, states: statesAt(reference.travel, referenceNumber) }
+    ? { name: reference.name, states: statesAt(reference.stepLog, referenceNumber) }
     : null;
   const replicas = view.lanes.filter(({ kind }) => kind === 'replica').map(({ id }) => id);
   const sessions = listSessions(snapshot.states, comparison?.states, replicas);
@@ -93,7 +84,7 @@ export function drawStep(stepper: Stepper): void {
 }
 
 function show(stepper: Stepper, number: number): void {
-  stepper.number = clampStep(stepper.travel, number);
+  stepper.number = clampStep(stepper.stepLog, number);
   drawStep(stepper);
 }
 
@@ -139,7 +130,7 @@ function createStepPlayer(stepLog: StepLog, stepper: () => Stepper): Player {
  * step's replica.
  */
 export function goToChange(stepper: Stepper, direction: 1 | -1, lane?: string): void {
-  const { travel: stepLog, number } = stepper;
+  const { stepLog, number } = stepper;
   const targetLane = lane ?? stepAt(stepLog, number)?.lane ?? '';
   const next = nextChange(stepLog, number, targetLane, direction);
   if (next !== null) goToStep(stepper, next);
@@ -153,12 +144,12 @@ function createStepButtons(stepper: () => Stepper): HTMLElement {
     'div',
     'buttons',
     button('⇤', 'First step', () => {
-      goToStep(stepper(), firstStep(stepper().travel));
+      goToStep(stepper(), firstStep(stepper().stepLog));
     }),
     button('◀', 'Previous step', stepBy(-1)),
     button('▶', 'Next step', stepBy(1)),
     button('⇥', 'Last step', () => {
-      goToStep(stepper(), lastStep(stepper().travel));
+      goToStep(stepper(), lastStep(stepper().stepLog));
     }),
   );
 }
@@ -223,7 +214,7 @@ function initialStep({ decided, parts, turn, from }: StepLog): number {
 
 export interface StepperConfig extends Pick<
   Stepper,
-  'view' | 'travel' | 'name' | 'sound' | 'questions' | 'onStep' | 'onLook' | 'link'
+  'view' | 'stepLog' | 'name' | 'reference' | 'questions' | 'onStep' | 'onLook' | 'link'
 > {
   /** The overview of the whole run, which stays on screen with the controls. */
   readonly minimap: Element;
@@ -231,7 +222,7 @@ export interface StepperConfig extends Pick<
 
 /** Creates the checkboxes for the stepper's display options. */
 function createCheckboxes(
-  { sound: reference, travel: stepLog }: StepperConfig,
+  { reference, stepLog }: StepperConfig,
   stepper: () => Stepper,
 ): Stepper['checkboxes'] {
   const all = checkBox('all rows', 'option', false, (checked) => {
@@ -259,7 +250,7 @@ export function setStepperOptions(
 }
 
 export function createStepper(config: StepperConfig): Stepper {
-  const { view, travel: stepLog } = config;
+  const { view, stepLog } = config;
   const root = element('div', 'steps');
   const getStepper = (): Stepper => stepper;
   const counter = element('output', 'place');
@@ -307,7 +298,7 @@ export function createStepper(config: StepperConfig): Stepper {
 
 /** Handles a keyboard shortcut. Returns false if the key is not a stepper shortcut. */
 export function handleStepperKey(stepper: Stepper, key: string): boolean {
-  const { travel: stepLog, number } = stepper;
+  const { stepLog, number } = stepper;
   const jump = (to: number | undefined | null): true => {
     if (to !== undefined && to !== null) goToStep(stepper, to);
     return true;

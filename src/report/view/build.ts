@@ -216,7 +216,7 @@ export function buildRunView(record: ReportedRun): RunView {
     events: limitedEvents.kept,
     overrides: overrideViews(record, messages),
     stuck: prefix,
-    travel: buildStateLog(record, details.operations, faults),
+    stepping: buildStateLog(record, details.operations, faults),
     leftOut: [
       ...leftOut,
       ...limitedEvents.leftOut,

@@ -54,7 +54,7 @@ export function failureView(view: RunView): RunView | null {
  */
 function labelWithLiveness(
   { label, id, callMs, outcome }: OperationView,
-  { stood: stall, slow, endMs }: FailureView,
+  { stall, slow, endMs }: FailureView,
 ): string {
   const prefix = `${label}${label.includes(' = ') ? ',' : ' ='}`;
   if (id === slow) return `${prefix} took ${String(endMs - callMs)} ms`;
@@ -64,7 +64,7 @@ function labelWithLiveness(
 }
 
 function reduceToFailure(view: RunView, failure: FailureView): RunView {
-  const { endMs, messages, wrong, stood: stall, slow } = failure;
+  const { endMs, messages, wrong, stall, slow } = failure;
   const isLivenessFailure = stall !== undefined || slow !== undefined;
   const livenessIds = new Set([slow, stall?.last, ...(stall?.waiting ?? [])]);
   const core = isLivenessFailure

@@ -216,7 +216,7 @@ export interface FailureView {
    * For a stalled run, the IDs of the last successful operation and of some operations that never
    * got a response.
    */
-  readonly stood?: { readonly last: number | null; readonly waiting: readonly number[] };
+  readonly stall?: { readonly last: number | null; readonly waiting: readonly number[] };
   /** Whether to keep the lanes of nodes that have no message or event in this view. */
   readonly showsAllNodes?: true;
   /** For a run that made progress too slowly, the ID of the operation that took too long. */
@@ -226,8 +226,8 @@ export interface FailureView {
 /** The data for the step-by-step view, or the reason why it is unavailable. */
 export type OptionalStepLog =
   | {
-      readonly kind: 'travel';
-      readonly travel: StepLog;
+      readonly kind: 'steps';
+      readonly stepLog: StepLog;
       /**
        * Describes each protocol rule that occurs in the steps as a question, such as "Which replica
        * does the client try next?". Keyed by rule name.
@@ -256,7 +256,7 @@ export interface RunView {
   readonly stuck: LongestPrefixView | null;
   /** Null if the run has no failure to highlight. */
   readonly failure: FailureView | null;
-  readonly travel: OptionalStepLog;
+  readonly stepping: OptionalStepLog;
   /** Notes that describe the data omitted from the report. */
   readonly leftOut: readonly string[];
   /**

@@ -67,7 +67,7 @@ export function buildStateLog(
   const index = broken >= 0 ? broken : steps.findLastIndex(({ item }) => conflict.has(item ?? ''));
   const turn =
     index < 0 ? null : ({ step: index + 1, kind: broken >= 0 ? 'broken' : 'conflict' } as const);
-  const travel = {
+  const stepLog = {
     from: 0,
     count: steps.length,
     shared: 0,
@@ -77,5 +77,5 @@ export function buildStateLog(
     decided: null,
     turn,
   };
-  return { kind: 'travel', travel, questions: {} };
+  return { kind: 'steps', stepLog, questions: {} };
 }

@@ -10,12 +10,12 @@ export type StateChanges = Readonly<Record<string, string | null>>;
 
 /**
  * A protocol rule whose result in the mutant (`mine`) differs from its result in unmodified kvpaxos
- * (`sound`).
+ * (`expected`).
  */
 export interface RuleDifferenceView {
   readonly rule: string;
   readonly mine: string;
-  readonly sound: string;
+  readonly expected: string;
 }
 
 export interface StepView {

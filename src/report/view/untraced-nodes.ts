@@ -107,7 +107,7 @@ export function untracedDetails(
     list.map((operation) => paired.indexOf(operation)),
   );
   const failure = {
-    ...(waiting.length > 0 && { stood: { last, waiting } }),
+    ...(waiting.length > 0 && { stall: { last, waiting } }),
     endMs,
     wrong,
     messages: record.cause

@@ -293,11 +293,11 @@ export function findBreach(
 
 /** Describes, in one paragraph, the step at which a mutated rule returned an incorrect result. */
 export function formatBreach(breach: RuleBreach): string {
-  const { atMs, who, rule, question, about, mine, sound, note, without } = breach;
+  const { atMs, who, rule, question, about, mine, sound: expected, note, without } = breach;
   const questionText = `${question}${about === null ? '' : ` (${about})`}`;
   return [
     `At ${String(atMs)} ms, ${who} (rule ${rule}): ${questionText}`,
-    `Actual: ${mine}. Expected (unmodified kvpaxos): ${sound}.`,
+    `Actual: ${mine}. Expected (unmodified kvpaxos): ${expected}.`,
     ...[note, without].filter((sentence) => sentence !== null),
   ].join(' ');
 }

@@ -51,5 +51,5 @@ export const describeRuleDifference = ({
 }: RuleDifference): RuleDifferenceView => ({
   rule,
   mine: formatResultForRule(rule, result),
-  sound: formatResultForRule(rule, other),
+  expected: formatResultForRule(rule, other),
 });

@@ -108,6 +108,6 @@ export function buildStallFailure(
       says: labels.get(message.id) ?? message.kind,
     })),
     wrong: null,
-    stood: { last: last?.id ?? null, waiting: waiting.map(({ id }) => id) },
+    stall: { last: last?.id ?? null, waiting: waiting.map(({ id }) => id) },
   };
 }
