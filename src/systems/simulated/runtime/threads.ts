@@ -13,7 +13,8 @@ import type { Transfer } from './message-ports.ts';
 import { Port, cloneFor } from './message-ports.ts';
 import { SimulatedProcess, refuse } from '../process.ts';
 
-const [STARTUP_MS, EXIT_MS] = [5, 0.1];
+const STARTUP_MS = 5;
+const EXIT_MS = 0.1;
 
 /** The exports that differ between threads. */
 export interface ThreadData {
@@ -63,16 +64,16 @@ class SimulatedWorker extends EventEmitter {
         : toPath(script);
     const thread = new SimulatedProcess(owner.environment, owner.machine, owner.main);
     const { port1, port2: parentPort } = Port.pair(owner, thread);
-    [this.#owner, this.#thread, this.#port, this.threadId] = [
-      owner,
-      thread,
-      port1,
-      ++owner.main.threads,
-    ];
+    this.#owner = owner;
+    this.#thread = thread;
+    this.#port = port1;
+    this.threadId = ++owner.main.threads;
     const workerData = cloneFor(thread, options.workerData, options.transferList).message;
     port1.on('message', (message) => this.emit('message', message)).unref();
     owner.resources.add(this.#resource);
-    [thread.print, thread.cwd, thread.crash] = [owner.print, owner.cwd, owner.crash];
+    thread.print = owner.print;
+    thread.cwd = owner.cwd;
+    thread.crash = owner.crash;
     thread.argv = [process.execPath, file, ...(options.argv ?? []).map(String)];
     const globals = createGlobals(thread, {
       argv: thread.argv,
