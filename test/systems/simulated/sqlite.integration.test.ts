@@ -53,7 +53,7 @@ async function runSteps(
 
 const exec = (sql: string, path = ''): string => `db(${path}).exec(${JSON.stringify(sql)});`;
 const fault = (kind: string, rest = {}) => ({
-  faults: [{ kind, atMs: 500, forMs: 100, replica: 0, ...rest }],
+  faults: [{ kind, atMs: 500, forMs: 100, target: 0, ...rest }],
 });
 
 const TABLE = 'CREATE TABLE t (x); INSERT INTO t VALUES (1);';
