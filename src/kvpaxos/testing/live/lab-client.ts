@@ -37,7 +37,7 @@ export function pause(ms: number): Promise<void> {
 
 async function commit(
   client: KvClient,
-  operation: Commit,
+  { kind: _, ...operation }: Commit,
   options: CallOptions,
 ): Promise<KvResult> {
   const { if: conditions, set, ttlMs } = operation;
