@@ -49,6 +49,17 @@ const COUNT_PREFIX = OPERATIONS.toLocaleString('en').slice(0, -2);
 /** The deep-link ID of the last planned operation. */
 const LAST_OPERATION = `op=${String(OPERATIONS - 1)}`;
 
+/**
+ * Returns the size that a report would have with 100,000 operations. Its embedded run data grows
+ * with the run, and the rest of the page is bounded.
+ */
+function bytesAtFullSize(html: string): number {
+  const scripts = html.match(/<script [^>]*class="run-(?:data|block)"[^>]*>[^<]*/g) ?? [];
+  const dataBytes = Buffer.byteLength(scripts.join(''));
+  expect(dataBytes).toBeGreaterThan(OPERATIONS);
+  return Buffer.byteLength(html) + dataBytes * (100_000 / OPERATIONS - 1);
+}
+
 /** A browser script that counts subsequent canvas drawing calls in `window.painted`. */
 const COUNT_DRAW_CALLS = `{
   window.painted = 0;
@@ -130,9 +141,9 @@ describe.skipIf(isChromiumMissing)(
         await page.close();
       });
 
-    it('produces a file under 12 MB that omits only disk events', async () => {
+    it('stays under 12 MB for 100,000 operations, and omits only disk events', async () => {
       pages.errors.length = 0;
-      expect(Buffer.byteLength(html)).toBeLessThan(12_000_000);
+      expect(bytesAtFullSize(html)).toBeLessThan(12_000_000);
       const page = await pages.open(html);
       const table = page.locator('details[data-table="operations"]');
       expect(await table.locator('.note').textContent()).toContain(
