@@ -8,7 +8,7 @@ import type { Run } from './measure.ts';
 import { copyToProject } from './projects.ts';
 import { changedSource } from './subjects.ts';
 
-const SOURCE = join(import.meta.dirname, 'libraries');
+const SOURCE = join(import.meta.dirname, '../../../examples/found-bugs/stores');
 
 const editSchema = z.strictObject({ file: z.string(), find: z.string(), replace: z.string() });
 const bugSchema = z.strictObject({
@@ -24,6 +24,11 @@ const librarySchema = z.strictObject({
 
 type Library = z.infer<typeof librarySchema>;
 
+const testScript = (name: string): string => `import { testSystem } from 'linlab';
+import { system } from './${name}.mjs';
+await testSystem(system);
+`;
+
 function prepare({ name, packages, bugs }: Library, search: string, label: string): Run {
   const cwd = copyToProject(SOURCE, packages, `${search}.${label}`);
   const path = join('node_modules', packages[0].replace(/@\d.*/, ''));
@@ -33,10 +38,11 @@ function prepare({ name, packages, bugs }: Library, search: string, label: strin
     for (const edit of bug.fix)
       writeFileSync(join(root, edit.file), changedSource({ root }, { ...edit, name: bug.name }));
   }
+  writeFileSync(join(cwd, 'test.mjs'), testScript(name));
   const symptom = bugs.find((bug) => bug.name === search)?.symptom ?? null;
   return {
     cwd,
-    file: `${name}.mjs`,
+    file: 'test.mjs',
     argument: search,
     env: {},
     service: 'memory',
@@ -52,7 +58,7 @@ const searchNames = ({ name, bugs }: Library): string[] => [
 
 export const LIBRARY_SEARCHES = z
   .array(librarySchema)
-  .parse(parse(readFileSync(join(SOURCE, 'bugs.yaml'), 'utf8')))
+  .parse(parse(readFileSync(join(import.meta.dirname, 'libraries/bugs.yaml'), 'utf8')))
   .flatMap((library) =>
     searchNames(library).map((name) => ({
       name,

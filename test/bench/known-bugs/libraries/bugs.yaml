@@ -1,5 +1,6 @@
-# The first package is the library, and NAME.mjs is its test. A failure counts as a find if its message
-# matches `symptom`. The fixes only have to hide a bug from the other searches.
+# The first package is the library, and examples/found-bugs/stores/NAME.mjs defines its system. A
+# failure counts as a find if its message matches `symptom`. The fixes only have to hide a bug from
+# the other searches.
 
 - name: gaggle
   packages: [gaggle@2.1.4]

@@ -1,14 +1,15 @@
 // Tests antietcd's own server, with its default timeouts and its strict-serializable setting.
 
-import { defineSystem, fresh, testSystem } from 'linlab';
+import { createRequire } from 'node:module';
+import { defineSystem, fresh } from 'linlab';
 import { cluster, key, leaderBy, post } from './define.mjs';
 
-const system = defineSystem({
+export const system = defineSystem({
   ...cluster,
   name: 'antietcd',
   operations: { get: { key }, put: { key, value: fresh() } },
   node: {
-    entry: new URL('node_modules/antietcd/antietcd-app.js', import.meta.url),
+    entry: createRequire(import.meta.url).resolve('antietcd/antietcd-app.js'),
     args: ({ id, host, port, dir, nodes }) => [
       ...['--ip', host, '--port', port, '--data', `${dir}/data.gz`, '--stale_read', '0'],
       ...['--node_id', `n${id}`, '--cluster_key', 'test'],
@@ -30,5 +31,3 @@ const system = defineSystem({
   failoverMs: 6000,
   progressWithinMs: 60_000,
 });
-
-await testSystem(system);

@@ -1,7 +1,9 @@
-import { defineSystem, testSystem } from 'linlab';
+// Tests a key-value store on the Raft library gaggle.
+
+import { defineSystem } from 'linlab';
 import { clusterWithHub, leaderBy, post } from './define.mjs';
 
-const system = defineSystem({
+export const system = defineSystem({
   ...clusterWithHub('gaggle'),
   // gaggle keeps its log in memory, so its nodes get no crashes.
   faults: ['partition', 'pause', 'drop', 'delay', 'client-link'],
@@ -9,5 +11,3 @@ const system = defineSystem({
   failoverMs: 600,
   progressWithinMs: 10_000,
 });
-
-await testSystem(system);
