@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from './antietcd-cluster.mjs';
 import { NODE_IDS, conclude } from './support.mjs';
 
-const RESETS_MAX = 30;
+const RESETS_MAX = 100;
 
 const { nodes, links, put } = await startCluster();
 
