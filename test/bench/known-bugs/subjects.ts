@@ -44,9 +44,9 @@ const etcd = { ...server, root: EXAMPLES, definition: 'etcd.ts', program: 'etcd'
 const consensus = { ...seen, kind: 'consensus', isScoreboardOnly: true } as const;
 
 const SUBJECTS: readonly Subject[] = [
-  { ...blind, name: 'registry', kind: 'consensus', service: 'directory' },
-  { ...blind, name: 'payouts', kind: 'application', service: 'postgres' },
-  { ...blind, name: 'auctions', kind: 'race', service: 'postgres' },
+  { ...seen, name: 'registry', kind: 'consensus', service: 'directory' },
+  { ...seen, name: 'payouts', kind: 'application', service: 'postgres' },
+  { ...seen, name: 'auctions', kind: 'race', service: 'postgres' },
   { ...seen, name: 'raft', kind: 'consensus', root: EXAMPLES, definition: 'raft.ts' },
   {
     ...consensus,
