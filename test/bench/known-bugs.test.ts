@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { kvModel } from 'linlab/porcupine';
 import { describe, expect, test, vi } from 'vitest';
 import { Refused } from '../../src/systems/process/definition.ts';
-import { CASES, classify, packagesOf, TESTS } from './known-bugs/cases.ts';
+import { CASES, CHECKOUT, classify, packagesOf, TESTS } from './known-bugs/cases.ts';
 import { checkHistory } from './known-bugs/checks.ts';
 import { Client } from './known-bugs/clients.ts';
 import type { Definition, Member } from './known-bugs/deployment.ts';
 import { loop } from './known-bugs/loop.ts';
-import { PAGES, renderSummary, withTables } from './known-bugs/page.ts';
-import { merge, readResults, scoreOf } from './known-bugs/results.ts';
+import { renderDetails, renderHeadline, renderSummary, resultFiles } from './known-bugs/page.ts';
+import { merge, readRecord, scoreOf } from './known-bugs/results.ts';
 import { changedSource, VARIANTS } from './known-bugs/subjects.ts';
 import { isRegression } from './known-bugs/counts.ts';
 
@@ -20,6 +20,8 @@ const [found, missed, fails, passes] = [
   { verdict: 'passes' },
 ] as const;
 const afterRounds = (count: number) => (): boolean => count-- === 0;
+
+const rowsOf = (table: string): string[] => table.replaceAll(/ +/g, ' ').split('\n').slice(2);
 
 describe('the benchmark of known bugs', () => {
   test.each([
@@ -42,12 +44,18 @@ describe('the benchmark of known bugs', () => {
     expect(packagesOf({ ...bug, fix: 'caller' }, true)).toEqual(packagesOf(bug, false));
   });
 
-  test('shows the same results in both summaries and in the detail tables', () => {
-    const results = readResults();
-    for (const page of PAGES.map((path) => readFileSync(path, 'utf8'))) {
-      expect(page).toContain(renderSummary(results));
-      expect(page).toBe(withTables(page, results));
-    }
+  test('shows the saved results in the README, on its page and in its data file', () => {
+    const files = resultFiles();
+    for (const [path, text] of files)
+      expect(readFileSync(join(CHECKOUT, path), 'utf8'), 'Run `npm run tool -- docs`').toBe(text);
+    expect(files.get('README.md')).toContain(renderHeadline(readRecord()));
+    expect(files.get('docs/known-bugs.md')).toContain(renderSummary(readRecord()));
+  });
+
+  test('lists every saved result in the data file', () => {
+    const [, ...records] = renderDetails(readRecord()).trimEnd().split('\n');
+    const names = records.map((record) => record.split(',')[0]);
+    expect(new Set(names)).toEqual(new Set(Object.keys(readRecord())));
   });
 
   test('sums up only the bugs that both tools ran, and counts no partial fix as a false alarm', () => {
@@ -55,13 +63,29 @@ describe('the benchmark of known bugs', () => {
       'lobby-unchanged': { budget: 5, linlab: passes, loop: fails },
       'lobby-score': { budget: 5, linlab: missed, loop: found },
       'lobby-inbox': { budget: 5, linlab: found, loop: { verdict: 'error' } },
-      'wiki-replay': { budget: 5, linlab: found },
+      'lobby-retry': { budget: 5, linlab: found },
       'lokijs-509': { budget: null, linlab: found, fixed: fails },
       'nedb-92': { budget: null, linlab: found, fixed: passes },
     });
-    expect(summary.replaceAll(/ +/g, ' ').split('\n').slice(2)).toEqual([
-      '| Races (10 more not run) | 0 of 1 | 1 of 1 | 0 of 1 / 1 of 1 | Yes |',
-      '| Public crash and network bugs (7 more not run) | 2 of 2 | not run | 0 of 1 / not run | Yes |',
+    expect(rowsOf(summary)).toEqual([
+      '| Races (18 more not run) | 5 s | 0 of 1 | 1 of 1 | 0 of 1 / 1 of 1 |',
+      '| Public crash and network bugs (7 more not run) | 200 cases | 2 of 2 | not run | 0 of 1 / not run |',
+    ]);
+  });
+
+  test('has a headline with the blind rows, even without a baseline, and the rows that linlab loses', () => {
+    const headline = renderHeadline({
+      'views-tie-break': { budget: null, cases: 150, linlab: found },
+      'raft-local-read': { budget: 5, linlab: found, loop: missed },
+      'wiki-replay': { budget: 5, linlab: found, loop: found },
+      'lobby-score': { budget: 5, linlab: missed, loop: found },
+      'mongodb-w1': { budget: 5, linlab: found, loop: missed },
+      'mongodb-unchanged': { budget: 5, linlab: fails, loop: passes },
+    });
+    expect(rowsOf(headline).map((row) => row.replace(/ \(.*\)/, ''))).toEqual([
+      '| Consensus, blind | 150 cases | 1 of 1 | not run | not run / not run |',
+      '| Races | 5 s | 0 of 1 | 1 of 1 | not run / not run |',
+      '| Real servers | 5 s | 1 of 1 | 0 of 1 | 1 of 1 / 0 of 1 |',
     ]);
   });
 

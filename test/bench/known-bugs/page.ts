@@ -1,15 +1,14 @@
-// Renders the results as the tables of docs/known-bugs.md and README.md.
+// Renders the results as the summaries of docs/known-bugs.md and README.md, and as docs/known-bugs.csv.
 
 import { mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stringify as toCsv } from 'csv-stringify/sync';
 import { stringify } from 'yaml';
 import type { Verdict } from './cases.ts';
 import { CASES, CHECKOUT, isSimulated } from './cases.ts';
-import type { Mode, Result, Results, Score } from './results.ts';
-import { readResults, RESULTS } from './results.ts';
+import type { Result, Results, Score } from './results.ts';
+import { readRecord, readResults, RESULTS } from './results.ts';
 import { VARIANTS } from './subjects.ts';
-
-export const PAGES = ['docs/known-bugs.md', 'README.md'].map((file) => join(CHECKOUT, file));
 
 const NOT_RUN = 'not run';
 const TITLES = {
@@ -19,38 +18,38 @@ const TITLES = {
   server: 'Real servers',
 };
 
-/** The part of a bug or of a correct program in the summary. */
+/** A bug or a correct program. */
 interface Entry {
   readonly name: string;
   readonly group: string;
   readonly seen: boolean;
-  /** The runs that must all have ended before the bug counts. It is empty for correct code. */
-  readonly searches: readonly Mode[];
+  /** Undefined for correct code. */
+  readonly bug?: string | undefined;
   /** The runs of linlab and of the baseline in which a failure is a false alarm. */
-  readonly controls: readonly Mode[];
+  readonly controls: readonly ('linlab' | 'loop' | 'fixed' | 'fixed-loop')[];
 }
 
-const BOTH = ['linlab', 'loop'] as const;
+const TOOLS = ['linlab', 'loop'] as const;
 const ENTRIES: readonly Entry[] = [
-  ...VARIANTS.filter(({ subject }) => !subject.isScoreboardOnly).map(
+  ...VARIANTS.filter(({ subject }) => !subject.isScoreboardOnly || !subject.seen).map(
     ({ name, bug, subject: { kind, seen } }) => ({
       name,
       group: `${TITLES[kind]}${seen ? '' : ', blind'}`,
       seen,
-      searches: bug ? BOTH : [],
-      controls: bug ? [] : BOTH,
+      bug,
+      controls: bug ? [] : TOOLS,
     }),
   ),
-  ...CASES.map((bug): Entry => ({
-    name: bug.name,
-    group: isSimulated(bug)
+  ...CASES.map((each): Entry => ({
+    name: each.name,
+    group: isSimulated(each)
       ? 'Public crash and network bugs'
-      : `Public races in ${bug.kind === 'memory' ? 'memory' : 'a database or files'}`,
+      : `Public races in ${each.kind === 'memory' ? 'memory' : 'a database or files'}`,
     seen: true,
-    searches: isSimulated(bug) ? ['linlab'] : BOTH,
-    controls: bug.partial ? [] : ['fixed', 'fixed-loop'],
+    bug: each.bug,
+    controls: each.partial ? [] : ['fixed', 'fixed-loop'],
   })),
-];
+].toSorted((a, b) => Number(a.seen) - Number(b.seen));
 
 /** Aligns the columns as the formatter does. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -66,81 +65,117 @@ export function table(header: readonly string[], rows: readonly (readonly string
 const isMeasured = (score?: Score): score is Score =>
   score !== undefined && score.verdict !== 'error';
 
+const countOf = (verdict: Verdict, scores: readonly (Score | undefined)[]): number =>
+  scores.filter((score) => score?.verdict === verdict).length;
+
 function share(verdict: Verdict, scores: readonly (Score | undefined)[]): string {
-  const measured = scores.filter(isMeasured);
-  const count = measured.filter((score) => score.verdict === verdict).length;
-  return measured.length === 0 ? NOT_RUN : `${count} of ${measured.length}`;
+  const measured = scores.filter(isMeasured).length;
+  return measured === 0 ? NOT_RUN : `${countOf(verdict, scores)} of ${measured}`;
 }
 
-export function renderSummary(results: Results): string {
-  const rows = [...new Set(ENTRIES.map(({ group }) => group))].flatMap((title) => {
-    const entries = ENTRIES.filter(({ group }) => group === title);
-    const all = entries.filter(({ searches }) => searches.length > 0);
-    const bugs = all.filter(({ name, searches }) =>
-      searches.every((mode) => isMeasured(results[name]?.[mode])),
-    );
-    if (bugs.length === 0) return [];
-    const finds = BOTH.map((mode) =>
-      share(
-        'found',
-        bugs.map(({ name }) => results[name]?.[mode]),
-      ),
-    );
-    const alarms = BOTH.map((_, tool) =>
-      share(
-        'fails',
-        entries.map(({ name, controls: { [tool]: mode } }) => mode && results[name]?.[mode]),
-      ),
-    );
-    const seen = bugs.some((bug) => bug.seen) ? 'Yes' : 'No';
-    const rest = bugs.length < all.length ? ` (${all.length - bugs.length} more ${NOT_RUN})` : '';
-    return [[title + rest, ...finds, alarms.join(' / '), seen]];
+const budgetOf = ({ budget, cases = 200 }: Result): string =>
+  budget === null ? `${cases} cases` : `${budget} s`;
+
+interface Row {
+  readonly cells: readonly string[];
+  readonly isBlind: boolean;
+  /** Whether the baseline finds more bugs, or raises fewer false alarms. */
+  readonly isLost: boolean;
+}
+
+/** If the baseline ran on any bug of the group, only the bugs that both tools ran count. */
+function rowOf(group: string, results: Results): Row | null {
+  const entries = ENTRIES.filter((entry) => entry.group === group);
+  const all = entries.filter(({ bug }) => bug !== undefined).map(({ name }) => results[name]);
+  const hasBaseline = all.some((result) => result?.loop !== undefined);
+  const bugs = all.flatMap((result) =>
+    isMeasured(result?.linlab) && (!hasBaseline || isMeasured(result.loop)) ? [result] : [],
+  );
+  if (bugs.length === 0) return null;
+  const [ours = [], theirs = []] = TOOLS.map((tool) => bugs.map((result) => result[tool]));
+  const [ourControls = [], theirControls = []] = TOOLS.map((_, tool) =>
+    entries.map(({ name, controls: { [tool]: mode } }) => mode && results[name]?.[mode]),
+  );
+  const rest = bugs.length < all.length ? ` (${all.length - bugs.length} more ${NOT_RUN})` : '';
+  return {
+    cells: [
+      group + rest,
+      [...new Set(bugs.map(budgetOf))].toSorted().join(' or '),
+      share('found', ours),
+      share('found', theirs),
+      `${share('fails', ourControls)} / ${share('fails', theirControls)}`,
+    ],
+    isBlind: entries.every(({ seen }) => !seen),
+    isLost:
+      countOf('found', theirs) > countOf('found', ours) ||
+      countOf('fails', theirControls) < countOf('fails', ourControls),
+  };
+}
+
+function renderRows(results: Results, isShown: (row: Row) => boolean): string {
+  const rows = [...new Set(ENTRIES.map(({ group }) => group))].flatMap((group) => {
+    const row = rowOf(group, results);
+    return row && isShown(row) ? [row.cells] : [];
   });
   const alarms = 'False alarms, linlab / baseline';
-  return table(['Bugs', 'linlab finds', 'Baseline finds', alarms, 'Seen during development'], rows);
+  return table(['Bugs', 'Budget', 'linlab finds', 'Baseline finds', alarms], rows);
 }
 
-const time = (seconds?: number): string => (seconds === undefined ? '' : `${seconds.toFixed(1)} s`);
-const cell = (score?: Score): string =>
-  score ? [score.verdict, time(score.seconds)].filter(Boolean).join(', ') : NOT_RUN;
+export const renderSummary = (results: Results): string => renderRows(results, () => true);
 
-const COLUMNS = ['Budget', 'linlab', 'Shrinking', 'Baseline'];
-const cellsOf = ({ budget, linlab, loop }: Result): string[] => [
-  budget === null ? '200 cases' : `${budget} s`,
-  cell(linlab),
-  time(linlab?.shrinkSeconds),
-  cell(loop),
-];
+/** Renders the blind rows, and every row that linlab loses. */
+export const renderHeadline = (results: Results): string =>
+  renderRows(results, ({ isBlind, isLost }) => isBlind || isLost);
 
-function renderSubjects(results: Results): string {
-  const rows = VARIANTS.flatMap(({ name, bug = 'None' }) =>
-    results[name] ? [[name, bug, ...cellsOf(results[name])]] : [],
-  );
-  return table(['Name', 'Bug', ...COLUMNS], rows);
-}
-
-function renderPublic(results: Results): string {
-  const rows = CASES.flatMap(({ name, file, bug, report, packages, fix, partial }) => {
+/** Renders one record for each bug and each correct program. */
+export function renderDetails(results: Results): string {
+  const records = ENTRIES.flatMap(({ name, group, bug = 'None' }) => {
     const result = results[name];
     if (result === undefined) return [];
-    const test = `[${name}](../examples/known-bugs/${file})`;
-    const version = /@(\d\S*)/.exec(packages)?.[1] ?? '';
-    const fixed = [result.fixed, result['fixed-loop']].map((score) => score?.verdict ?? NOT_RUN);
-    const fixCells = [partial ? `${fix}, partial` : fix, fix === 'none' ? '' : fixed.join(' / ')];
-    return [[test, `[${bug}](${report})`, version, ...cellsOf(result), ...fixCells]];
+    const { linlab, loop, fixed } = result;
+    const known = CASES.find((each) => each.name === name);
+    return {
+      name,
+      group,
+      bug,
+      budget: budgetOf(result),
+      linlab: linlab?.verdict ?? NOT_RUN,
+      linlab_seconds: linlab?.seconds,
+      shrinking_seconds: linlab?.shrinkSeconds,
+      baseline: loop?.verdict ?? NOT_RUN,
+      baseline_seconds: loop?.seconds,
+      report: known?.report,
+      packages: known?.packages,
+      test: known && `examples/known-bugs/${known.file}`,
+      fix: known?.partial ? `${known.fix}, partial` : known?.fix,
+      linlab_on_fix: fixed?.verdict,
+      baseline_on_fix: result['fixed-loop']?.verdict,
+    };
   });
-  const fixed = 'Fixed code, linlab / baseline';
-  return table(['Test', 'Report', 'Version', ...COLUMNS, 'Fix', fixed], rows);
+  return toCsv(records, { header: true });
 }
 
-const TABLES = { summary: renderSummary, subjects: renderSubjects, public: renderPublic };
+const TABLES = { summary: renderSummary, headline: renderHeadline };
 
 /** Replaces the text between each `<!-- results: TABLE -->` and the next `<!-- end -->`. */
-export const withTables = (page: string, results: Results): string =>
-  page.replace(
+const withTables = (page: string, results: Results): string =>
+  readFileSync(join(CHECKOUT, page), 'utf8').replace(
     /(?<=<!-- results: (\w+) -->).*?(?=<!-- end -->)/gs,
     (_, name: keyof typeof TABLES) => `\n\n${TABLES[name](results)}\n\n`,
   );
+
+/** Returns the text that each file should have, by its path in the repository. */
+export function resultFiles(): Map<string, string> {
+  const record = readRecord();
+  return new Map([
+    ...['README.md', 'docs/known-bugs.md'].map((page) => [page, withTables(page, record)] as const),
+    ['docs/known-bugs.csv', renderDetails(record)],
+  ]);
+}
+
+export function writeResultFiles(): void {
+  for (const [path, text] of resultFiles()) writeFileSync(join(CHECKOUT, path), text);
+}
 
 const LOCK = `${RESULTS}.lock`;
 
@@ -157,9 +192,8 @@ export function updateResults(change: (saved: Results) => Results): void {
     }
   }
   try {
-    const results = change(readResults());
-    writeFileSync(RESULTS, stringify(results, { sortMapEntries: true }));
-    for (const page of PAGES) writeFileSync(page, withTables(readFileSync(page, 'utf8'), results));
+    writeFileSync(RESULTS, stringify(change(readResults()), { sortMapEntries: true }));
+    writeResultFiles();
   } finally {
     rmdirSync(LOCK);
   }

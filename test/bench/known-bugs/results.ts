@@ -19,7 +19,13 @@ export interface Score {
   readonly shrinkSeconds?: number;
 }
 
-export type Result = { readonly budget: number | null } & Partial<Record<Mode, Score>>;
+export interface Result extends Partial<Record<Mode, Score>> {
+  /** The CPU seconds of each run, or null if the campaign had a number of cases instead. */
+  readonly budget: number | null;
+  /** That number of cases. Default: 200. */
+  readonly cases?: number;
+}
+
 export type Results = Readonly<Record<string, Result>>;
 
 /** A failure after the budget is no find, but it is still a false alarm. */
@@ -41,4 +47,12 @@ export function merge(results: Results, name: string, result: Result): Results {
   return { ...results, [name]: { ...earlier, ...result } };
 }
 
-export const readResults = (): Results => parse(readFileSync(RESULTS, 'utf8')) as Results;
+const read = (path: string): Results => parse(readFileSync(path, 'utf8')) as Results;
+
+export const readResults = (): Results => read(RESULTS);
+
+/** Returns everything that the pages show. A rerun never replaces a first attempt. */
+export const readRecord = (): Results => ({
+  ...readResults(),
+  ...read(join(import.meta.dirname, 'first-attempts.yaml')),
+});
