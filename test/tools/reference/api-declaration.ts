@@ -131,6 +131,10 @@ function definition(partials: Partials, declaration: DeclarationReflection): str
   return table([`${code(head)} is one of`, 'Description'], rows);
 }
 
+/** Renders only the heading and the doc comment. */
+export const renderOutline = (declaration: DeclarationReflection): string =>
+  paragraphs(`### ${declaration.name}`, summary(declaration), blockTags(declaration));
+
 export function renderDeclaration(partials: Partials, declaration: DeclarationReflection): string {
   const { name, type, children = [], signatures = [], indexSignatures = [] } = declaration;
   return paragraphs(

@@ -5,7 +5,7 @@ import type { DeclarationReflection, Reflection } from 'typedoc';
 import { ReflectionKind } from 'typedoc';
 import { MarkdownPageEvent, MarkdownTheme, ModuleRouter } from 'typedoc-plugin-markdown';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { blockTags, renderDeclaration } from './api-declaration.ts';
+import { blockTags, renderDeclaration, renderOutline } from './api-declaration.ts';
 import type { ApiModel } from './api-model.ts';
 import { byText } from './api-model.ts';
 import type { EntryPoint } from './entry-points.ts';
@@ -29,6 +29,13 @@ const GROUPS = {
 
 /** How many references to follow from an export. More distant types are implementation details. */
 const SUPPORTING_DEPTH = 2;
+
+/**
+ * The pages for advanced users list the members of only these types, which users write or which the
+ * manual links to. Their other types would repeat the declaration files.
+ */
+const DETAILED_TYPES =
+  /Options$|^(CampaignResult|Configuration|HostName|PlannedClient|PlannedOperation|Rules|Scenario|Settings|SystemUnderTest)$/;
 
 interface Page {
   readonly entry: EntryPoint;
@@ -99,7 +106,9 @@ function renderPage(context: MarkdownThemeContext, page: Page, pages: readonly P
     return anchor(extended, target);
   };
   const render = (declaration: DeclarationReflection): string =>
-    renderDeclaration(context.partials, declaration);
+    module === null && declaration.kindOf(TYPES) && !DETAILED_TYPES.test(declaration.name)
+      ? renderOutline(declaration)
+      : renderDeclaration(context.partials, declaration);
   const groups = Object.entries(GROUPS).map(([title, kind]) => {
     const members = exports.filter((declaration) => declaration.kindOf(kind));
     const links = members.map((member) => `[${code(member.name)}](${anchor(page, member)})`);
@@ -115,7 +124,9 @@ function renderPage(context: MarkdownThemeContext, page: Page, pages: readonly P
     entry.name === entry.linlabName
       ? ''
       : `If you installed linlab, import ${code(entry.linlabName)} instead.`,
-    module ? blockTags(module) : '',
+    module
+      ? blockTags(module)
+      : 'Most types have only a summary here. The declarations in `node_modules/linlab/dist` document their members, and your editor shows them.',
     ...groups,
     section(
       '## Re-exported packages',

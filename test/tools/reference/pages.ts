@@ -110,7 +110,7 @@ export function referencePages(model: ApiModel): Map<string, string> {
     [`${CHECKER_API}/${DEPRECATED_PAGE}`, deprecatedPage(checkerEntries, 'name')],
     [`${CLI}/linlab.md`, linlabCliPage()],
     [`${CLI}/kvpaxos.md`, kvpaxosCliPage()],
-    [`${CLI}/porcupine-ts.md`, checkerCliPage()],
+
     ['docs/reference/addons.md', addonsPage()],
     ['checker/docs/race-codes.md', raceCodesPage()],
     ['checker/docs/cli.md', checkerCliPage()],
