@@ -11,6 +11,9 @@
 //   <!-- output -->      The previous command must print these lines in this order. It may print
 //                        others too. Spacing is ignored, and `...` matches any text.
 //
+// The manual shows limits that are useful to a reader. A comment before an `sh` block gives smaller ones:
+//   <!-- test: --until plan => --cases 12; --time 5m => --cases 3 -->
+//
 // To test one page: npx vitest run test/docs -t docs/tutorial.md
 
 import { spawn } from 'node:child_process';
@@ -21,6 +24,7 @@ import type { Prerequisite } from '../setup/prerequisites.ts';
 import { missing } from '../setup/prerequisites.ts';
 import { ROOT } from '../setup/sources.ts';
 import { installOffline } from './install.ts';
+import { withSmallLimits } from './limits.ts';
 import { CODE_BLOCK, MANUAL, readPage } from './markdown.ts';
 
 /** Each group is one test file. Pages that use the same ports must be in the same group. */
@@ -43,6 +47,7 @@ const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/kvpaxos/usage.md': ['kvpaxos'],
   'docs/guides/isolation.md': ['servers', 'postgres'],
   'docs/guides/processes.md': ['servers'],
+  'README.md#Run the store': ['kvpaxos'],
   'docs/reference/scenarios.md#Scenarios for your own system': ['servers', 'fuse'],
   'docs/kvpaxos/runbook.md': ['kvpaxos', 'systemd'],
 };
@@ -71,7 +76,7 @@ function stepsOf(markdown: string): Step[] {
     if (marker.startsWith('file: ')) pendingFiles.push([marker.slice('file: '.length), text]);
     else if (marker === 'output') steps.at(-1)?.outputs.push(text.split(/\n|\.\.\./));
     else if (language === 'sh') {
-      for (const line of commandsIn(text)) {
+      for (const line of commandsIn(withSmallLimits(text, marker))) {
         steps.push({ line, files: pendingFiles.splice(0), outputs: [] });
       }
     }
