@@ -9,7 +9,7 @@ import type { Clock, Conditions } from './engine/conditions.ts';
 import { AcceptedDamage } from './outcome/acceptance.ts';
 import type { AcceptedEntry } from './outcome/accepted.ts';
 import { snapshot } from './engine/copy.ts';
-import { MethodCoverage } from './search/coverage.ts';
+import { MethodCoverage } from './search/method-coverage.ts';
 import type { DataCheck } from './oracle/data-check.ts';
 import { EvidenceTracker } from './outcome/evidence.ts';
 import type { Limit } from './engine/limits.ts';

@@ -244,7 +244,7 @@ describe('the coverage of a pass', () => {
       message: expect.stringContaining('add + add, add + count'),
     });
     expect(write.mock.lastCall?.[0]).toMatch(
-      /^race ".*": partial search.*\n {2}0 of 2 pairs finished.*never-succeeded \(admin\)\n$/,
+      /^race ".*": partial search.*\n {2}0 of 2 pairs finished.*; never succeeded: admin(;.*)?\n$/,
     );
   });
 

@@ -1,7 +1,13 @@
-/** Tests the estimates of rows and locks on the texts that each protocol gives its messages. */
+/** Tests the estimates of rows and locks on the texts of each protocol, and the runs that flows choose. */
 
 import { expect, it } from 'vitest';
+import type { Call } from '../../src/race/engine/plan.ts';
+import { createRng } from '../../src/race/engine/rng.ts';
+import { Arguments } from '../../src/race/search/directed/arguments.ts';
+import { Candidates } from '../../src/race/search/flows/candidates.ts';
 import { excludes, feeds, rowAccess } from '../../src/race/search/flows/rows.ts';
+import type { Trace, Use } from '../../src/race/search/flows/traces.ts';
+import { Walks } from '../../src/race/search/flows/walks.ts';
 
 function accessOf(exchange: string) {
   const [request = '', response = '', id] = exchange.split(' => ');
@@ -45,4 +51,62 @@ it.each([
   ['WATCH t', 'SET t 1', true],
 ])('%s excludes %s: %s', (held, other, expected) => {
   expect(excludes(accessOf(held), accessOf(other))).toBe(expected);
+});
+
+/** Several statements form a transaction. */
+function traceOf(call: Call, statements: readonly string[], causes: Trace[] = []): Trace {
+  const accesses = statements.map(accessOf);
+  const uses = accesses.map((access, at): Use => {
+    const held = statements.length > 1 ? accesses.slice(0, at + 1) : [];
+    return { ...access, name: `${access.kind}?`, held, size: '1' };
+  });
+  const changes = uses.filter(({ changed }) => changed.length > 0);
+  return {
+    id: call[0],
+    client: 's',
+    call,
+    uses,
+    changes,
+    path: call[0],
+    causes,
+    isSnapshot: false,
+  };
+}
+
+it('a walk varies each argument of a method that has never written', () => {
+  const [items, users] = [
+    ['lamp', 'vase'],
+    ['ann', 'bob'],
+  ];
+  const args = new Arguments(
+    new Map([
+      ['list', [items, users]],
+      ['buy', [items, users]],
+    ]),
+  );
+  const walks = new Walks(args, createRng(1), []);
+  walks.add(traceOf(['list', 'lamp', 'ann'], ['insert into t (id) values (1)']), []);
+  expect(
+    walks
+      .next()
+      .filter(([method]) => method === 'buy')
+      .map(String),
+  ).toEqual(['buy,lamp,ann', 'buy,vase,ann', 'buy,lamp,bob']);
+});
+
+it.each([
+  ['a read', select(1)],
+  ['an update that waits for the lock', 'update t set n = 0 where id = 1 => UPDATE 0'],
+])('a transaction pauses before its commit for %s', (_, statement) => {
+  const bid = traceOf(
+    ['bid', 'lamp'],
+    ['select n from t where id = 1 for update', 'insert into t (id) values (1) => INSERT 0 1'],
+  );
+  const candidates = new Candidates();
+  candidates.add(bid, []);
+  candidates.add(traceOf(['other', 'lamp'], [statement], [bid]), [bid]);
+  const races = [candidates.take(), candidates.take()].map(
+    (each) => `${each?.paused.id} ${each?.request} ${each?.rivals[0]?.id}`,
+  );
+  expect(races).toContain('bid insert? other');
 });

@@ -6,7 +6,6 @@ import type { Schedule } from '../engine/pending-event.ts';
 import type { Plan } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import type { AnyRaceOptions } from '../options.ts';
-import { hasOwnCheck } from '../oracle/exemptions.ts';
 import type { Runner } from '../runner.ts';
 import { TimedOutError } from '../engine/timed-out-error.ts';
 import { budgetOf } from '../search/budget.ts';
@@ -177,8 +176,9 @@ export class Investigation {
     const countFindings = (): number => triage.findings.length + triage.newlyAccepted.length;
     const search: Search = new Search(test, runner, this.#cases, {
       conditions: { isKnownHang: triage.isKnownHang },
+      // Without `compareData`, wrong data waits for the results to vary, whereas a reader fails at once.
       failsOnData: (methods) =>
-        (test.compareData ?? !hasOwnCheck(test)) &&
+        test.compareData === true &&
         methods.every((method) => runner.silentWriters.includes(method)) &&
         hasComparedData(listChecked(test, runner)),
       record: async (attempt, runNumber) => {

@@ -163,8 +163,13 @@ function formatPass(conclusion: Conclusion, runs: number): string {
         ? 'inconclusive (allowed),'
         : 'passed,';
   const codes = unchecked.filter(
-    (each) => !hasEffect(each, 'partial') && !hasEffect(each, 'warning'),
+    (each) =>
+      !hasEffect(each, 'partial') && !hasEffect(each, 'warning') && each.code !== 'never-succeeded',
   );
+  const { neverSucceeded = [], neverWrote = [] } = conclusion.coverage ?? {};
+  // Only the user can tell a reader from a method whose calls were all rejected.
+  const idle =
+    test.services === undefined ? [] : neverWrote.filter((each) => !neverSucceeded.includes(each));
   const excused = unchecked.flatMap(
     (each) => (hasEffect(each, 'warning') && each.finding?.damage) || [],
   );
@@ -179,6 +184,8 @@ function formatPass(conclusion: Conclusion, runs: number): string {
     excused.length > 0
       ? `written data differs in ${abridge(excused)}`
       : hasComparedData && 'written data compared',
+    neverSucceeded.length > 0 && `never succeeded: ${neverSucceeded.join(', ')}`,
+    idle.length > 0 && `never wrote: ${idle.join(', ')}`,
     accepted.length > 0 && plural(accepted.length, 'accepted finding'),
     codes.length > 0 && `result.unchecked: ${abridge(codes.map(formatCode))}`,
   ];

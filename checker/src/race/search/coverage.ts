@@ -1,10 +1,8 @@
 /** Records the coverage of a search, and how much of its plan it has finished. */
 
-import { pairEvents } from '../../index.ts';
-import { UNKNOWN_ACCESS, changesData } from '../engine/access.ts';
 import type { Plan } from '../engine/plan.ts';
-import { FIXED_SETUP, isSetup } from '../engine/plan.ts';
-import type { Run, RunEvent } from '../engine/run.ts';
+import { isSetup } from '../engine/plan.ts';
+import type { RunEvent } from '../engine/run.ts';
 import type { Coverage } from '../types.ts';
 
 export interface PlanProgress extends Omit<Coverage, 'neverSucceeded' | 'neverWrote'> {
@@ -44,31 +42,6 @@ export function hasSucceeded(end: RunEvent | undefined): boolean {
   if (end?.type !== 'ok' || looksRejected(end) || end.output === false) return false;
   const { ok, success, error } = Object(end.output) as Record<string, unknown>;
   return ok !== false && success !== false && !error;
-}
-
-export class MethodCoverage {
-  readonly #succeeded = new Set<string>();
-  readonly #wrote = new Set<string>();
-
-  addRun({ history, trace }: Run): void {
-    for (const { input, completeIndex } of pairEvents(history)) {
-      const { id, call } = input.plannedCall;
-      if (id.startsWith(FIXED_SETUP)) continue;
-      if (hasSucceeded(history[completeIndex ?? -1])) this.#succeeded.add(call[0]);
-      const writes = ({ turn }: Run['trace'][number]): boolean =>
-        turn.owner === id && turn.kind === 'question' && changesData(turn.access ?? UNKNOWN_ACCESS);
-      if (!this.#wrote.has(call[0]) && trace.some(writes)) this.#wrote.add(call[0]);
-    }
-  }
-
-  summarize(
-    methods: readonly string[],
-    { isFinished, finishedPairs, unfinishedPairs }: PlanProgress,
-  ): Coverage {
-    const neverSucceeded = methods.filter((method) => !this.#succeeded.has(method));
-    const neverWrote = methods.filter((method) => !this.#wrote.has(method));
-    return { isFinished, finishedPairs, unfinishedPairs, neverSucceeded, neverWrote };
-  }
 }
 
 export function exhaustiveProgress(

@@ -5,6 +5,8 @@ import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
+import type { CheckedRun } from '../../../src/race/oracle/check-run.ts';
+import { Runner } from '../../../src/race/runner.ts';
 import { Planner } from '../../../src/race/search/directed/planner.ts';
 import { Flows } from '../../../src/race/search/flows/flows.ts';
 import { SEARCH } from './search.ts';
@@ -60,6 +62,57 @@ describe.skipIf(missing('redis'))('the search with services', () => {
       calls: { keep: id, pay: id, ship: id, sendBack: id, open: id, pack: id },
     });
     await expect(result).rejects.toThrow('reached');
+  });
+
+  it('lets a third client repeat a paused read, without the plan or blind runs', async () => {
+    vi.spyOn(Planner.prototype, 'addPath').mockReturnValue();
+    const attempts = vi.spyOn(Runner.prototype, 'attemptFully');
+    await race({
+      ...options(),
+      clients: 3,
+      object: () => ({ read: () => redis.get('n'), add: () => second.incr('n') }),
+      calls: { read: [], add: [] },
+    });
+    const runs = await Promise.all(attempts.mock.results.slice(0, 8).map(({ value }) => value));
+    const orders = runs.map(({ run }: CheckedRun) => run.trace.map(({ turn }) => turn.name).join());
+    expect(orders).toContainEqual(
+      expect.stringMatching(/A1:redis.get\?,B1,B1:redis.incr\?,B1:redis.incr=,C1,.*A1:redis.get=/),
+    );
+  });
+
+  it.each([
+    ['adds a reader to writers with constant results', undefined, true],
+    ['omits that reader with `compareData: true`', true, false],
+  ])('%s', async (_, compareData, expected) => {
+    const attempts = vi.spyOn(Runner.prototype, 'attemptFully');
+    await race({
+      ...options(),
+      invariant: undefined,
+      compareData,
+      object: () => ({
+        add: async () => void (await redis.get('n'), await redis.incr('n')),
+        read: () => redis.get('n'),
+      }),
+      calls: { add: [], read: [] },
+    });
+    const cases = attempts.mock.calls.map(([{ calls }]) =>
+      calls.flatMap(({ id, call }) => (/^[AB]/.test(id) ? id + call[0] : [])).join(),
+    );
+    expect(!cases.includes('A1add,B1add')).toBe(expected);
+  });
+
+  it('names the methods that never wrote or succeeded in its summary', async () => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    await race({
+      ...options(),
+      object: () => ({
+        list: () => redis.set('owner', 'ann'),
+        buy: () => redis.get('owner').then(() => 'forbidden'),
+        ban: () => redis.get('owner').then(() => false),
+      }),
+      calls: { list: [], buy: [], ban: [] },
+    });
+    expect(write.mock.lastCall?.[0]).toMatch(/; never succeeded: ban; never wrote: buy[;\n]/);
   });
 
   it('stops walking when no new path appears, and has no remark on single requests', async () => {

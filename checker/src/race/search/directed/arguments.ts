@@ -73,8 +73,16 @@ export class Arguments {
       call,
       this.shift(call, (at) => Number(at > 0)),
       this.like(method, [method, ...args.toReversed()]),
-      ...args.map((_, changed) => this.shift(call, (at) => Number(at === changed))),
+      ...this.neighbors(call),
     ]).slice(1);
+  }
+
+  /** Returns, for each argument that has another value, the call that differs only in that argument. */
+  neighbors(call: Call): Call[] {
+    const calls = call
+      .slice(1)
+      .map((_, changed) => this.shift(call, (at) => Number(at === changed)));
+    return distinctOf([call, ...calls]).slice(1);
   }
 
   /**

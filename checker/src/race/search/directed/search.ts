@@ -82,6 +82,7 @@ export class DirectedSearch {
     if (context.runner.services === null || context.clients < 2) return;
     this.#flows = new Flows({
       args: context.args,
+      clients: context.clients,
       random: createRng(context.runner.seed ^ 0x2545f491),
       fixedSetup: context.runner.setup,
       walk: (calls) => this.#runSequence(calls),

@@ -13,7 +13,11 @@ const WRITERS_PER_CALL = 3;
 const COSTS = {
   /** A lock, WATCH or snapshot seems to cover the pause. */
   guarded: 2,
-  /** No call has used more data after this request. */
+  /** The same, but the pause precedes the commit, so it exposes a write that escapes the transaction. */
+  commit: 1.5,
+  /** The rival at that pause is a lone statement on the same key. No other pause can test such a pair. */
+  commitAndStatement: 0.5,
+  /** No call has used more data after this request, and the method has been paused before. */
   lastRequest: 2,
   /** The rivals change only the rows of a later request. The pause still fixes a snapshot or a place in a queue. */
   early: 1.5,
@@ -35,6 +39,7 @@ interface Method {
   /** For each situation in which it was called, whether it has ever changed data there. */
   readonly effects: Map<string, boolean>;
   isWriter: boolean;
+  hasPaused: boolean;
 }
 
 /** After `setup`, the response to `request` of `paused` waits while the `rivals` run. */
@@ -73,6 +78,34 @@ function predict(paused: Trace, use: Use, others: readonly Use[]): 'open' | 'gua
   return taken.some((held) => later.some((next) => excludes(held, next))) ? 'deadlock' : 'guarded';
 }
 
+interface Pause {
+  readonly use: Use;
+  readonly outcome: ReturnType<typeof predict> | 'commit';
+  readonly cost: number;
+}
+
+/** Returns the requests of `paused` after which it may matter that the `rivals` run. */
+function findPauses(paused: Trace, rivals: readonly Trace[], sharesKey: boolean): Pause[] {
+  const others = rivals.flatMap(({ uses }) => uses);
+  const contended = paused.uses.filter((use) =>
+    others.some((other) => feeds(other, use) || (use.held.length === 0 && feeds(use, other))),
+  );
+  return paused.uses.flatMap((use): Pause | [] => {
+    const outcome = predict(paused, use, others);
+    const guarded = outcome === 'guarded' ? COSTS.guarded : 0;
+    const isContended = outcome === 'deadlock' || contended.includes(use);
+    const precedesCommit = use === paused.changes.at(-1) && use.held.length > 0;
+    if (precedesCommit && rivals.length === 1 && (guarded > 0 || !isContended)) {
+      const isStatement = others.length === 1 && first(others).held.length === 0;
+      const cost = isStatement && sharesKey ? COSTS.commitAndStatement : COSTS.commit;
+      return { use, outcome: 'commit', cost };
+    }
+    if (isContended) return { use, outcome, cost: guarded };
+    const isEarly = use === paused.uses[0] && use.kind === 'read' && contended.length > 0;
+    return isEarly ? { use, outcome, cost: COSTS.early + guarded } : [];
+  });
+}
+
 export class Candidates {
   readonly #waiting = new Map<string, Candidate>();
   readonly #runs = new Map<string, number>();
@@ -97,6 +130,8 @@ export class Candidates {
     const isNew = this.#isInner(best) && !this.#runs.has(best.classes[3]);
     this.#waiting.delete(best.classes[4]);
     for (const key of best.classes) this.#runs.set(key, (this.#runs.get(key) ?? 0) + 1);
+    const method = this.#methods.get(best.paused.call[0]);
+    if (method !== undefined) method.hasPaused = true;
     return { ...best, rank, isNew };
   }
 
@@ -105,7 +140,9 @@ export class Candidates {
   }
 
   #rankOf(candidate: Candidate): number {
-    let rank = candidate.cost + (this.#isInner(candidate) ? 0 : COSTS.lastRequest);
+    const isDue =
+      this.#isInner(candidate) || !this.#methods.get(candidate.paused.call[0])?.hasPaused;
+    let rank = candidate.cost + (isDue ? 0 : COSTS.lastRequest);
     for (const key of candidate.classes)
       rank += COSTS.runs * Math.log2(1 + (this.#runs.get(key) ?? 0));
     for (const [name, situation] of candidate.situations) {
@@ -122,6 +159,7 @@ export class Candidates {
       innerRequests: new Set(),
       effects: new Map(),
       isWriter: false,
+      hasPaused: false,
     };
     this.#methods.set(call[0], method);
     const [situation, hasEffect] = [situationOf(trace, causes), changes.length > 0];
@@ -173,24 +211,14 @@ export class Candidates {
       (each) => [each.call[0], situationOf(each, setup)] as const,
     );
     const sizes = [...paused.uses, ...others].map(({ size }) => size).join();
-    const contended = paused.uses.filter((use) =>
-      others.some((other) => feeds(other, use) || (use.held.length === 0 && feeds(use, other))),
-    );
-    for (const use of paused.uses) {
-      const outcome = predict(paused, use, others);
-      const isEarly = outcome !== 'deadlock' && !contended.includes(use);
-      if (isEarly && (use !== paused.uses[0] || use.kind !== 'read' || contended.length === 0))
-        continue;
+    const sharesKey = rivalArgs.length === 0 || shared.includes(0);
+    for (const { use, outcome, cost: ofPause } of findPauses(paused, rivals, sharesKey)) {
       const methods = `${method} ${rivalMethod} ${outcome}`;
       const pause = `${methods} ${use.name}`;
       const paths = [pause, paused.path, ...rivals.map(({ path }) => path)].join();
       const keys = `${paths} ${shared.join()} ${repeats.join()}`;
       const state = `${keys} ${sizes} ${setup.length}`;
-      const cost =
-        base +
-        COSTS.setupCall * setup.length +
-        (isEarly ? COSTS.early : 0) +
-        (outcome === 'guarded' ? COSTS.guarded : 0);
+      const cost = base + COSTS.setupCall * setup.length + ofPause;
       if (this.#runs.has(state) || (this.#waiting.get(state)?.cost ?? Infinity) <= cost) continue;
       const classes = [methods, pause, paths, keys, state] as const;
       this.#waiting.set(state, {

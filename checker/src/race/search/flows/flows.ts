@@ -19,6 +19,7 @@ import { Walks } from './walks.ts';
 
 export interface FlowContext {
   readonly args: Arguments;
+  readonly clients: number;
   readonly random: Rng;
   readonly fixedSetup: readonly PlannedCall[];
   walk(calls: readonly Call[]): Promise<unknown>;
@@ -73,7 +74,7 @@ export class Flows {
 
   /** Makes one run. With `isFinishing`, the pauses of the unfinished pairs come first. */
   async step(isFinishing: boolean): Promise<void> {
-    const { args, fixedSetup } = this.#context;
+    const { args, clients, fixedSetup } = this.#context;
     const candidates = this.#candidates;
     const untried = isFinishing ? candidates.take(candidates.untried) : undefined;
     const candidate = untried ?? (this.#credit < 0 ? undefined : candidates.take());
@@ -89,9 +90,16 @@ export class Flows {
     const readers = this.#readersOf([paused, ...rivals]).map((method) =>
       args.like(method, ...racing, ...calls.toReversed()),
     );
+    const lists = [racing.slice(0, 1), racing.slice(1)];
+    const turns = rivals.map((_, index) => `B${index + 1}`);
+    // A read that starts after the rivals must see their writes, so it cannot share the paused response.
+    if (clients > 2 && !this.#walks.writers.has(paused.call[0])) {
+      lists.push(racing.slice(0, 1));
+      turns.push('C1');
+    }
     await this.#context.race(
-      { setup: calls, clients: [racing.slice(0, 1), racing.slice(1)], readers },
-      rivals.map((_, index) => ({ at: `A1:${responseTo(request)}`, to: `B${index + 1}` })),
+      { setup: calls, clients: lists, readers },
+      turns.map((to) => ({ at: `A1:${responseTo(request)}`, to })),
     );
   }
 

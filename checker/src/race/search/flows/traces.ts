@@ -41,7 +41,7 @@ const sizeOf = (response: string): string =>
   /^([0-3]|null|no \w+|\[\])$/.exec(response)?.[0] ??
   String(Math.min(3, response.split(response.includes('{') ? '}, ' : ',').length));
 
-function usesOf(turns: readonly PendingEvent[]): Use[] {
+export function usesOf(turns: readonly PendingEvent[]): Use[] {
   const byName = new Map(turns.map((turn) => [turn.name, turn]));
   const transactions = new Map<string, Use[]>();
   const undone = new Set<Use>();

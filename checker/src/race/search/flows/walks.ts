@@ -57,7 +57,7 @@ export class Walks {
     if (state !== undefined) state.walks++;
     this.fruitless++;
     const setup = state?.calls ?? [];
-    const calls = this.#continue(setup);
+    const calls = this.#continue(setup, state?.walks === 1);
     // The first call of a state usually creates the kind of entity that the others name.
     const creators = this.#args
       .withKeysOf([...setup, ...calls], this.#random() < 0.8 ? setup.slice(0, 1) : [])
@@ -66,17 +66,22 @@ export class Walks {
     return [...setup, ...creators, ...calls];
   }
 
-  #continue(setup: readonly Call[]): Call[] {
+  #continue(setup: readonly Call[], isNewState: boolean): Call[] {
     const [args, random, recent] = [this.#args, this.#random, setup.toReversed()];
     const methods = args.methods
       .map((method) => ({ method, rank: random() }))
       .sort((a, b) => a.rank - b.rank)
       .map(({ method }) => method);
     // A method that has never written either leaves the state intact or takes a new path.
-    const calls = methods
+    const idle = methods
       .filter((method) => !this.writers.has(method))
       .slice(0, WALK_CALLS / 2)
       .map((method) => args.like(method, ...recent));
+    // A call may be rejected because it reuses all values of the setup, as when a seller bids.
+    const retries = idle
+      .filter((call) => call.length > 2 && (isNewState || this.fruitless > 1))
+      .flatMap((call) => args.neighbors(call));
+    const calls = [...idle];
     const [last] = recent;
     if (last !== undefined && random() < 0.6) calls.push(...this.#variantsOf(last));
     for (const method of methods.filter((each) => this.writers.has(each))) {
@@ -89,7 +94,7 @@ export class Walks {
       );
       calls.push(call, ...(random() < 0.4 ? this.#variantsOf(call) : []));
     }
-    return calls;
+    return calls.toSpliced(idle.length, 0, ...retries);
   }
 
   /** Returns calls that compete with `call`: with swapped arguments, or with other values for one of them. */
