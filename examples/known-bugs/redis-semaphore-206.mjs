@@ -17,7 +17,8 @@ async function work(ms) {
 
 await race({
   services: [process.env.SERVICE],
-  reset: () => redis.flushdb(),
+  // Cached scripts are state too: the first use of a script takes a second request.
+  reset: () => Promise.all([redis.flushdb(), redis.script('FLUSH')]),
   object: () => ({ work }),
   calls: { work: [fc.constantFrom(10, 50, 100)] },
 });

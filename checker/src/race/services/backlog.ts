@@ -9,6 +9,7 @@ import { defaultSchedule } from '../engine/pending-event.ts';
 import type { Backlog, Leftover } from '../engine/real-services.ts';
 import { drain } from '../engine/settle.ts';
 import type { World } from '../engine/world.ts';
+import { countUnfinished } from '../libraries/bullmq.ts';
 import type { Effects } from './effects.ts';
 import type { Message } from './host.ts';
 import type { Monitor } from '../../wire/protocol.ts';
@@ -25,10 +26,9 @@ const DATE = /^"\d{4}-\d\d-\d\d[ T]\d\d:/;
 /** A column that is only returned does not select a job. */
 const OUTPUT_LIST = /\bselect\b[^()]*?\bfrom\b|\breturning\b[^()]*/gi;
 
-/** For each type of Redis key that can hold jobs, the command that counts them. */
+/** For the other types of Redis key that can hold jobs, the command that counts them. */
 const COUNTERS: Readonly<Record<string, string>> = {
   list: 'llen',
-  zset: 'zcard',
   hash: 'hlen',
 };
 
@@ -37,6 +37,10 @@ async function countItems(monitor: Monitor, database: string, key: string): Prom
   const ask = async (...words: string[]): Promise<string> =>
     String(await monitor.read(words, database));
   const type = await ask('type', key);
+  if (type === 'zset') {
+    const [ids] = await monitor.read(['zrange', key, '0', '-1'], database);
+    return [String(countUnfinished(key, ids))].filter(Number).map((count) => ({ count }));
+  }
   const counter = COUNTERS[type];
   const counts =
     type === 'stream'

@@ -1,7 +1,7 @@
 /** Finds unfinished jobs cheaply enough for every run. Without a look at their queue, such jobs seem lost. */
 
 import { SETUP_OWNER } from '../engine/world.ts';
-import { COUNTERS, WORKER_KEY } from '../libraries/bullmq.ts';
+import { JOB_LISTS, WORKER_KEY, countUnfinished } from '../libraries/bullmq.ts';
 import type { Effects } from './effects.ts';
 import { bareName } from './effects.ts';
 import type { Message } from './host.ts';
@@ -50,12 +50,13 @@ export class Queues {
 
   async hasUnfinishedJobs(): Promise<boolean> {
     const counts = [...this.#queues.values()].flatMap(({ server, database, prefix }) =>
-      Object.entries(COUNTERS).map(async ([state, command]) => {
+      Object.entries(JOB_LISTS).map(async ([state, command]) => {
+        const key = `${prefix}:${state}`;
         // A key of another type does not belong to a queue.
         const rows = await server.monitor
-          ?.read([command, `${prefix}:${state}`], database)
+          ?.read([command, key, '0', '-1'], database)
           .catch(() => []);
-        return Number(rows?.[0]?.[0]);
+        return countUnfinished(key, rows?.[0]);
       }),
     );
     return (await Promise.all(counts)).some((count) => count > 0);

@@ -238,6 +238,17 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       );
     });
 
+    it('gives a verdict although the next job of a scheduler is delayed', async () => {
+      const queue = new Queue('jobs', { connection: redis });
+      const object = (): App => ({
+        ...withWorker(atomic)(),
+        op: async () => void (await queue.upsertJobScheduler('yearly', { pattern: '0 0 1 7 *' })),
+      });
+      const message = await search(object, counted({ replay: '[["op"]]' }));
+      await queue.close();
+      expect(message).toMatch(/^the invariant does not hold/);
+    });
+
     it('names an unfinished job in a pass', async () => {
       const options = counted({ replay: '[["op"]]', invariant: () => true });
       const { limits } = await raceOn(withWorker(atomic, {}, 3_600_000), options);
