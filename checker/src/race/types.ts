@@ -106,6 +106,12 @@ export interface ServiceOptions {
    * Default: `false`.
    */
   readonly fails?: boolean | readonly ('refused' | 'lost' | 'unanswered')[];
+  /**
+   * The requests to an HTTP service that have an effect each time, as in `['POST /charges']`. `*` matches
+   * any text. Their number is compared like written data. Default: none, so that a repeated POST or
+   * PATCH only prints a warning.
+   */
+  readonly writes?: readonly string[];
   /** Allows an address other than a loopback address. Default: `false`. */
   readonly allowRemote?: boolean;
   /**
@@ -293,7 +299,7 @@ export interface Coverage {
   readonly unfinishedPairs: readonly (readonly [string, string])[];
   /** The methods that were only skipped or refused, threw, or returned false, an error or an HTTP error. */
   readonly neverSucceeded: readonly string[];
-  /** The methods of `calls` that never sent a request which can change data. */
+  /** The methods of `calls` that never seemed to change data, judging by their requests and responses. */
   readonly neverWrote: readonly string[];
 }
 

@@ -14,8 +14,8 @@ function* readHead(reader: Reader): Parser<Head> {
   const words = (yield* reader.line()).split(' ');
   const headers = new Map<string, string>();
   for (let line = yield* reader.line(); line !== ''; line = yield* reader.line()) {
-    const [name = '', value = ''] = line.toLowerCase().split(':');
-    headers.set(name, value.trim());
+    const [name = '', ...parts] = line.toLowerCase().split(':');
+    headers.set(name, parts.join(':').trim());
   }
   return { words, headers };
 }
@@ -42,7 +42,9 @@ const codec: Codec = {
     if (head.headers.has('expect')) throw new UnsupportedError('the Expect header');
     const body = yield* readBody(reader, head, false);
     const describe = (): string => `${method} ${path} ${body}`;
-    return { kind: 'scheduled', label: method.toLowerCase(), describe };
+    const idempotencyKey = head.headers.get('idempotency-key');
+    const http = { method, path: path.replace(/\?.*/, ''), idempotencyKey };
+    return { kind: 'scheduled', label: method.toLowerCase(), describe, http };
   },
 
   *readResponse(reader, request): Parser<Response> {
@@ -53,7 +55,9 @@ const codec: Codec = {
     const [, status] = head.words;
     const hasBody = request?.label !== 'head' && status !== '204' && status !== '304';
     const body = hasBody ? yield* readBody(reader, head, true) : '';
-    return { isNotification: request === null, describe: () => `${status} ${body}` };
+    // A server error may follow the effect, and status 303 points to its result.
+    const isRejection = /^(30[78]|4)/.test(status ?? '');
+    return { isNotification: request === null, isRejection, describe: () => `${status} ${body}` };
   },
 };
 

@@ -27,6 +27,13 @@ export interface Commands {
   readonly database: () => string;
 }
 
+/** The parts of an HTTP request that identify its effect. The path has no query. */
+export interface HttpRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly idempotencyKey: string | undefined;
+}
+
 export type Content = Collections | Sql | Commands;
 
 /** Both names are quoted for SQL. `table` is empty if the server does not name an auto-increment column. */
@@ -47,6 +54,7 @@ export interface Request {
   readonly label: string;
   describe(): string;
   readonly content?: Content;
+  readonly http?: HttpRequest;
   /** Default: true. It is called when the request is sent. */
   hasResponse?(): boolean;
   /** Whether its effect, such as a lock, lasts until the connection closes. */
@@ -73,6 +81,8 @@ export interface Response {
   /** A Redis reply with its nesting. */
   readonly value?: unknown;
   readonly error?: string | undefined;
+  /** Whether an HTTP server has not carried out the request, or a request never reached its server. */
+  readonly isRejection?: boolean;
   /** The notifications inside the response to a query of our own, which belong to the application. */
   readonly notifications?: readonly Received<Response>[];
   /** The values of auto-increment columns. */

@@ -9,7 +9,8 @@ const EFFECTS: Record<Effect, string> = {
   fatal: 'The test is inconclusive, even with `allowInconclusive: true`.',
   gap: 'The test is inconclusive. `allowInconclusive: true` lets it pass.',
   partial: 'The test passes with the verdict `partial`.',
-  warning: 'The test passes and prints a warning.',
+  warning:
+    'The test passes and prints a warning. With `compareData: true`, `unrestored-data` is a gap.',
   limit:
     'The verdict does not change, and `result.limits` lists the reason. With `compareData: true`, `unseen-writes` is a gap.',
   remark: 'The verdict does not change.',

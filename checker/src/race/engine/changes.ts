@@ -12,6 +12,8 @@ export interface Change {
   readonly references?: Readonly<Record<string, string>>;
   /** The columns that a default or a routine may fill with the writer's session ID or port. */
   readonly connectionColumns?: readonly string[];
+  /** Is set if the rows stand for HTTP requests. Only the test can tell that those are writes. */
+  readonly requests?: 'writes' | 'unknown';
   /** The number of rows after the calls. */
   readonly rowCount?: number;
   readonly added: readonly Row[];

@@ -2,6 +2,7 @@
 
 import type { Change } from '../engine/changes.ts';
 import type { Provenance } from '../engine/provenance.ts';
+import { compareAmounts } from './amounts.ts';
 import type { Mode } from './comparison.ts';
 import { Match } from './comparison.ts';
 import type { Mismatch } from './difference.ts';
@@ -30,6 +31,8 @@ export type Selector = (change: Change) => boolean;
 export interface DataFilter {
   readonly select: Selector;
   readonly isExcused?: (mismatch: Mismatch) => boolean;
+  /** Whether the changes of the stored numbers are compared instead of the data. */
+  readonly byAmounts?: boolean;
 }
 
 /** A part that is first seen to vary is sampled this often, to tell a token from a coin flip. */
@@ -38,6 +41,8 @@ const FIRST_SAMPLES = 4;
 export class Comparer {
   readonly tolerance: Tolerance;
   readonly ignored: Ignored;
+  /** The slots whose changes differ even between sequential executions, as those of a time do. */
+  readonly #irregular = new Set<string>();
   readonly #trees = new WeakMap<Outcome, Tree>();
   readonly #data = new WeakMap<Outcome, readonly DecodedChange[]>();
 
@@ -54,11 +59,24 @@ export class Comparer {
       const wanted = expected[index];
       if (!wanted || !found) continue;
       const { method } = found;
-      if (method === DATA_METHOD) addData(match, dataOf(wanted), dataOf(found));
-      else if (!this.ignored.has(method))
-        match.add(rootOf('result', method), this.#decode(wanted), this.#decode(found));
+      if (method !== DATA_METHOD) {
+        if (!this.ignored.has(method))
+          match.add(rootOf('result', method), this.#decode(wanted), this.#decode(found));
+      } else if (filter?.byAmounts === true)
+        match.mismatches.push(
+          ...compareAmounts(dataOf(wanted), dataOf(found)).filter(({ place }) =>
+            this.isAmount(place.slot),
+          ),
+        );
+      else addData(match, dataOf(wanted), dataOf(found));
     }
     return match.finish(filter?.isExcused);
+  }
+
+  /** Returns whether the values in a slot vary between sequential executions, but their changes do not. */
+  isAmount(slot: string): boolean {
+    const { kind = 'time', place } = this.tolerance.variations.get(slot) ?? {};
+    return kind !== 'time' && place?.area === 'data' && !this.#irregular.has(slot);
   }
 
   /** Returns whether two executions differ at most in parts that hold generated values. */
@@ -72,7 +90,12 @@ export class Comparer {
     const probes = isProbe ? new WeakMap<Tree, Tree[]>() : undefined;
     for (let count = 0, needed = isProbe ? 2 : 1; count < needed; count++) {
       const known = tolerance.variations.size;
-      tolerance.learn(this.compare(first, await repeat(), 'learn'), probes);
+      const again = await repeat();
+      tolerance.learn(this.compare(first, again, 'learn'), probes);
+      const [wanted, found] = [first.at(-1), again.at(-1)];
+      if (wanted?.method === DATA_METHOD && found?.method === DATA_METHOD)
+        for (const { place } of compareAmounts(this.#decodeData(wanted), this.#decodeData(found)))
+          this.#irregular.add(place.slot);
       if (tolerance.variations.size > known) needed = FIRST_SAMPLES;
     }
   }

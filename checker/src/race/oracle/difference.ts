@@ -22,8 +22,11 @@ export interface Pair {
 }
 
 export interface Difference extends Pick<Place, 'source' | 'isTable' | 'field' | 'path'> {
-  /** `length` and `rows` compare counts. With `identity`, no renaming fits the generated IDs. */
-  readonly kind: 'value' | 'length' | 'order' | 'rows' | 'identity';
+  /**
+   * `length` and `rows` compare counts, and `amount` compares the changes of a number. With `identity`,
+   * no renaming fits the generated IDs.
+   */
+  readonly kind: 'value' | 'length' | 'order' | 'rows' | 'identity' | 'amount';
   readonly expected: unknown;
   readonly actual: unknown;
 }

@@ -11,6 +11,7 @@ import type { AnyRaceOptions } from '../options.ts';
 import type { Services } from '../services/services.ts';
 import type { FailedRun, Failure, Oracle } from './check-run.ts';
 import { checkCalls, methodAt } from './check-run.ts';
+import type { DataFilter, Selector } from './comparer.ts';
 import { Comparer } from './comparer.ts';
 import type { Acceptance, Damage, Harm } from './damage.ts';
 import { nameAssertion, nameData, nameError } from './damage.ts';
@@ -25,7 +26,7 @@ import { exempt, hasOwnCheck } from './exemptions.ts';
 import { Ignored } from './ignored.ts';
 import { Observations } from './observations.ts';
 import { UndecidedError } from './renaming.ts';
-import { RetryTraces } from './retry-traces.ts';
+import { RetryTraces, hasFailedCall, hasFault } from './retry-traces.ts';
 import type { Repetition } from './sequential-model.ts';
 import { SequentialModel } from './sequential-model.ts';
 import { Tolerance } from './tolerance.ts';
@@ -39,8 +40,11 @@ export interface Assessment extends Damage {
   readonly differences?: readonly Difference[];
 }
 
+/** A difference that may or may not be a bug, for lack of evidence that only the test can supply. */
+type Doubt = 'unrestored-data' | 'repeated-requests';
+
 interface Exempted {
-  readonly code: Exemption;
+  readonly code: Exemption | Doubt;
   readonly fault: Failure;
 }
 
@@ -80,6 +84,7 @@ export class Judge {
   readonly #traces: RetryTraces | null;
   readonly #exempted = new WeakMap<Run, Exempted>();
   readonly #warned = new Set<string>();
+  readonly #doubted = new Set<string>();
 
   constructor(test: AnyRaceOptions, { object, reference, services, execute }: Subjects) {
     const { input = (call: Call) => call } = test;
@@ -145,8 +150,10 @@ export class Judge {
   }
 
   /** If wrong data can only cause warnings, later runs need not try all their orders for the same one. */
-  noteWarning({ damage }: Damage): void {
-    if (hasOwnCheck(this.#test)) for (const name of damage) this.#warned.add(name);
+  noteWarning(code: string, { damage }: Damage): void {
+    const isDoubt = code === 'unrestored-data' || code === 'repeated-requests';
+    if (isDoubt || hasOwnCheck(this.#test))
+      for (const name of damage) (isDoubt ? this.#doubted : this.#warned).add(name);
   }
 
   /** Returns the wrong data that the latest check of a run has let pass. */
@@ -225,7 +232,8 @@ export class Judge {
       acceptance.subtract({ harm: 'data', damage: closest.map(nameOf) });
       mismatches = closest.filter((each) => !scope.isExcused?.(each));
     }
-    if (mismatches.length === 0) return null;
+    if (mismatches.length === 0)
+      return withResults ? this.#checkDoubts(run, dataCheck, data.isReadable) : null;
     const fault: Failure = { kind: 'data', differences: mismatches.map(toDifference) };
     // Without repetitions, the difference may be a generated value, and the caller checks again.
     if (this.#test.compareData === true || dataCheck.model.repetition === null) return fault;
@@ -235,6 +243,38 @@ export class Judge {
     if (typeof rest !== 'string')
       return { kind: 'data', differences: rest.map(toDifference), isTentative: withResults };
     this.#exempted.set(run, { code: rest, fault });
+    return null;
+  }
+
+  /** Looks for the differences that the comparison of the data cannot see. None of them fails a run. */
+  async #checkDoubts(
+    run: Run,
+    dataCheck: DataCheck,
+    isReadable: Selector,
+  ): Promise<Failure | null> {
+    const { comparer, model } = dataCheck;
+    const isUnknown: Selector = ({ requests, service }) =>
+      requests === 'unknown' && !comparer.ignored.has(service);
+    const isKnown = (each: Mismatch): boolean =>
+      this.#doubted.has(nameData(toDifference(each), run));
+    const scopes = new Map<Doubt, DataFilter>();
+    if ([...comparer.tolerance.variations.keys()].some((slot) => comparer.isAmount(slot)))
+      scopes.set('unrestored-data', { select: isReadable, byAmounts: true });
+    // After a fault or a refusal, correct code repeats requests.
+    if (run.changes?.some(isUnknown) && !hasFault(run) && !hasFailedCall(run))
+      scopes.set('repeated-requests', {
+        select: isUnknown,
+        isExcused: ({ expected, actual }) => Number(actual.value) < Number(expected.value),
+      });
+    for (const [code, filter] of scopes) {
+      const scope = excusing({ ...filter, withResults: true }, isKnown);
+      const mismatches = await orIfUndecided(dataCheck.findDamage(run, scope), []);
+      if (mismatches.length === 0) continue;
+      const fault: Failure = { kind: 'data', differences: mismatches.map(toDifference) };
+      if (model.repetition === null) return fault;
+      this.#exempted.set(run, { code, fault });
+      break;
+    }
     return null;
   }
 

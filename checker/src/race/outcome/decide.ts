@@ -52,7 +52,8 @@ export function decide<F extends Groupable>(
       ? fatal
       : unchecked.filter(
           (each) =>
-            hasEffect(each, 'gap') || (policy.requiresData && each.code === 'unseen-writes'),
+            hasEffect(each, 'gap') ||
+            (policy.requiresData && ['unseen-writes', 'unrestored-data'].includes(each.code)),
         );
   const verdictOf = (): Outcome<F>['verdict'] => {
     if (groups.length > 0) return 'failed';

@@ -147,7 +147,7 @@ export class Triage {
     const warning = await confirmWarning(runner, this.#examiner, run);
     if (warning === null || newDamage(known, warning.finding).length === 0) return;
     this.#warnings.push(warning);
-    runner.judge.noteWarning(warning.finding);
+    runner.judge.noteWarning(warning.code, warning.finding);
     this.#listener.onSuspicion(warning.finding);
   }
 

@@ -41,6 +41,8 @@ export const CODES = {
     'excused-data',
     'retry-traces',
     'fault-traces',
+    'repeated-requests',
+    'unrestored-data',
     'unjudged-writes',
     'outdated-failure',
     'undecided-runs',

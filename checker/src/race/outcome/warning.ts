@@ -40,5 +40,7 @@ export async function confirmWarning(
   if (!recurs) return null;
   const finding = { ...(await examiner.describe({ run: { ...run, plan }, fault })), caveats: [] };
   const { code = 'excused-data' } = runner.judge.exemptionOf(run) ?? {};
-  return { code, names: finding.damage, finding };
+  const names =
+    code === 'repeated-requests' ? finding.differences.map(({ source }) => source) : finding.damage;
+  return { code, names, finding };
 }

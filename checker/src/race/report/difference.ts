@@ -50,13 +50,20 @@ export function describeDifference({ kind, source, field, expected, actual }: Di
   switch (kind) {
     case 'rows':
     case 'length': {
-      const unit = `${kind === 'rows' ? 'row' : 'item'}${actual === 1 ? '' : 's'}`;
-      return `${inWords(actual)} ${unit} in ${name}, expected ${expected === 0 ? 'none' : inWords(expected)}`;
+      const [noun, preposition] =
+        kind === 'length'
+          ? ['item', 'in']
+          : /^[A-Z]+ [/*]/.test(source)
+            ? ['request', 'to']
+            : ['row', 'in'];
+      return `${inWords(actual)} ${noun}${actual === 1 ? '' : 's'} ${preposition} ${name}, expected ${expected === 0 ? 'none' : inWords(expected)}`;
     }
     case 'order':
       return `the items of ${name} are in another order`;
     case 'identity':
       return `${name} has a duplicate ID, or two IDs where there should be one`;
+    case 'amount':
+      return `${name} changes by ${String(actual)}, expected ${String(expected)}`;
     case 'value':
       return `${name} is ${formatCell(actual)}, expected ${formatCell(expected)}`;
   }

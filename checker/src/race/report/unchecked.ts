@@ -216,9 +216,17 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
     'no sequential order writes the same data to {names}, although the other checks passed',
     DECIDE_ON_DATA,
   ],
+  'repeated-requests': [
+    'concurrent calls sent more requests than any sequential order: {names}',
+    "If each has an effect, as a charge does, list it in the service's `writes` to fail the test. If it only reads, list it in `ignore`.",
+  ],
+  'unrestored-data': [
+    '`reset` leaves different values in {names}, and concurrent calls changed them by another amount than any sequential order',
+    'Make `reset` write fixed values there, so that a lost update can be confirmed.',
+  ],
   'unjudged-writes': [
     'no comparison covers the writes of {names}',
-    'Add a method that reads the data. If `invariant` checks it, or it does not matter, list it in `ignore`.',
+    'Check that `reset` restores the data, or add a method that reads it. If `invariant` checks it, or it does not matter, list it in `ignore`.',
   ],
   'outdated-failure': [
     'a saved failure in {names} was skipped, because this test cannot make its calls',

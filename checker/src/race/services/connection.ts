@@ -10,7 +10,7 @@ import { outsideSimulation } from '../engine/world.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionUsers } from './connection-users.ts';
 import type { Exchange, SentRequest } from './exchange.ts';
-import { isScheduled, scheduleTimeout, sendWatched, toSentRequest } from './exchange.ts';
+import { asLost, isScheduled, scheduleTimeout, sendWatched, toSentRequest } from './exchange.ts';
 import { withRowOrder } from './row-order.ts';
 import type { Origin } from './host.ts';
 import { isFenced, isTest } from '../../wire/sender.ts';
@@ -235,6 +235,7 @@ export class Connection {
       label: `${request.label}?`,
       origin,
       content: request.content,
+      http: request.http,
       isUncommitted: this.users.isProtected(request),
       mayFail: this.users.mayFail(exchange),
       describe: () => [request.describe(), ...notes],
@@ -272,9 +273,8 @@ export class Connection {
     if (!this.isClosed) this.sent = null;
     this.users.unanswered.delete(exchange);
     if (response === null || fault === 'lost') {
-      const text = `connection lost ${response === null ? 'before' : 'after'} the server executed the request`;
       const close = (): void => void this.socket.destroy(connectionReset());
-      return this.outbox.answer(exchange, { describe: () => text }, this.users, close);
+      return this.outbox.answer(exchange, asLost(response), this.users, close);
     }
     this.isOpening = response.continuesHandshake === true;
     if (response.bytes.length > 0)

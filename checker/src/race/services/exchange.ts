@@ -6,7 +6,7 @@ import type { ConnectionContext } from './connection-context.ts';
 import type { WatchedSession } from './data/store.ts';
 import type { Origin } from './host.ts';
 import type { Party } from '../../wire/sender.ts';
-import type { Received, Request } from '../../wire/protocol.ts';
+import type { Received, Request, Response } from '../../wire/protocol.ts';
 
 export interface Exchange {
   readonly request: Received<Request>;
@@ -34,6 +34,13 @@ export const toSentRequest = (exchange: Exchange, world: World | null): SentRequ
 
 export const isScheduled = ({ request, origin }: Exchange): boolean =>
   request.kind === 'scheduled' && origin.party !== 'other';
+
+/** Stands for a response that a fault has dropped. `response` is null if the request was never sent. */
+export const asLost = (response: Response | null): Response => ({
+  describe: () =>
+    `connection lost ${response === null ? 'before' : 'after'} the server executed the request`,
+  isRejection: response === null || response.isRejection === true,
+});
 
 /** Calls `send`, and lets the service's store ask the server what the request wrote. */
 export function sendWatched<T>(

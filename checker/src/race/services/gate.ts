@@ -129,6 +129,7 @@ export class Gate {
   #prepare(world: World, message: Message): Promise<unknown> | null {
     const server = this.#servers.find(({ settings }) => settings === message.service);
     if (message.kind !== 'question') {
+      this.data.requests.noteResponse(message);
       if (server && this.hasBegunCalls) this.rowIds.noteResponse(world, message, server);
       return null;
     }

@@ -6,7 +6,7 @@ import type { Access } from '../engine/pending-event.ts';
 import type { EventSpec, World } from '../engine/world.ts';
 import type { Watch } from './data/store.ts';
 import type { ServiceSettings } from './options.ts';
-import type { Content, GeneratedId, MonitorLimit } from '../../wire/protocol.ts';
+import type { Content, GeneratedId, HttpRequest, MonitorLimit } from '../../wire/protocol.ts';
 import type { Sender } from '../../wire/sender.ts';
 
 /** Something that `race` could not schedule or see in a service. */
@@ -50,6 +50,9 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   /** Whether the request runs in a transaction that outlasts the calls. */
   readonly isUncommitted?: boolean;
   readonly content?: Content | undefined;
+  /** A request and its response share this object. */
+  readonly http?: HttpRequest | undefined;
+  readonly isRejection?: boolean | undefined;
   /** The read and write sets of a request that has no `content`. */
   readonly access?: Access;
   readonly generatedIds?: readonly GeneratedId[] | undefined;

@@ -3,6 +3,7 @@
 import { lookup } from 'node:dns/promises';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
 import type { RequestFault } from '../engine/pending-event.ts';
 import type { ServiceOptions } from '../types.ts';
 import { unknownOptions } from '../unknown-options.ts';
@@ -30,6 +31,7 @@ export interface ServerSettings extends Settings {
   readonly host: string;
   readonly port: number;
   readonly allowRemote: boolean;
+  readonly writes: readonly string[];
 }
 
 export interface DirectorySettings extends Settings {
@@ -63,6 +65,8 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
 
 const FAULTS = ['refused', 'lost', 'unanswered'] as const;
 
+const REQUEST_PATTERN = /^(POST|PUT|PATCH|DELETE) [/*][^\s?]*$/;
+
 const OPTION_TYPES = { name: 'string', allowRemote: 'boolean', timeoutMs: 'number' };
 
 const serviceError = (index: number, reason: string): TypeError =>
@@ -95,8 +99,10 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
     ...Object.keys(OPTION_TYPES),
     'url',
     'fails',
+    'writes',
   ]))
     console.warn(`race: ${warning}`);
+  const writes = parseWrites(options, index);
   const listed = validateFaults(fails === true ? ['refused', 'lost'] : fails || [], FAULTS, owner);
   const faults = listed.filter((fault) => fault !== 'unanswered');
   const losesResponses = faults.length < listed.length;
@@ -127,7 +133,24 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
     return { ...settingsWith('fs'), kind: 'directory', path };
   }
   const address = parseAddress(text, index);
-  return { ...settingsWith(address.protocol.name), kind: 'server', ...address, allowRemote };
+  return {
+    ...settingsWith(address.protocol.name),
+    kind: 'server',
+    ...address,
+    allowRemote,
+    writes,
+  };
+}
+
+function parseWrites({ url, writes }: ServiceOptions, index: number): readonly string[] {
+  if (writes === undefined) return [];
+  if (!/^\s*https?:/i.test(String(url)))
+    throw serviceError(index, 'is not an HTTP service, so it does not support `writes`');
+  if (Array.isArray(writes) && writes.every((each) => REQUEST_PATTERN.test(each))) return writes;
+  throw serviceError(
+    index,
+    `has the \`writes\` ${inspect(writes)}. List each as POST, PUT, PATCH or DELETE and a path without a query, as in ['POST /charges'].`,
+  );
 }
 
 function parseAddress(

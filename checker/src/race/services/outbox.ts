@@ -54,12 +54,13 @@ export class Outbox {
 
   answer(
     exchange: Exchange,
-    { describe, generatedIds }: Response,
+    { describe, generatedIds, isRejection }: Response,
     users: ConnectionUsers,
     deliver: () => void,
   ): void {
     const [{ request, origin }, mayFail] = [exchange, users.mayFail(exchange)];
-    const message = { label: `${request.label}=`, origin, generatedIds, mayFail };
+    const { label, http } = request;
+    const message = { label: `${label}=`, origin, generatedIds, http, isRejection, mayFail };
     this.respond(
       { kind: 'answer', describe: () => [`⇒ ${describe()}`], ...message },
       isScheduled(exchange),

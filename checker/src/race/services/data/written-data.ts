@@ -17,6 +17,7 @@ import { MysqlStore } from './mysql.ts';
 import { listTables } from './postgres-table.ts';
 import { PostgresStore } from './postgres.ts';
 import { RedisStore } from './redis.ts';
+import { Requests } from './requests.ts';
 import type { Snapshot } from './snapshot.ts';
 import { diffSnapshots, snapshotOf } from './snapshot.ts';
 import type { Recording, Source, Store, Watch } from './store.ts';
@@ -54,6 +55,7 @@ export class WrittenData implements Recording {
   readonly unreadable = new Map<string, string>();
   readonly untraced = new Map<string, string>();
   readonly stores = new Map<string, Store>();
+  readonly requests = new Requests();
   /** An ignored table only supplies IDs, which does not justify scans of a large one. */
   isIgnored: (name: string) => boolean = () => false;
   readonly #directories: readonly DirectorySettings[];
@@ -74,8 +76,10 @@ export class WrittenData implements Recording {
     this.#embedded = embedded;
   }
 
-  readonly isReadable = ({ service, name }: Change): boolean =>
-    !this.unreadable.has(service) && !this.unreadable.has(name);
+  readonly isReadable = ({ service, name, requests }: Change): boolean =>
+    requests === undefined
+      ? !this.unreadable.has(service) && !this.unreadable.has(name)
+      : requests === 'writes';
 
   get unchecked(): ServiceLimit[] {
     const [unseen, untraced] = [new Map<string, string>(), new Map(this.untraced)];
@@ -120,6 +124,7 @@ export class WrittenData implements Recording {
   /** With `skipsSnapshots`, all data counts as empty until the next run. */
   async beginCalls(skipsSnapshots = false): Promise<void> {
     this.#skipsSnapshots = skipsSnapshots;
+    this.requests.beginCalls();
     this.#repeats = this.revision === this.#initialRevision ? 0 : this.#repeats + 1;
     for (const [key, { service, source }] of this.#entries)
       if (source.isTable) this.#entries.set(key, { service, source });
@@ -135,7 +140,10 @@ export class WrittenData implements Recording {
   }
 
   /** A request that may write must wait for the result, so that its data is read first. */
-  async beforeWrite({ content, isUncommitted, service: { name } }: Message): Promise<void> {
+  async beforeWrite(message: Message): Promise<void> {
+    if (this.requests.noteRequest(message)) return;
+    const { content, isUncommitted } = message;
+    const { name } = message.service;
     const store = this.stores.get(name);
     if (store === undefined) this.unreadable.set(name, USES_HTTP);
     if (store === undefined || content === undefined) return;
@@ -169,7 +177,7 @@ export class WrittenData implements Recording {
       this.#markWritten(service, (await store.finishCalls?.()) ?? []);
     if (!this.isRecording) return null;
     await this.#addWholeServices();
-    const changes: Change[] = [];
+    const { changes } = this.requests;
     for (const { service, source, before, isWritten } of this.#entries.values()) {
       if (isWritten !== true) continue;
       const after = await this.#read(source);
