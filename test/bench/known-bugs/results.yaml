@@ -911,6 +911,31 @@ tanstack-query-8530:
   loop:
     seconds: 1.58
     verdict: found
+trips-expired:
+  budget: 60
+  linlab:
+    seconds: 60.01
+    verdict: missed
+trips-idle:
+  budget: 60
+  linlab:
+    seconds: 61.17
+    verdict: missed
+trips-release:
+  budget: 60
+  linlab:
+    seconds: 27.69
+    verdict: found
+trips-retry:
+  budget: 60
+  linlab:
+    seconds: 61.86
+    verdict: missed
+trips-unchanged:
+  budget: 60
+  linlab:
+    seconds: 60.48
+    verdict: passes
 typeorm-1884:
   budget: 10
   fixed:
