@@ -242,9 +242,13 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       const queue = new Queue('jobs', { connection: redis });
       const object = (): App => ({
         ...withWorker(atomic)(),
-        op: async () => void (await queue.upsertJobScheduler('yearly', { pattern: '0 0 1 7 *' })),
+        async op() {
+          await increment();
+          await queue.upsertJobScheduler('yearly', { pattern: '0 0 1 7 *' });
+        },
       });
-      const message = await search(object, counted({ replay: '[["op"]]' }));
+      const replay = '[["op"]] [["op"]] @ A1 B1 A1:pg.update.account?';
+      const message = await search(object, counted({ replay }));
       await queue.close();
       expect(message).toMatch(/^the invariant does not hold/);
     });
