@@ -911,6 +911,11 @@ tanstack-query-8530:
   loop:
     seconds: 1.58
     verdict: found
+trips-create:
+  budget: 60
+  linlab:
+    seconds: 63.25
+    verdict: missed
 trips-expired:
   budget: 60
   linlab:

@@ -118,7 +118,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
     });
 
     it('only causes a warning without `compareData`', async () => {
-      const warnings = await warningsOf(subtract, { ...options, compareData: undefined });
+      const warnings = await warningsOf(subtract, { ...options, compareData: undefined as never });
       expect(warnings.map(({ code }) => code)).toContain('unrestored-data');
     });
 
@@ -130,7 +130,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       ['overwrite it', update((_stock, n) => n)],
       ['overwrite it with a random number', update(() => Math.floor(Math.random() * 1e6))],
     ])('gives no such code if the calls correctly %s', async (_name, op) => {
-      const codes = (await warningsOf(op, { ...options, compareData: undefined })).map(
+      const codes = (await warningsOf(op, { ...options, compareData: undefined as never })).map(
         ({ code }) => code,
       );
       expect(codes).not.toContain('unrestored-data');

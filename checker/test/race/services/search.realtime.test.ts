@@ -87,8 +87,8 @@ describe.skipIf(missing('redis'))('the search with services', () => {
     const attempts = vi.spyOn(Runner.prototype, 'attemptFully');
     await race({
       ...options(),
-      invariant: undefined,
-      compareData,
+      invariant: undefined as never,
+      compareData: compareData as never,
       object: () => ({
         add: async () => void (await redis.get('n'), await redis.incr('n')),
         read: () => redis.get('n'),
