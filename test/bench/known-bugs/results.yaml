@@ -926,6 +926,21 @@ trips-idle:
   linlab:
     seconds: 61.17
     verdict: missed
+trips-lease:
+  budget: 60
+  linlab:
+    seconds: 20.86
+    verdict: found
+trips-lock:
+  budget: 60
+  linlab:
+    seconds: 60.87
+    verdict: missed
+trips-name:
+  budget: 60
+  linlab:
+    seconds: 15.1
+    verdict: found
 trips-release:
   budget: 60
   linlab:
