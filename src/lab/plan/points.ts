@@ -36,7 +36,7 @@ const LATER = {
   idlePoll: 4,
   // A job that calls a service changes two stores, and no transaction covers both.
   serviceCall: -7,
-  serviceOutage: -2,
+  serviceOutage: -3,
 } as const;
 
 /** One line gets entries for at most this many different requests. */
