@@ -15,7 +15,6 @@ import { mayShareTick } from '../engine/provenance.ts';
 import { RealWorkError, detectRealIo } from '../engine/real-io.ts';
 import { RETURN_DATA_HINT, hasIdentity, isLazy } from '../engine/results.ts';
 import type { Run } from '../engine/run.ts';
-import { SETUP_OWNER } from '../engine/world.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { FailedRun } from '../oracle/check-run.ts';
 import type { Assessment } from '../oracle/judge.ts';
@@ -33,6 +32,7 @@ import { isCausedByOtherWriter } from './other-writers.ts';
 import type { ShrinkContext } from './shrink.ts';
 import { shrink } from './shrink.ts';
 import { RANKS, callsOf, isSymptom, newDamage } from './signature.ts';
+import { usesOneClock } from './skipped-time.ts';
 import type { Unchecked } from './unchecked.ts';
 
 /** Runs with real I/O can take seconds each, so shrinking them has a time limit. */
@@ -47,23 +47,6 @@ const LATER_SAMPLES = 4;
 
 /** The attempts that a smaller case gets to fail with real concurrency. */
 const CONCURRENT_SHRINK_TRIES = 10;
-
-/**
- * Returns whether the skipped time of a failure also passed for its services. That holds for a Redis
- * key that expired in virtual time, and for the object's own intervals over files whose times nobody read.
- */
-function usesOneClock(
-  { run: { trace, hasExpiredKey }, fault }: FailedRun,
-  hasOnlyFiles: boolean,
-): boolean {
-  if (!hasOnlyFiles) return hasExpiredKey;
-  return (
-    fault.kind !== 'invariant' &&
-    trace.every(({ turn: { kind, label, owner } }) =>
-      kind === 'timer' ? owner === SETUP_OWNER : !label.endsWith('stat?'),
-    )
-  );
-}
 
 /** Returns whether a scheduled run has no more racing calls than any race needs. */
 const isPair = ({ run }: FailedRun): boolean =>
@@ -301,10 +284,16 @@ export class Examiner {
     const conditions: Conditions = original.fault.kind === 'stuck' ? { patience: 'short' } : {};
     const confirmed = await this.#repeat(original, conditions);
     if (confirmed === null) return null;
+    let isSilent = original.fault.isTentative !== true;
+    const announceIfLate = async (): Promise<void> => {
+      if (!isSilent || this.elapsedMs <= TEST_MS / 2) return;
+      isSilent = false;
+      this.#listener.onSlowStep('shrinking', await this.describe(confirmed));
+    };
     try {
-      if (this.elapsedMs > TEST_MS / 2 && !original.fault.isTentative)
-        this.#listener.onSlowStep('shrinking', await this.describe(confirmed));
-      const minimal = await this.#shrink(confirmed, conditions);
+      await announceIfLate();
+      const minimal = await this.#shrink(confirmed, conditions, announceIfLate);
+      await announceIfLate();
       return (await this.#trace(minimal)) ?? (await this.#trace(confirmed));
     } catch {
       // A problem with another schedule must not hide a failure that has been confirmed.
@@ -368,7 +357,11 @@ export class Examiner {
     };
   }
 
-  async #shrink(original: FailedRun, conditions?: Conditions): Promise<FailedRun> {
+  async #shrink(
+    original: FailedRun,
+    conditions?: Conditions,
+    onAttempt?: () => Promise<void>,
+  ): Promise<FailedRun> {
     const runner = this.#runner;
     const isCertain = !runner.isPremature(original);
     const target = await runner.assess(original);
@@ -384,6 +377,7 @@ export class Examiner {
     const minimal = await shrink(
       {
         async attempt(plan, schedule) {
+          await onAttempt?.();
           const hasWaitedLong = runner.watchWaiting();
           for (let tries = original.run.isConcurrent ? CONCURRENT_SHRINK_TRIES : 1; ;) {
             const { run, fault } = await runner.attemptOnce(plan, schedule, conditions);

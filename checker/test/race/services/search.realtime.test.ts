@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
 import type { CheckedRun } from '../../../src/race/oracle/check-run.ts';
+import { Examiner } from '../../../src/race/outcome/examiner.ts';
 import { Runner } from '../../../src/race/runner.ts';
 import { Planner } from '../../../src/race/search/directed/planner.ts';
 import { Flows } from '../../../src/race/search/flows/flows.ts';
@@ -99,6 +100,17 @@ describe.skipIf(missing('redis'))('the search with services', () => {
       calls.flatMap(({ id, call }) => (/^[AB]/.test(id) ? id + call[0] : [])).join(),
     );
     expect(!cases.includes('A1add,B1add')).toBe(expected);
+  });
+
+  it('announces a failure once if its shrinking makes the test late', async () => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    vi.spyOn(Examiner.prototype, 'elapsedMs', 'get').mockReturnValue(3000).mockReturnValueOnce(0);
+    const add = async () => redis.set('n', Number(await redis.get('n')) + 1, 'GET');
+    await expect(
+      race({ ...options(), object: () => ({ add }), calls: { add: [] } }),
+    ).rejects.toThrow('not linearizable');
+    const lines = write.mock.calls.filter(([text]) => /checking a possible/.test(String(text)));
+    expect(lines).toHaveLength(1);
   });
 
   it('names the methods that never wrote or succeeded in its summary', async () => {
