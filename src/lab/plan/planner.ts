@@ -277,7 +277,8 @@ export class Planner {
     const endsFirstRound = isLive && this.index - settings.start === this.#simpleCases;
     if (endsFirstRound || (isFinished && !this.#wasFinished)) this.#ledger.clear();
     this.#wasFinished = isFinished;
-    const shares = sharesOf({ hasPeers: this.#hasPeers, isLive: !settings.hasProbes, isFinished });
+    const { hasProbes, settles } = settings;
+    const shares = sharesOf({ hasPeers: this.#hasPeers, isLive: !hasProbes, isFinished, settles });
     const isEarly =
       this.index - settings.start < (this.#hasPeers || isLive ? this.#simpleCases : 1);
     const useOf = ({ kind, cost }: PlannedCase): number =>

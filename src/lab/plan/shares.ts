@@ -14,8 +14,10 @@ export function sharesOf(campaign: {
   readonly hasPeers: boolean;
   readonly isLive: boolean;
   readonly isFinished: boolean;
+  /** Whether runs end with a wait for background work. */
+  readonly settles: boolean;
 }): Shares {
-  const { hasPeers, isLive, isFinished } = campaign;
+  const { hasPeers, isLive, isFinished, settles } = campaign;
   if (isFinished)
     return hasPeers
       ? { opening: 5, point: 10, storm: 65, random: 20 }
@@ -25,6 +27,8 @@ export function sharesOf(campaign: {
     return hasPeers
       ? { opening: 25, point: 5, storm: 60, random: 10 }
       : { opening: 25, point: 25, storm: 30, random: 20 };
+  // The faults of rows and random cases often end before a job has begun, but only their clients race.
+  if (settles && !hasPeers) return { opening: 20, point: 70, storm: 0, random: 10 };
   return hasPeers
     ? { opening: 20, point: 10, storm: 60, random: 10 }
     : { opening: 30, point: 55, storm: 0, random: 15 };
