@@ -911,51 +911,6 @@ tanstack-query-8530:
   loop:
     seconds: 1.58
     verdict: found
-trips-create:
-  budget: 60
-  linlab:
-    seconds: 63.25
-    verdict: missed
-trips-expired:
-  budget: 60
-  linlab:
-    seconds: 60.01
-    verdict: missed
-trips-idle:
-  budget: 60
-  linlab:
-    seconds: 61.17
-    verdict: missed
-trips-lease:
-  budget: 60
-  linlab:
-    seconds: 20.86
-    verdict: found
-trips-lock:
-  budget: 60
-  linlab:
-    seconds: 60.87
-    verdict: missed
-trips-name:
-  budget: 60
-  linlab:
-    seconds: 15.1
-    verdict: found
-trips-release:
-  budget: 60
-  linlab:
-    seconds: 27.69
-    verdict: found
-trips-retry:
-  budget: 60
-  linlab:
-    seconds: 61.86
-    verdict: missed
-trips-unchanged:
-  budget: 60
-  linlab:
-    seconds: 60.48
-    verdict: passes
 typeorm-1884:
   budget: 10
   fixed:
