@@ -106,10 +106,10 @@ auctions-withdrawal:
 better-auth-9154:
   budget: 10
   fixed:
-    seconds: 10.12
+    seconds: 10.11
     verdict: passes
   linlab:
-    seconds: 5.62
+    seconds: 5.66
     verdict: found
   loop:
     seconds: 2.69
@@ -117,13 +117,13 @@ better-auth-9154:
 bullmq-2988:
   budget: 10
   fixed:
-    seconds: 10.24
+    seconds: 10.17
     verdict: passes
   fixed-loop:
     seconds: 10.04
     verdict: passes
   linlab:
-    seconds: 10.05
+    seconds: 10.08
     verdict: missed
   loop:
     seconds: 1.97
@@ -164,28 +164,29 @@ cacheable-888:
 connect-redis-328:
   budget: 10
   fixed:
-    seconds: 10.05
+    seconds: 10.21
     verdict: passes
   fixed-loop:
     seconds: 10.15
     verdict: passes
   linlab:
-    seconds: 10.06
-    verdict: missed
+    seconds: 6.52
+    verdict: found
   loop:
     seconds: 5.48
     verdict: found
 connect-redis-75:
   budget: 10
   fixed:
-    seconds: 10.18
+    seconds: 10.23
     verdict: passes
   fixed-loop:
     seconds: 10.3
     verdict: passes
   linlab:
-    seconds: 10.14
-    verdict: missed
+    seconds: 6.95
+    shrinkSeconds: 4.22
+    verdict: found
   loop:
     seconds: 6.77
     verdict: found
@@ -257,7 +258,7 @@ drizzle-orm-874:
     seconds: 10.02
     verdict: passes
   linlab:
-    seconds: 3.59
+    seconds: 3.81
     verdict: found
   loop:
     seconds: 1.06
@@ -297,7 +298,7 @@ etcd-unchanged:
 express-brute-46:
   budget: 10
   linlab:
-    seconds: 3.33
+    seconds: 4.81
     verdict: found
   loop:
     seconds: 1.4
@@ -305,12 +306,11 @@ express-brute-46:
 graphile-worker-496:
   budget: 10
   fixed:
-    seconds: 10.15
+    seconds: 10.29
     verdict: passes
   linlab:
-    seconds: 9.81
-    shrinkSeconds: 16.42
-    verdict: found
+    seconds: 10.4
+    verdict: missed
   loop:
     seconds: 1.75
     verdict: found
@@ -399,11 +399,11 @@ mongodb-w1:
 mongoose-10128:
   budget: 10
   fixed:
-    seconds: 10.24
+    seconds: 10.18
     verdict: passes
   linlab:
-    seconds: 3.4
-    shrinkSeconds: 0.83
+    seconds: 4.19
+    shrinkSeconds: 0.98
     verdict: found
   loop:
     seconds: 6.97
@@ -411,11 +411,10 @@ mongoose-10128:
 mongoose-4004:
   budget: 10
   fixed:
-    seconds: 10.14
+    seconds: 10.31
     verdict: passes
   linlab:
-    seconds: 3.9
-    shrinkSeconds: 1.8
+    seconds: 5.32
     verdict: found
   loop:
     seconds: 1.95
@@ -441,11 +440,11 @@ node-json-db-24:
 node-json-db-484:
   budget: 10
   fixed:
-    seconds: 8.88
+    seconds: 7.09
     verdict: passes
   linlab:
-    seconds: 8.18
-    shrinkSeconds: 1.09
+    seconds: 6.46
+    shrinkSeconds: 2.58
     verdict: found
   loop:
     seconds: 1.1
@@ -453,10 +452,10 @@ node-json-db-484:
 node-persist-108:
   budget: 10
   fixed:
-    seconds: 7.89
+    seconds: 6.76
     verdict: passes
   linlab:
-    seconds: 1.96
+    seconds: 1.86
     verdict: found
   loop:
     seconds: 1.44
@@ -487,10 +486,10 @@ p-memoize-55:
 passport-306:
   budget: 10
   fixed:
-    seconds: 10.12
+    seconds: 10.38
     verdict: passes
   linlab:
-    seconds: 2.17
+    seconds: 2.55
     verdict: found
   loop:
     seconds: 2.19
@@ -595,12 +594,11 @@ pg-pool-85:
 postgres-migrations-23:
   budget: 10
   fixed:
-    seconds: 10.11
+    seconds: 10.24
     verdict: passes
   linlab:
-    seconds: 3.59
-    shrinkSeconds: 7.76
-    verdict: found
+    seconds: 10.47
+    verdict: missed
   loop:
     seconds: 5.5
     verdict: found
@@ -703,24 +701,24 @@ redis-cluster:
 redis-semaphore-206:
   budget: 10
   fixed:
-    seconds: 10.01
+    seconds: 10.51
     verdict: passes
   fixed-loop:
     seconds: 10
     verdict: passes
   linlab:
-    seconds: 10.04
-    verdict: missed
+    seconds: 3.74
+    verdict: found
   loop:
     seconds: 0.93
     verdict: found
 redlock-299:
   budget: 10
   fixed:
-    seconds: 10.25
+    seconds: 10.29
     verdict: passes
   linlab:
-    seconds: 3.27
+    seconds: 4.27
     verdict: found
   loop:
     seconds: 1.62
@@ -803,6 +801,57 @@ registry-unchanged:
   loop:
     seconds: 60.89
     verdict: passes
+rota-capacity:
+  budget: 60
+  linlab:
+    seconds: 4.96
+    shrinkSeconds: 2.23
+    verdict: found
+rota-cover:
+  budget: 60
+  linlab:
+    seconds: 60.49
+    verdict: missed
+rota-crew:
+  budget: 60
+  linlab:
+    seconds: 60.23
+    verdict: missed
+rota-leave:
+  budget: 60
+  linlab:
+    seconds: 8.2
+    shrinkSeconds: 2.84
+    verdict: found
+rota-move:
+  budget: 60
+  linlab:
+    seconds: 5.97
+    shrinkSeconds: 5.61
+    verdict: found
+rota-order:
+  budget: 60
+  linlab:
+    seconds: 5.72
+    shrinkSeconds: 4.25
+    verdict: found
+rota-refund:
+  budget: 60
+  linlab:
+    seconds: 6.86
+    shrinkSeconds: 5.03
+    verdict: found
+rota-snapshot:
+  budget: 60
+  linlab:
+    seconds: 9.4
+    shrinkSeconds: 3.72
+    verdict: found
+rota-unchanged:
+  budget: 60
+  linlab:
+    seconds: 60.05
+    verdict: passes
 sandboxes-early-ack:
   budget: 45
   linlab:
@@ -862,11 +911,10 @@ sandboxes-unchanged:
 sequelize-7941:
   budget: 10
   fixed:
-    seconds: 10.02
+    seconds: 10.42
     verdict: passes
   linlab:
-    seconds: 2.54
-    shrinkSeconds: 2.37
+    seconds: 5.35
     verdict: found
   loop:
     seconds: 1.67
@@ -874,11 +922,10 @@ sequelize-7941:
 sequelize-9245:
   budget: 10
   fixed:
-    seconds: 10.24
+    seconds: 10.46
     verdict: passes
   linlab:
-    seconds: 2.26
-    shrinkSeconds: 1.89
+    seconds: 5.33
     verdict: found
   loop:
     seconds: 1.96
@@ -925,11 +972,10 @@ typeorm-1884:
 typeorm-3608:
   budget: 10
   fixed:
-    seconds: 10.01
+    seconds: 10.2
     verdict: passes
   linlab:
-    seconds: 3.59
-    shrinkSeconds: 1.53
+    seconds: 3.97
     verdict: found
   loop:
     seconds: 1.97
