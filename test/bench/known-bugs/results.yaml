@@ -117,13 +117,13 @@ better-auth-9154:
 bullmq-2988:
   budget: 10
   fixed:
-    seconds: 10.17
+    seconds: 10.05
     verdict: passes
   fixed-loop:
     seconds: 10.04
     verdict: passes
   linlab:
-    seconds: 10.08
+    seconds: 10.24
     verdict: missed
   loop:
     seconds: 1.97
@@ -306,10 +306,10 @@ express-brute-46:
 graphile-worker-496:
   budget: 10
   fixed:
-    seconds: 10.29
+    seconds: 10.31
     verdict: passes
   linlab:
-    seconds: 10.4
+    seconds: 10.48
     verdict: missed
   loop:
     seconds: 1.75
@@ -594,11 +594,12 @@ pg-pool-85:
 postgres-migrations-23:
   budget: 10
   fixed:
-    seconds: 10.24
+    seconds: 10.63
     verdict: passes
   linlab:
-    seconds: 10.47
-    verdict: missed
+    seconds: 4.19
+    shrinkSeconds: 7.73
+    verdict: found
   loop:
     seconds: 5.5
     verdict: found
