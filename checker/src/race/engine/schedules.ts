@@ -104,6 +104,20 @@ export function createRandomSchedule(
   };
 }
 
+/** Creates a schedule in which the calls take turns, so that none gets ahead of the others. */
+export function createLockstepSchedule(): Schedule {
+  let owner: string | undefined;
+  return {
+    next(ready): Choice {
+      const turn =
+        ready.find((each) => each.owner !== owner && each.dueMs === null) ?? first(ready);
+      ({ owner } = turn);
+      return { turn };
+    },
+    joins: () => null,
+  };
+}
+
 /** Restricts a schedule so that no call waits to start for longer than `limitMs()`. */
 export function withIdleLimit(schedule: Schedule, limitMs: () => number): Schedule {
   return {

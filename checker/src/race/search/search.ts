@@ -5,6 +5,7 @@
 
 import type { Schedule } from '../engine/pending-event.ts';
 import type { Plan } from '../engine/plan.ts';
+import { createLockstepSchedule } from '../engine/schedules.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { CheckedRun } from '../oracle/check-run.ts';
 import type { AttemptConditions, Runner } from '../runner.ts';
@@ -17,6 +18,7 @@ import { Arguments } from './directed/arguments.ts';
 import { DirectedSearch } from './directed/search.ts';
 import { searchExhaustively } from './exhaustive-search.ts';
 import type { CaseGenerator } from './generate.ts';
+import { Migrations } from './migrations.ts';
 import { JobSamples } from './unfinished-jobs.ts';
 
 /** A search that lacks evidence exceeds its limits until it has made this many blind runs. */
@@ -57,6 +59,7 @@ export class Search {
   readonly #budget: Budget;
   readonly #concurrent: ConcurrentSearch;
   readonly #jobSamples = new JobSamples();
+  readonly #migrations = new Migrations();
   #strategy: { readonly progress: PlanProgress; readonly complete?: boolean } | undefined;
 
   constructor(test: AnyRaceOptions, runner: Runner, cases: CaseGenerator, host: SearchHost) {
@@ -114,6 +117,9 @@ export class Search {
       } else if (budget.isBlindRunDue || (seeksEvidence && (!hasWork() || step % 3 > 0)))
         await search.step('blind');
       else await search.step();
+      const migration = this.#migrations.take();
+      if (migration && budget.hasScheduledRuns && !host.isOver())
+        await this.#run(migration, createLockstepSchedule);
     }
     if (hasWork()) limits.reached.add(hasWaitedLong() ? 'waiting' : 'time');
   }
@@ -157,5 +163,6 @@ export class Search {
     if (services === null || (attempt.fault !== null && attempt.fault.kind !== 'data')) return;
     if (services.deployment !== null) this.#jobSamples.add(attempt.run);
     this.#concurrent.add(attempt.run);
+    this.#migrations.add(attempt.run);
   }
 }

@@ -1,0 +1,28 @@
+/** Picks a case that changes the schema. Its conflicts are unknown, so the planner cannot aim a pause at them. */
+
+import type { Plan } from '../engine/plan.ts';
+import { clientsOf, isSetup } from '../engine/plan.ts';
+import type { Run } from '../engine/run.ts';
+import { eventMessages } from '../services/message-text.ts';
+
+/** Even with `IF NOT EXISTS`, such a statement checks and changes the catalog in separate steps. */
+const SCHEMA_CHANGE = /^\s*create (schema|table|extension|type|(unique )?index)\b/i;
+
+export class Migrations {
+  #plan: Plan | undefined;
+  #isTaken = false;
+
+  add({ plan: { calls, last }, trace }: Run): void {
+    if (this.#plan || clientsOf(calls.filter((call) => !isSetup(call))).length < 2) return;
+    const statements = trace.map(({ turn }) => eventMessages.get(turn)?.[0].describe()[0] ?? '');
+    if (statements.some((text) => SCHEMA_CHANGE.test(text)))
+      this.#plan = { calls, last, order: [] };
+  }
+
+  /** Returns the first such case, once. */
+  take(): Plan | undefined {
+    if (this.#isTaken) return undefined;
+    this.#isTaken = this.#plan !== undefined;
+    return this.#plan;
+  }
+}
