@@ -105,9 +105,12 @@ describe.skipIf(missing('redis'))('the search with services', () => {
   it('announces a failure once if its shrinking makes the test late', async () => {
     const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     vi.spyOn(Examiner.prototype, 'elapsedMs', 'get').mockReturnValue(3000).mockReturnValueOnce(0);
-    const add = async () => redis.set('n', Number(await redis.get('n')) + 1, 'GET');
+    const add = async () => {
+      const n = Number(await redis.get('n')) + 1;
+      return redis.set('n', n).then(() => n);
+    };
     await expect(
-      race({ ...options(), object: () => ({ add }), calls: { add: [] } }),
+      race({ ...options(), invariant: undefined, object: () => ({ add }), calls: { add: [] } }),
     ).rejects.toThrow('not linearizable');
     const lines = write.mock.calls.filter(([text]) => /checking a possible/.test(String(text)));
     expect(lines).toHaveLength(1);
