@@ -73,8 +73,8 @@ async function plannedPoints() {
 it('a probe ends with a workflow that no later step cancels', async () => {
   const [probe] = await plannedPoints();
   const kinds = probe && operationsIn(probe).map(({ kind }) => kind);
-  expect(kinds?.slice(0, 5)).toEqual(['place', 'cancel', 'place', 'cancel', 'place']);
-  expect(kinds?.[5]).not.toBe('cancel');
+  // The last write is the follow-up of every probe.
+  expect(kinds).toEqual(['place', 'cancel', 'place', 'cancel', 'place', 'place']);
 });
 
 it("a job's call to a service comes first, and a rival acts while it is in doubt", async () => {
