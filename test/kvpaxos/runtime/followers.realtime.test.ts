@@ -58,6 +58,12 @@ async function startCluster(heartbeatMs: number) {
 
 it('followers elect a new leader without waiting for a timeout when the leader disconnects', async () => {
   const { all, store } = await startCluster(600);
+  // A follower that has not connected to the leader yet cannot notice its end.
+  const framesOut = () => all.map((server) => server.status().counters.framesOut);
+  const before = framesOut();
+  await waitUntil('both followers have answered a heartbeat', () =>
+    framesOut().every((count, id) => count > (before[id] ?? 0)),
+  );
   await all[0].stop();
   await store.append('x', 'after');
   expect(await store.get('x')).toBe('after');
