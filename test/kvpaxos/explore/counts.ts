@@ -33,9 +33,9 @@ export function expectCounts(name: string, counts: Counts): void {
     name,
     CORRECT_IMPLEMENTATION,
   );
-  expect({ states, transitions, depth, ends }).toEqual(counts);
-  expect(isComplete).toBe(true);
   expect([...violations]).toEqual([]);
+  expect(isComplete).toBe(true);
+  expect({ states, transitions, depth, ends }).toEqual(counts);
 }
 
 const newCounts = (states: number, transitions: number, depth: number, ends: number): Counts => ({
@@ -80,7 +80,7 @@ export const LARGE: Readonly<Record<string, Counts>> = {
   'lease-late-transfer': newCounts(70630, 322085, 24, 61),
   'lease-transfer': newCounts(196740, 997277, 22, 66),
   'all-to-choose': newCounts(233193, 1335132, 20, 36),
-  replace: newCounts(906146, 5540301, 25, 61),
+  replace: newCounts(906074, 5540169, 25, 57),
   expiry: newCounts(227993, 911159, 19, 1324),
 };
 
