@@ -1,14 +1,77 @@
 # The first results of blind subjects. They are never measured again, because a later search would no
 # longer be blind. The format is that of results.yaml.
-trips-create: { budget: 60, linlab: { verdict: missed, seconds: 63.25 } }
-trips-expired: { budget: 60, linlab: { verdict: missed, seconds: 60.01 } }
-trips-idle: { budget: 60, linlab: { verdict: missed, seconds: 61.17 } }
-trips-lease: { budget: 60, linlab: { verdict: found, seconds: 20.86 } }
-trips-lock: { budget: 60, linlab: { verdict: missed, seconds: 60.87 } }
-trips-name: { budget: 60, linlab: { verdict: found, seconds: 15.1 } }
-trips-release: { budget: 60, linlab: { verdict: found, seconds: 27.69 } }
-trips-retry: { budget: 60, linlab: { verdict: missed, seconds: 61.86 } }
-trips-unchanged: { budget: 60, linlab: { verdict: passes, seconds: 60.48 } }
+rota-capacity:
+  budget: 60
+  linlab: { verdict: found, seconds: 4.96, shrinkSeconds: 2.23 }
+  loop: { verdict: found, seconds: 2.45 }
+rota-cover:
+  budget: 60
+  linlab: { verdict: missed, seconds: 60.49 }
+  loop: { verdict: missed, seconds: 60.47 }
+rota-crew:
+  budget: 60
+  linlab: { verdict: missed, seconds: 60.23 }
+  loop: { verdict: missed, seconds: 60.42 }
+rota-leave:
+  budget: 60
+  linlab: { verdict: found, seconds: 8.2, shrinkSeconds: 2.84 }
+  loop: { verdict: found, seconds: 39.59 }
+rota-move:
+  budget: 60
+  linlab: { verdict: found, seconds: 5.97, shrinkSeconds: 5.61 }
+  loop: { verdict: missed, seconds: 60.11 }
+rota-order:
+  budget: 60
+  linlab: { verdict: found, seconds: 5.72, shrinkSeconds: 4.25 }
+  loop: { verdict: found, seconds: 2.31 }
+rota-refund:
+  budget: 60
+  linlab: { verdict: found, seconds: 6.86, shrinkSeconds: 5.03 }
+  loop: { verdict: missed, seconds: 60.39 }
+rota-snapshot:
+  budget: 60
+  linlab: { verdict: found, seconds: 9.4, shrinkSeconds: 3.72 }
+  loop: { verdict: missed, seconds: 60.54 }
+rota-unchanged:
+  budget: 60
+  linlab: { verdict: passes, seconds: 60.05 }
+  loop: { verdict: passes, seconds: 60.03 }
+trips-create:
+  budget: 60
+  linlab: { verdict: missed, seconds: 63.25 }
+  loop: { verdict: found, seconds: 58.49 }
+trips-expired:
+  budget: 60
+  linlab: { verdict: missed, seconds: 60.01 }
+  loop: { verdict: missed, seconds: 60.73 }
+trips-idle:
+  budget: 60
+  linlab: { verdict: missed, seconds: 61.17 }
+  loop: { verdict: missed, seconds: 61.73 }
+trips-lease:
+  budget: 60
+  linlab: { verdict: found, seconds: 20.86 }
+  loop: { verdict: found, seconds: 10.61 }
+trips-lock:
+  budget: 60
+  linlab: { verdict: missed, seconds: 60.87 }
+  loop: { verdict: missed, seconds: 60.24 }
+trips-name:
+  budget: 60
+  linlab: { verdict: found, seconds: 15.1 }
+  loop: { verdict: found, seconds: 11.04 }
+trips-release:
+  budget: 60
+  linlab: { verdict: found, seconds: 27.69 }
+  loop: { verdict: found, seconds: 22.75 }
+trips-retry:
+  budget: 60
+  linlab: { verdict: missed, seconds: 61.86 }
+  loop: { verdict: missed, seconds: 62.18 }
+trips-unchanged:
+  budget: 60
+  linlab: { verdict: passes, seconds: 60.48 }
+  loop: { verdict: passes, seconds: 60.88 }
 views-longest-log: { budget: null, cases: 150, linlab: { verdict: found } }
 views-tie-break: { budget: null, cases: 150, linlab: { verdict: found } }
 views-unsaved-view: { budget: null, cases: 150, linlab: { verdict: found } }

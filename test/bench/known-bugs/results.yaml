@@ -1,7 +1,7 @@
 async-lock-57:
   budget: 10
   linlab:
-    seconds: 2.15
+    seconds: 1.44
     verdict: found
   loop:
     seconds: 1.07
@@ -9,10 +9,10 @@ async-lock-57:
 async-mutex-27:
   budget: 10
   fixed:
-    seconds: 2.08
+    seconds: 1.63
     verdict: passes
   linlab:
-    seconds: 2.49
+    seconds: 1.5
     verdict: found
   loop:
     seconds: 1.29
@@ -20,10 +20,10 @@ async-mutex-27:
 async-mutex-52:
   budget: 10
   fixed:
-    seconds: 2.17
+    seconds: 1.4
     verdict: passes
   linlab:
-    seconds: 3
+    seconds: 1.65
     verdict: found
   loop:
     seconds: 1.17
@@ -31,8 +31,8 @@ async-mutex-52:
 auctions-first-deposit:
   budget: 60
   linlab:
-    seconds: 2.33
-    shrinkSeconds: 1.58
+    seconds: 4.87
+    shrinkSeconds: 0.85
     verdict: found
   loop:
     seconds: 3.54
@@ -40,15 +40,16 @@ auctions-first-deposit:
 auctions-history:
   budget: 60
   linlab:
-    seconds: 52.77
-    verdict: missed
+    seconds: 9.07
+    shrinkSeconds: 4.75
+    verdict: found
   loop:
     seconds: 60.12
     verdict: missed
 auctions-leader-lock:
   budget: 60
   linlab:
-    seconds: 48.64
+    seconds: 42.39
     verdict: missed
   loop:
     seconds: 60.32
@@ -56,8 +57,8 @@ auctions-leader-lock:
 auctions-shared-lock:
   budget: 60
   linlab:
-    seconds: 2.96
-    shrinkSeconds: 5.54
+    seconds: 10.68
+    shrinkSeconds: 3.64
     verdict: found
   loop:
     seconds: 21.8
@@ -65,16 +66,17 @@ auctions-shared-lock:
 auctions-shared-read:
   budget: 60
   linlab:
-    seconds: 55.34
-    verdict: missed
+    seconds: 3.59
+    shrinkSeconds: 6.19
+    verdict: found
   loop:
     seconds: 60.08
     verdict: missed
 auctions-skip-locked:
   budget: 60
   linlab:
-    seconds: 28.23
-    shrinkSeconds: 2.37
+    seconds: 15.13
+    shrinkSeconds: 4.21
     verdict: found
   loop:
     seconds: 32.81
@@ -82,15 +84,16 @@ auctions-skip-locked:
 auctions-subquery:
   budget: 60
   linlab:
-    seconds: 47.17
-    verdict: missed
+    seconds: 10.01
+    shrinkSeconds: 3.61
+    verdict: found
   loop:
     seconds: 60.46
     verdict: missed
 auctions-unchanged:
   budget: 60
   linlab:
-    seconds: 49.55
+    seconds: 41.4
     verdict: passes
   loop:
     seconds: 60.26
@@ -98,7 +101,7 @@ auctions-unchanged:
 auctions-withdrawal:
   budget: 60
   linlab:
-    seconds: 3.24
+    seconds: 2.94
     verdict: found
   loop:
     seconds: 11.5
@@ -106,10 +109,10 @@ auctions-withdrawal:
 better-auth-9154:
   budget: 10
   fixed:
-    seconds: 10.11
+    seconds: 10.41
     verdict: passes
   linlab:
-    seconds: 5.66
+    seconds: 4.62
     verdict: found
   loop:
     seconds: 2.69
@@ -117,13 +120,13 @@ better-auth-9154:
 bullmq-2988:
   budget: 10
   fixed:
-    seconds: 10.05
+    seconds: 10.09
     verdict: passes
   fixed-loop:
     seconds: 10.04
     verdict: passes
   linlab:
-    seconds: 10.24
+    seconds: 10.04
     verdict: missed
   loop:
     seconds: 1.97
@@ -131,10 +134,10 @@ bullmq-2988:
 cache-manager-417:
   budget: 10
   fixed:
-    seconds: 2.39
+    seconds: 1.48
     verdict: passes
   linlab:
-    seconds: 1.51
+    seconds: 1
     verdict: found
   loop:
     seconds: 1.11
@@ -142,10 +145,10 @@ cache-manager-417:
 cache-manager-742:
   budget: 10
   fixed:
-    seconds: 2.62
+    seconds: 1.65
     verdict: passes
   linlab:
-    seconds: 1.87
+    seconds: 1.08
     verdict: found
   loop:
     seconds: 1.34
@@ -153,10 +156,10 @@ cache-manager-742:
 cacheable-888:
   budget: 10
   fixed:
-    seconds: 1.58
+    seconds: 1.94
     verdict: passes
   linlab:
-    seconds: 1.26
+    seconds: 1.09
     verdict: found
   loop:
     seconds: 0.77
@@ -164,13 +167,14 @@ cacheable-888:
 connect-redis-328:
   budget: 10
   fixed:
-    seconds: 10.21
+    seconds: 10.15
     verdict: passes
   fixed-loop:
     seconds: 10.15
     verdict: passes
   linlab:
-    seconds: 6.52
+    seconds: 3.12
+    shrinkSeconds: 1.73
     verdict: found
   loop:
     seconds: 5.48
@@ -178,14 +182,14 @@ connect-redis-328:
 connect-redis-75:
   budget: 10
   fixed:
-    seconds: 10.23
+    seconds: 10.46
     verdict: passes
   fixed-loop:
     seconds: 10.3
     verdict: passes
   linlab:
-    seconds: 6.95
-    shrinkSeconds: 4.22
+    seconds: 4.66
+    shrinkSeconds: 3.16
     verdict: found
   loop:
     seconds: 6.77
@@ -193,8 +197,8 @@ connect-redis-75:
 courses-course-lock:
   budget: 30
   linlab:
-    seconds: 8.43
-    shrinkSeconds: 9.65
+    seconds: 20.54
+    shrinkSeconds: 7.71
     verdict: found
   loop:
     seconds: 30.18
@@ -202,8 +206,8 @@ courses-course-lock:
 courses-lock-order:
   budget: 30
   linlab:
-    seconds: 17
-    shrinkSeconds: 5.59
+    seconds: 10.52
+    shrinkSeconds: 5.54
     verdict: found
   loop:
     seconds: 30.08
@@ -211,8 +215,8 @@ courses-lock-order:
 courses-seats:
   budget: 30
   linlab:
-    seconds: 3.91
-    shrinkSeconds: 4.9
+    seconds: 5.24
+    shrinkSeconds: 2.79
     verdict: found
   loop:
     seconds: 14.35
@@ -220,8 +224,8 @@ courses-seats:
 courses-snapshot:
   budget: 30
   linlab:
-    seconds: 19.08
-    shrinkSeconds: 7.72
+    seconds: 20.1
+    shrinkSeconds: 5.34
     verdict: found
   loop:
     seconds: 30.14
@@ -229,8 +233,8 @@ courses-snapshot:
 courses-student-lock:
   budget: 30
   linlab:
-    seconds: 12.42
-    shrinkSeconds: 12.86
+    seconds: 6.23
+    shrinkSeconds: 6.06
     verdict: found
   loop:
     seconds: 30.24
@@ -238,8 +242,8 @@ courses-student-lock:
 courses-transaction:
   budget: 30
   linlab:
-    seconds: 3.53
-    shrinkSeconds: 4.02
+    seconds: 3.16
+    shrinkSeconds: 1.59
     verdict: found
   loop:
     seconds: 16.94
@@ -247,7 +251,7 @@ courses-transaction:
 courses-unchanged:
   budget: 30
   linlab:
-    seconds: 30.12
+    seconds: 30.22
     verdict: passes
   loop:
     seconds: 30.25
@@ -255,10 +259,10 @@ courses-unchanged:
 drizzle-orm-874:
   budget: 10
   fixed:
-    seconds: 10.02
+    seconds: 10.18
     verdict: passes
   linlab:
-    seconds: 3.81
+    seconds: 3.5
     verdict: found
   loop:
     seconds: 1.06
@@ -266,7 +270,7 @@ drizzle-orm-874:
 etcd-no-fsync:
   budget: 45
   linlab:
-    seconds: 22.16
+    seconds: 16.22
     verdict: found
   loop:
     seconds: 45.93
@@ -274,15 +278,15 @@ etcd-no-fsync:
 etcd-single-14370:
   budget: 45
   linlab:
-    seconds: 45.5
-    verdict: missed
+    seconds: 2.84
+    verdict: found
   loop:
     seconds: 45.14
     verdict: missed
 etcd-single-unchanged:
   budget: 45
   linlab:
-    seconds: 45.37
+    seconds: 46.02
     verdict: passes
   loop:
     seconds: 45.13
@@ -290,7 +294,7 @@ etcd-single-unchanged:
 etcd-unchanged:
   budget: 45
   linlab:
-    seconds: 47.56
+    seconds: 51.35
     verdict: passes
   loop:
     seconds: 45.79
@@ -298,7 +302,7 @@ etcd-unchanged:
 express-brute-46:
   budget: 10
   linlab:
-    seconds: 4.81
+    seconds: 2.6
     verdict: found
   loop:
     seconds: 1.4
@@ -306,24 +310,27 @@ express-brute-46:
 graphile-worker-496:
   budget: 10
   fixed:
-    seconds: 10.31
+    seconds: 10.44
     verdict: passes
   linlab:
-    seconds: 10.48
-    verdict: missed
+    seconds: 6.08
+    shrinkSeconds: 12.8
+    verdict: found
   loop:
     seconds: 1.75
     verdict: found
 hocuspocus-344:
   budget: null
   fixed:
+    seconds: 58.3
     verdict: passes
   linlab:
+    seconds: 10.49
     verdict: found
 lobby-inbox:
   budget: 30
   linlab:
-    seconds: 3.3
+    seconds: 4.11
     verdict: found
   loop:
     seconds: 3.27
@@ -331,7 +338,7 @@ lobby-inbox:
 lobby-player-watch:
   budget: 30
   linlab:
-    seconds: 3.7
+    seconds: 3.88
     verdict: found
   loop:
     seconds: 10.88
@@ -339,8 +346,8 @@ lobby-player-watch:
 lobby-retry:
   budget: 30
   linlab:
-    seconds: 2.2
-    shrinkSeconds: 1.4
+    seconds: 3.77
+    shrinkSeconds: 0.99
     verdict: found
   loop:
     seconds: 2.48
@@ -348,8 +355,8 @@ lobby-retry:
 lobby-room-watch:
   budget: 30
   linlab:
-    seconds: 3.01
-    shrinkSeconds: 3.47
+    seconds: 6.6
+    shrinkSeconds: 2.7
     verdict: found
   loop:
     seconds: 2.12
@@ -365,7 +372,7 @@ lobby-score:
 lobby-unchanged:
   budget: 30
   linlab:
-    seconds: 25.18
+    seconds: 24.12
     verdict: passes
   loop:
     seconds: 30.12
@@ -373,17 +380,20 @@ lobby-unchanged:
 lokijs-509:
   budget: null
   fixed:
+    seconds: 8.87
     verdict: fails
   linlab:
+    seconds: 3.63
     verdict: found
 lowdb-549:
   budget: null
   linlab:
+    seconds: 4.51
     verdict: other failure
 mongodb-unchanged:
   budget: 45
   linlab:
-    seconds: 85.51
+    seconds: 47.17
     verdict: passes
   loop:
     seconds: 45.99
@@ -391,7 +401,7 @@ mongodb-unchanged:
 mongodb-w1:
   budget: 45
   linlab:
-    seconds: 30.53
+    seconds: 17.28
     verdict: found
   loop:
     seconds: 45.84
@@ -399,11 +409,10 @@ mongodb-w1:
 mongoose-10128:
   budget: 10
   fixed:
-    seconds: 10.18
+    seconds: 10.1
     verdict: passes
   linlab:
-    seconds: 4.19
-    shrinkSeconds: 0.98
+    seconds: 3.25
     verdict: found
   loop:
     seconds: 6.97
@@ -411,10 +420,10 @@ mongoose-10128:
 mongoose-4004:
   budget: 10
   fixed:
-    seconds: 10.31
+    seconds: 10.05
     verdict: passes
   linlab:
-    seconds: 5.32
+    seconds: 4.03
     verdict: found
   loop:
     seconds: 1.95
@@ -422,29 +431,35 @@ mongoose-4004:
 nedb-265:
   budget: null
   fixed:
+    seconds: 20.48
     verdict: passes
   linlab:
+    seconds: 13.58
     verdict: found
 nedb-92:
   budget: null
   fixed:
+    seconds: 22.44
     verdict: passes
   linlab:
-    verdict: found
+    seconds: 7.47
+    verdict: other failure
 node-json-db-24:
   budget: null
   fixed:
+    seconds: 3.86
     verdict: fails
   linlab:
+    seconds: 5.52
     verdict: found
 node-json-db-484:
   budget: 10
   fixed:
-    seconds: 7.09
+    seconds: 5.96
     verdict: passes
   linlab:
-    seconds: 6.46
-    shrinkSeconds: 2.58
+    seconds: 4.29
+    shrinkSeconds: 1.92
     verdict: found
   loop:
     seconds: 1.1
@@ -452,10 +467,10 @@ node-json-db-484:
 node-persist-108:
   budget: 10
   fixed:
-    seconds: 6.76
+    seconds: 5.9
     verdict: passes
   linlab:
-    seconds: 1.86
+    seconds: 1.4
     verdict: found
   loop:
     seconds: 1.44
@@ -463,14 +478,15 @@ node-persist-108:
 node-persist-94:
   budget: null
   linlab:
+    seconds: 9.11
     verdict: found
 p-memoize-43:
   budget: 10
   fixed:
-    seconds: 1.44
+    seconds: 1.34
     verdict: passes
   linlab:
-    seconds: 1.01
+    seconds: 1.12
     verdict: found
   loop:
     seconds: 0.76
@@ -478,7 +494,7 @@ p-memoize-43:
 p-memoize-55:
   budget: 10
   linlab:
-    seconds: 1.89
+    seconds: 1.98
     verdict: found
   loop:
     seconds: 0.73
@@ -486,10 +502,10 @@ p-memoize-55:
 passport-306:
   budget: 10
   fixed:
-    seconds: 10.38
+    seconds: 10.39
     verdict: passes
   linlab:
-    seconds: 2.55
+    seconds: 1.68
     verdict: found
   loop:
     seconds: 2.19
@@ -497,8 +513,7 @@ passport-306:
 payouts-cursor:
   budget: 60
   linlab:
-    seconds: 40.63
-    shrinkSeconds: 54.16
+    seconds: 45.29
     verdict: found
   loop:
     seconds: 60.73
@@ -506,32 +521,31 @@ payouts-cursor:
 payouts-early-event:
   budget: 60
   linlab:
-    seconds: 61.02
-    verdict: missed
+    seconds: 40
+    verdict: found
   loop:
     seconds: 64.01
     verdict: missed
 payouts-fencing:
   budget: 60
   linlab:
-    seconds: 62.05
-    verdict: missed
+    seconds: 29.63
+    verdict: found
   loop:
     seconds: 63.44
     verdict: missed
 payouts-late-write:
   budget: 60
   linlab:
-    seconds: 68.38
-    verdict: missed
+    seconds: 41.83
+    verdict: found
   loop:
     seconds: 60.42
     verdict: missed
 payouts-reclaim:
   budget: 60
   linlab:
-    seconds: 40.65
-    shrinkSeconds: 39.94
+    seconds: 37.89
     verdict: found
   loop:
     seconds: 60.88
@@ -539,23 +553,23 @@ payouts-reclaim:
 payouts-release:
   budget: 60
   linlab:
-    seconds: 62.9
-    verdict: missed
+    seconds: 56
+    verdict: found
   loop:
     seconds: 60.87
     verdict: missed
 payouts-requeue:
   budget: 60
   linlab:
-    seconds: 62.55
-    verdict: missed
+    seconds: 36.86
+    verdict: found
   loop:
     seconds: 62.92
     verdict: missed
 payouts-unchanged:
   budget: 60
   linlab:
-    seconds: 63.91
+    seconds: 64.27
     verdict: passes
   loop:
     seconds: 61.05
@@ -563,8 +577,7 @@ payouts-unchanged:
 payouts-void-await:
   budget: 60
   linlab:
-    seconds: 48.16
-    shrinkSeconds: 44.05
+    seconds: 36.41
     verdict: found
   loop:
     seconds: 63.04
@@ -572,10 +585,10 @@ payouts-void-await:
 pg-pool-109:
   budget: 10
   fixed:
-    seconds: 2.17
+    seconds: 1.36
     verdict: passes
   linlab:
-    seconds: 2.04
+    seconds: 1.43
     verdict: found
   loop:
     seconds: 1.2
@@ -583,10 +596,10 @@ pg-pool-109:
 pg-pool-85:
   budget: 10
   fixed:
-    seconds: 2.39
+    seconds: 1.31
     verdict: passes
   linlab:
-    seconds: 2.57
+    seconds: 1.89
     verdict: found
   loop:
     seconds: 10
@@ -594,11 +607,10 @@ pg-pool-85:
 postgres-migrations-23:
   budget: 10
   fixed:
-    seconds: 10.63
+    seconds: 10.33
     verdict: passes
   linlab:
-    seconds: 4.19
-    shrinkSeconds: 7.73
+    seconds: 9.13
     verdict: found
   loop:
     seconds: 5.5
@@ -606,7 +618,7 @@ postgres-migrations-23:
 raft-local-read:
   budget: 45
   linlab:
-    seconds: 6.1
+    seconds: 3.78
     verdict: found
   loop:
     seconds: 45.51
@@ -614,7 +626,7 @@ raft-local-read:
 raft-log-not-saved:
   budget: 45
   linlab:
-    seconds: 6.4
+    seconds: 5.9
     verdict: found
   loop:
     seconds: 3.65
@@ -622,7 +634,7 @@ raft-log-not-saved:
 raft-no-dedupe:
   budget: 45
   linlab:
-    seconds: 9.79
+    seconds: 20.79
     verdict: found
   loop:
     seconds: 6.21
@@ -630,7 +642,7 @@ raft-no-dedupe:
 raft-no-log-check:
   budget: 45
   linlab:
-    seconds: 11.71
+    seconds: 13.49
     verdict: found
   loop:
     seconds: 12.73
@@ -638,7 +650,7 @@ raft-no-log-check:
 raft-no-prev-term:
   budget: 45
   linlab:
-    seconds: 9.62
+    seconds: 9.41
     verdict: found
   loop:
     seconds: 45.34
@@ -646,15 +658,15 @@ raft-no-prev-term:
 raft-old-votes:
   budget: 45
   linlab:
-    seconds: 45.46
-    verdict: missed
+    seconds: 8.33
+    verdict: found
   loop:
     seconds: 45.87
     verdict: missed
 raft-reply-by-index:
   budget: 45
   linlab:
-    seconds: 12.05
+    seconds: 9.77
     verdict: found
   loop:
     seconds: 10.94
@@ -662,7 +674,7 @@ raft-reply-by-index:
 raft-snapshot-without-ids:
   budget: 45
   linlab:
-    seconds: 13.2
+    seconds: 18.69
     verdict: found
   loop:
     seconds: 45.34
@@ -670,7 +682,7 @@ raft-snapshot-without-ids:
 raft-unchanged:
   budget: 45
   linlab:
-    seconds: 45.62
+    seconds: 45.54
     verdict: passes
   loop:
     seconds: 45.73
@@ -678,7 +690,7 @@ raft-unchanged:
 raft-vote-by-length:
   budget: 45
   linlab:
-    seconds: 22.11
+    seconds: 25.15
     verdict: found
   loop:
     seconds: 46.08
@@ -686,7 +698,7 @@ raft-vote-by-length:
 raft-vote-not-saved:
   budget: 45
   linlab:
-    seconds: 8.26
+    seconds: 4.84
     verdict: found
   loop:
     seconds: 7.79
@@ -694,7 +706,7 @@ raft-vote-not-saved:
 redis-cluster:
   budget: 45
   linlab:
-    seconds: 10.36
+    seconds: 5.53
     verdict: found
   loop:
     seconds: 5.58
@@ -702,13 +714,13 @@ redis-cluster:
 redis-semaphore-206:
   budget: 10
   fixed:
-    seconds: 10.51
+    seconds: 10.38
     verdict: passes
   fixed-loop:
     seconds: 10
     verdict: passes
   linlab:
-    seconds: 3.74
+    seconds: 2.16
     verdict: found
   loop:
     seconds: 0.93
@@ -716,10 +728,10 @@ redis-semaphore-206:
 redlock-299:
   budget: 10
   fixed:
-    seconds: 10.29
+    seconds: 10.05
     verdict: passes
   linlab:
-    seconds: 4.27
+    seconds: 2.61
     verdict: found
   loop:
     seconds: 1.62
@@ -727,8 +739,7 @@ redlock-299:
 registry-commit:
   budget: 60
   linlab:
-    seconds: 28.13
-    shrinkSeconds: 40.49
+    seconds: 8.86
     verdict: found
   loop:
     seconds: 60.63
@@ -736,16 +747,15 @@ registry-commit:
 registry-compaction:
   budget: 60
   linlab:
-    seconds: 60.93
-    verdict: missed
+    seconds: 49.44
+    verdict: found
   loop:
     seconds: 60.45
     verdict: missed
 registry-log-sync:
   budget: 60
   linlab:
-    seconds: 8.32
-    shrinkSeconds: 44.56
+    seconds: 6.67
     verdict: found
   loop:
     seconds: 61.11
@@ -753,8 +763,7 @@ registry-log-sync:
 registry-promise-snapshot:
   budget: 60
   linlab:
-    seconds: 11.54
-    shrinkSeconds: 51.79
+    seconds: 9.41
     verdict: found
   loop:
     seconds: 18.09
@@ -762,16 +771,15 @@ registry-promise-snapshot:
 registry-read-round:
   budget: 60
   linlab:
-    seconds: 60.94
-    verdict: missed
+    seconds: 38.14
+    verdict: found
   loop:
     seconds: 60.6
     verdict: missed
 registry-recovery:
   budget: 60
   linlab:
-    seconds: 26.21
-    shrinkSeconds: 53.51
+    seconds: 8.63
     verdict: found
   loop:
     seconds: 60.74
@@ -779,8 +787,7 @@ registry-recovery:
 registry-snapshot-ids:
   budget: 60
   linlab:
-    seconds: 10.01
-    shrinkSeconds: 70.95
+    seconds: 8.96
     verdict: found
   loop:
     seconds: 12.54
@@ -788,8 +795,7 @@ registry-snapshot-ids:
 registry-step-down:
   budget: 60
   linlab:
-    seconds: 17.67
-    shrinkSeconds: 61.65
+    seconds: 9.65
     verdict: found
   loop:
     seconds: 60.34
@@ -797,66 +803,15 @@ registry-step-down:
 registry-unchanged:
   budget: 60
   linlab:
-    seconds: 60.82
+    seconds: 60.77
     verdict: passes
   loop:
     seconds: 60.89
     verdict: passes
-rota-capacity:
-  budget: 60
-  linlab:
-    seconds: 4.96
-    shrinkSeconds: 2.23
-    verdict: found
-rota-cover:
-  budget: 60
-  linlab:
-    seconds: 60.49
-    verdict: missed
-rota-crew:
-  budget: 60
-  linlab:
-    seconds: 60.23
-    verdict: missed
-rota-leave:
-  budget: 60
-  linlab:
-    seconds: 8.2
-    shrinkSeconds: 2.84
-    verdict: found
-rota-move:
-  budget: 60
-  linlab:
-    seconds: 5.97
-    shrinkSeconds: 5.61
-    verdict: found
-rota-order:
-  budget: 60
-  linlab:
-    seconds: 5.72
-    shrinkSeconds: 4.25
-    verdict: found
-rota-refund:
-  budget: 60
-  linlab:
-    seconds: 6.86
-    shrinkSeconds: 5.03
-    verdict: found
-rota-snapshot:
-  budget: 60
-  linlab:
-    seconds: 9.4
-    shrinkSeconds: 3.72
-    verdict: found
-rota-unchanged:
-  budget: 60
-  linlab:
-    seconds: 60.05
-    verdict: passes
 sandboxes-early-ack:
   budget: 45
   linlab:
-    seconds: 19.02
+    seconds: 10.63
     verdict: found
   loop:
     seconds: 9.85
@@ -864,7 +819,7 @@ sandboxes-early-ack:
 sandboxes-early-reply:
   budget: 45
   linlab:
-    seconds: 21.39
+    seconds: 11.36
     verdict: found
   loop:
     seconds: 12.17
@@ -872,7 +827,7 @@ sandboxes-early-reply:
 sandboxes-job-order:
   budget: 45
   linlab:
-    seconds: 18.18
+    seconds: 10.38
     verdict: found
   loop:
     seconds: 8.13
@@ -880,7 +835,7 @@ sandboxes-job-order:
 sandboxes-key:
   budget: 45
   linlab:
-    seconds: 16.05
+    seconds: 12.78
     verdict: found
   loop:
     seconds: 8.73
@@ -888,7 +843,7 @@ sandboxes-key:
 sandboxes-pool-error:
   budget: 45
   linlab:
-    seconds: 19.32
+    seconds: 11.33
     verdict: found
   loop:
     seconds: 6.99
@@ -896,7 +851,7 @@ sandboxes-pool-error:
 sandboxes-transaction:
   budget: 45
   linlab:
-    seconds: 17.8
+    seconds: 9.34
     verdict: found
   loop:
     seconds: 33.12
@@ -904,7 +859,7 @@ sandboxes-transaction:
 sandboxes-unchanged:
   budget: 45
   linlab:
-    seconds: 45.38
+    seconds: 47.64
     verdict: passes
   loop:
     seconds: 46.96
@@ -912,10 +867,10 @@ sandboxes-unchanged:
 sequelize-7941:
   budget: 10
   fixed:
-    seconds: 10.42
+    seconds: 10.45
     verdict: passes
   linlab:
-    seconds: 5.35
+    seconds: 4.2
     verdict: found
   loop:
     seconds: 1.67
@@ -923,10 +878,10 @@ sequelize-7941:
 sequelize-9245:
   budget: 10
   fixed:
-    seconds: 10.46
+    seconds: 10.31
     verdict: passes
   linlab:
-    seconds: 5.33
+    seconds: 3.27
     verdict: found
   loop:
     seconds: 1.96
@@ -934,16 +889,18 @@ sequelize-9245:
 sharedb-327:
   budget: null
   fixed:
+    seconds: 30.68
     verdict: passes
   linlab:
+    seconds: 28.81
     verdict: found
 tanstack-query-8060:
   budget: 10
   fixed:
-    seconds: 2.87
+    seconds: 1.84
     verdict: passes
   linlab:
-    seconds: 4.73
+    seconds: 2.6
     verdict: found
   loop:
     seconds: 1.03
@@ -951,10 +908,10 @@ tanstack-query-8060:
 tanstack-query-8530:
   budget: 10
   fixed:
-    seconds: 3.57
+    seconds: 2.09
     verdict: passes
   linlab:
-    seconds: 4.41
+    seconds: 2.73
     verdict: found
   loop:
     seconds: 1.58
@@ -962,10 +919,10 @@ tanstack-query-8530:
 typeorm-1884:
   budget: 10
   fixed:
-    seconds: 5.83
+    seconds: 3.9
     verdict: passes
   linlab:
-    seconds: 4.86
+    seconds: 2.91
     verdict: found
   loop:
     seconds: 2.69
@@ -973,10 +930,10 @@ typeorm-1884:
 typeorm-3608:
   budget: 10
   fixed:
-    seconds: 10.2
+    seconds: 9.5
     verdict: passes
   linlab:
-    seconds: 3.97
+    seconds: 3.28
     verdict: found
   loop:
     seconds: 1.97
@@ -984,7 +941,7 @@ typeorm-3608:
 wiki-edit-ids:
   budget: 45
   linlab:
-    seconds: 20.38
+    seconds: 11.55
     verdict: found
   loop:
     seconds: 11.24
@@ -992,7 +949,7 @@ wiki-edit-ids:
 wiki-journal-sync:
   budget: 45
   linlab:
-    seconds: 6.33
+    seconds: 4.49
     verdict: found
   loop:
     seconds: 45.35
@@ -1000,7 +957,7 @@ wiki-journal-sync:
 wiki-replay:
   budget: 45
   linlab:
-    seconds: 22.2
+    seconds: 12.31
     verdict: found
   loop:
     seconds: 42.19
@@ -1008,7 +965,7 @@ wiki-replay:
 wiki-snapshot-sync:
   budget: 45
   linlab:
-    seconds: 6.49
+    seconds: 3.95
     verdict: found
   loop:
     seconds: 45.54
@@ -1016,7 +973,7 @@ wiki-snapshot-sync:
 wiki-torn-record:
   budget: 45
   linlab:
-    seconds: 11.49
+    seconds: 7.61
     verdict: found
   loop:
     seconds: 45.45
@@ -1024,7 +981,7 @@ wiki-torn-record:
 wiki-unchanged:
   budget: 45
   linlab:
-    seconds: 45.68
+    seconds: 45.47
     verdict: passes
   loop:
     seconds: 45.67
@@ -1032,6 +989,8 @@ wiki-unchanged:
 write-file-atomic-64:
   budget: null
   fixed:
+    seconds: 20.61
     verdict: passes
   linlab:
+    seconds: 3.77
     verdict: found
