@@ -109,8 +109,9 @@ describe.skipIf(missing('redis'))('the search with services', () => {
       const n = Number(await redis.get('n')) + 1;
       return redis.set('n', n).then(() => n);
     };
+    const { invariant: _, ...withResults } = options();
     await expect(
-      race({ ...options(), invariant: undefined, object: () => ({ add }), calls: { add: [] } }),
+      race({ ...withResults, object: () => ({ add }), calls: { add: [] } }),
     ).rejects.toThrow('not linearizable');
     const lines = write.mock.calls.filter(([text]) => /checking a possible/.test(String(text)));
     expect(lines).toHaveLength(1);
