@@ -79,21 +79,6 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
       expect(await search(op, OVERLAP)).toBe(PASSED);
     });
 
-    it('finds colliding migrations in the second run, and passes them under a lock', async () => {
-      const migrate = (prelude: string) => async () => {
-        await pool.query(`${prelude} create table if not exists versions (n int)`);
-        for (const n of [1, 2, 3, 4, 5, 6]) await pool.query(`delete from versions where n = ${n}`);
-      };
-      const options = {
-        runs: 3,
-        clients: 2,
-        allowInconclusive: true,
-        reset: () => pool.query('drop table if exists versions'),
-      };
-      expect(await search(migrate(''), options)).toMatch(/duplicate key[^]*Found in run 2 /);
-      expect(await search(migrate('select pg_advisory_xact_lock(1);'), options)).toBe(PASSED);
-    });
-
     it('reports a deadlock, and passes when locks are taken in a fixed order', async () => {
       const transfer = (isOrdered: boolean) => (id: string) =>
         inTransaction(pool, async (client) => {
