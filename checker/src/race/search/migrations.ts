@@ -8,15 +8,16 @@ import { eventMessages } from '../services/message-text.ts';
 /** Even with `IF NOT EXISTS`, such a statement checks and changes the catalog in separate steps. */
 const SCHEMA_CHANGE = /^\s*create (schema|table|extension|type|(unique )?index)\b/i;
 
+const changesSchema = ({ turn }: Run['trace'][number]): boolean =>
+  turn.kind === 'question' && SCHEMA_CHANGE.test(eventMessages.get(turn)?.[0].describe()[0] ?? '');
+
 export class Migrations {
   #plan: Plan | undefined;
   #isTaken = false;
 
   add({ plan: { calls, last }, trace }: Run): void {
     if (this.#plan || clientsOf(calls.filter((call) => !isSetup(call))).length < 2) return;
-    const statements = trace.map(({ turn }) => eventMessages.get(turn)?.[0].describe()[0] ?? '');
-    if (statements.some((text) => SCHEMA_CHANGE.test(text)))
-      this.#plan = { calls, last, order: [] };
+    if (trace.some(changesSchema)) this.#plan = { calls, last, order: [] };
   }
 
   /** Returns the first such case, once. */
