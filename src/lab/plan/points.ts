@@ -16,6 +16,8 @@ import {
   disturbancesAt,
   failuresAt,
   isJobCall,
+  lostAnswerAt,
+  otherServer,
   outageOf,
   OUTAGES,
   pausesAt,
@@ -99,7 +101,7 @@ export class Points {
     probe: Scenario,
     { node, timeMs, operations }: Pick<Step, 'node' | 'timeMs' | 'operations'>,
     place: string,
-    { name, rank, faults, continues, witnessMs, hasRival, backgroundMs }: Treatment,
+    { name, rank, faults, continues, witnessMs, rival, backgroundMs }: Treatment,
   ): Entry {
     const { workload, stage, scenarioOf } = this.#settings;
     const cost =
@@ -112,12 +114,11 @@ export class Points {
           .slice(0, count)
           .filter(({ afterMs }, nth) => nth < operations || afterMs <= TURN_MS),
       }));
-      const other = node < stage.servers ? (node + 1) % stage.servers : 0;
       const earlier = probe.faults.filter(({ kind, atMs }) => kind !== 'idle' && atMs <= timeMs);
       const fromMs = Math.max(0, timeMs);
-      if (hasRival) clients = workload.withRival(clients, other, fromMs);
+      if (rival !== undefined) clients = workload.withRival(clients, rival, fromMs);
       if (witnessMs !== undefined)
-        clients = workload.withWitness(clients, other, fromMs + witnessMs);
+        clients = workload.withWitness(clients, otherServer(stage, node), fromMs + witnessMs);
       return {
         ...scenarioOf(clients, [...faults, ...earlier]),
         ...(backgroundMs && { backgroundMs }),
@@ -162,7 +163,7 @@ export class Points {
   }
 
   #entriesAt(probe: Scenario, step: Step): Entry[] {
-    const [{ stage, workload }, durations] = [this.#settings, this.#durations];
+    const [{ stage, workload, settles }, durations] = [this.#settings, this.#durations];
     const {
       node,
       phase,
@@ -196,12 +197,13 @@ export class Points {
     const outages: Entry[] = [];
     // A supporting node that only answers is covered by the requests to it.
     const isAnswer = call === 'send' && phase === 'operation' && node >= stage.servers;
-    if (isAnswer) treatments.splice(this.#fileWriters.has(role) ? 2 : 1);
+    const lostAnswer = isAnswer && isHealthy ? lostAnswerAt(this.#settings, step) : [];
+    if (isAnswer) treatments.splice(this.#fileWriters.has(role) ? 2 : 1, Infinity, ...lostAnswer);
     // Most further sends from one line of a library belong to a handshake.
     else if (call === 'send' && !request && isRepeat && !isOwnCode(step)) treatments.splice(1);
     else if (isHealthy && !lost) {
       treatments.push(
-        ...failuresAt(stage, step, durations),
+        ...failuresAt(this.#settings, step, durations),
         ...pausesAt(stage, step, durations),
         ...(isOwnCode(step) ? repeatedCrashAt(stage, step, durations) : []),
         ...diskErrorsAt(stage, step),
@@ -223,8 +225,7 @@ export class Points {
         ...this.#entryOf(probe, step, this.#placeOf(step), treatment),
         ...this.#strikeOf(step, treatment),
       }));
-    const isUrgent =
-      this.#settings.settles && isJobCall(stage, step) && !step.isIdle && delay === 0;
+    const isUrgent = settles && isJobCall(stage, step) && !step.isIdle && delay === 0;
     return [
       ...entries.flatMap((entry) =>
         postpone([entry], isUrgent && entry.rank < 1 ? LATER.serviceCall : delay + readDelay),

@@ -10,6 +10,7 @@ import { isStatementSite } from '../run/activity.ts';
 import type { Durations } from './durations.ts';
 import { SHORT_MS } from './durations.ts';
 import { formatDuration } from '../../base/numbers.ts';
+import type { PlanSettings } from './entry.ts';
 import type { Step } from './observation.ts';
 
 /** The faults of one case, and the operations that follow its step. */
@@ -21,8 +22,8 @@ export interface Treatment {
   readonly continues?: boolean;
   /** The time after the step at which a second client reads and writes. */
   readonly witnessMs?: number | undefined;
-  /** Whether a second client works on the same data immediately after the step. */
-  readonly hasRival?: boolean;
+  /** The server through which a second client works on the same data, immediately after the step. */
+  readonly rival?: number | undefined;
   /** How long the faults wait for their points, if the usual time is too short. */
   readonly backgroundMs?: number;
 }
@@ -33,6 +34,9 @@ export const RECOVERY_MS = 1500;
 const LEAD_MS = 4;
 
 const justBefore = ({ timeMs }: Step): number => Math.max(0, Math.floor(timeMs - LEAD_MS));
+
+export const otherServer = ({ servers }: Stage, node: number): number =>
+  node < servers ? (node + 1) % servers : 0;
 
 const totalLoss = (kind: CrashKind) => cutsPower(kind) && { seed: TOTAL_LOSS_SEED };
 
@@ -121,7 +125,7 @@ const BRIEF_PAUSE_MS = 100;
  * written. After a brief one, no timeout has warned it.
  */
 export function pausesAt(
-  { servers }: Stage,
+  stage: Stage,
   { node, atMs, point, phase, request }: Step,
   durations: Durations,
 ): Treatment[] {
@@ -136,8 +140,8 @@ export function pausesAt(
     ...pause(forMs, 4 * nth),
     witnessMs: Math.max(forMs - SHORT_MS, forMs / 2),
   }));
-  const hasOtherServer = servers > 1 || node >= servers;
-  return hasOtherServer ? [{ ...pause(BRIEF_PAUSE_MS, 0), hasRival: true }, ...long] : long;
+  const rival = otherServer(stage, node);
+  return rival === node ? long : [{ ...pause(BRIEF_PAUSE_MS, 0), rival }, ...long];
 }
 
 /** A dependency can reject connections, break them after it has received a request, or not answer. */
@@ -187,16 +191,23 @@ const callsService = ({ servers }: Stage, { request }: Step): boolean =>
 export const isJobCall = (stage: Stage, step: Step): boolean =>
   step.phase === 'background' && callsService(stage, step);
 
+/** A replica that answers before it has synchronized may merge the next write into an open request. */
+const writesAgain = ({ settles, workload }: PlanSettings): boolean =>
+  settles && workload.roundLength === 1;
+
 /** Makes one request fail after it was sent. */
-export function failuresAt(stage: Stage, step: Step, durations: Durations): Treatment[] {
-  const { request, point } = step;
+export function failuresAt(settings: PlanSettings, step: Step, durations: Durations): Treatment[] {
+  const { stage } = settings;
+  const { node, request, point } = step;
   if (request === undefined || point.reply) return [];
   // The client of a job has finished, so only a rival can act while the request is in doubt.
   const isJob = isJobCall(stage, step);
+  const ownServer = writesAgain(settings) && node < stage.servers ? node : undefined;
   const failure = (way: Outage, forMs: number, rank: number): Treatment[] => {
     const fault = outageOf(stage, way, request.peer, step, forMs);
-    const [name, hasRival] = [`${way} for ${formatDuration(forMs)}`, isJob && rank === 0];
-    return fault ? [{ name, rank, faults: [fault], continues: true, hasRival }] : [];
+    const name = `${way} for ${formatDuration(forMs)}`;
+    const rival = rank > 0 ? undefined : isJob ? otherServer(stage, node) : ownServer;
+    return fault ? [{ name, rank, faults: [fault], continues: true, rival }] : [];
   };
   const { briefSilenceMs: briefMs, silenceMs } = durations;
   const silences = briefMs && callsService(stage, step) ? [briefMs, silenceMs] : [silenceMs];
@@ -204,6 +215,16 @@ export function failuresAt(stage: Stage, step: Step, durations: Durations): Trea
     ...failure('reset', stage.outageMs, 0),
     ...silences.flatMap((forMs, nth) => failure('silent', forMs, isJob && nth === 0 ? 0 : 2)),
   ];
+}
+
+/** Without `client-link`, a reset at a request loses the request, so only one at the answer loses that. */
+export function lostAnswerAt(settings: PlanSettings, step: Step): Treatment[] {
+  const { stage } = settings;
+  const fault = outageOf(stage, 'reset', step.node, step, stage.outageMs);
+  if (fault?.kind !== 'partition') return [];
+  const name = `reset for ${formatDuration(stage.outageMs)}`;
+  const rival = writesAgain(settings) ? 0 : undefined;
+  return [{ name, rank: 0, faults: [fault], continues: true, rival }];
 }
 
 export function diskErrorsAt(stage: Stage, step: Step): Treatment[] {

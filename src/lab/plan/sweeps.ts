@@ -38,18 +38,20 @@ export function sweepsOf(
         : outageOf(stage, 'silent', step.request?.peer ?? 0, step, briefSilenceMs),
   };
   return Object.entries(kinds).flatMap(([fault, faultAt]) => {
-    const waiting = statementsIn(seen).flatMap(
-      ({ point: { nth: _, ...point }, ...step }) => faultAt({ ...step, point }) ?? [],
-    );
-    const periodMs = Math.max(stage.outageMs, waiting[0]?.forMs ?? 0) + RECOVERY_MS;
+    const waiting = statementsIn(seen).flatMap(({ point: { nth: _, ...point }, ...step }) => {
+      const strike = faultAt({ ...step, point });
+      const serves = step.node < stage.servers && step.phase === 'operation';
+      return strike ? { strike, shape: serves ? step.shape : null } : [];
+    });
+    const periodMs = Math.max(stage.outageMs, waiting[0]?.strike.forMs ?? 0) + RECOVERY_MS;
     const entries: Entry[] = [];
     while (waiting.length >= LENGTH.min) {
-      const faults = waiting
-        .splice(0, LENGTH.max)
-        .map((each, turn) => ({ ...each, atMs: 1 + turn * periodMs }));
-      const clients = faults.map(({ atMs }, turn) => ({
+      const turns = waiting.splice(0, LENGTH.max);
+      const startOf = (turn: number): number => 1 + turn * periodMs;
+      const faults = turns.map(({ strike }, turn) => ({ ...strike, atMs: startOf(turn) }));
+      const clients = turns.map(({ shape }, turn) => ({
         firstReplica: 0,
-        operations: workload.turnOfSweep(turn, atMs + TURN_MS),
+        operations: workload.turnOfSweep(turn, startOf(turn) + TURN_MS, shape),
       }));
       const scenario: Entry['scenario'] = () => scenarioOf(clients, faults);
       const rank = entries.length === 0 && fault !== 'silent' ? RANK.first : RANK.further;

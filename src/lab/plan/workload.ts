@@ -22,6 +22,8 @@ export const shapeOf = (operation: Operation): string =>
     ...Object.values(operation).filter((value) => typeof value === 'boolean'),
   ].join();
 
+const kindOf = (shape: string): string => shape.split(',')[0] ?? '';
+
 const stepOf = (operation: Operation, afterMs = TURN_MS): PlannedOperation => ({
   afterMs,
   operation: operation as unknown as ClientOperation,
@@ -48,7 +50,7 @@ export class PlanWorkload {
   }
 
   isRead(shape: string): boolean {
-    return this.#readKinds.includes(shape.split(',')[0] ?? '');
+    return this.#readKinds.includes(kindOf(shape));
   }
 
   /** Returns one seed for each shape of a kind. */
@@ -86,11 +88,15 @@ export class PlanWorkload {
     return [...writes, ...this.#readsOf(writes.at(-1))].map((operation) => stepOf(operation));
   }
 
-  /** Returns one round of writes with values of its own, which starts at `atMs`. */
-  turnOfSweep(turn: number, atMs: number): PlannedOperation[] {
-    return this.#round(turn * this.roundLength, () => this.#seed + turn).map((operation, nth) =>
-      stepOf(operation, nth === 0 ? atMs : TURN_MS),
-    );
+  /**
+   * Returns one round of writes with values of its own, which starts at `atMs`. Its workflows end with
+   * the write of the shape `struck`, because a later step, such as a cancellation, could hide the damage.
+   */
+  turnOfSweep(turn: number, atMs: number, struck: string | null): PlannedOperation[] {
+    const last = struck === null ? -1 : this.#writeKinds.indexOf(kindOf(struck));
+    return this.#round(turn * this.roundLength, () => this.#seed + turn)
+      .filter((write, nth) => last < 0 || nth <= last || producersOf(write).length === 0)
+      .map((operation, nth) => stepOf(operation, nth === 0 ? atMs : TURN_MS));
   }
 
   /** Returns at least `count` writes. Two rounds share their arguments, so that data is overwritten. */

@@ -46,7 +46,7 @@ const OUTCOME: RunOutcome = {
   },
 };
 
-async function plannedPoints() {
+async function plannedPoints(changes = {}, outcome = OUTCOME) {
   const system = defineSystem({
     name: 'shop',
     node,
@@ -55,6 +55,7 @@ async function plannedPoints() {
     perform: () => null,
     faults: ['crash', 'partition'],
     rules: { holds: () => true },
+    ...changes,
   });
   const settings = await generatorSettingsFor(system, 'sim', 3);
   const running = { execute: async () => EMPTY_OUTCOME, stop: async () => undefined };
@@ -64,7 +65,7 @@ async function plannedPoints() {
   if (planner === null) throw new Error('the campaign has no planner');
   return Array.from({ length: 30 }).flatMap(() => {
     for (let due = planner.due; due; due = planner.due)
-      planner.learn(due[0], observe({ faults: [] } as never, OUTCOME));
+      planner.learn(due[0], observe({ faults: [] } as never, outcome));
     const { kind, entry } = planner.next();
     return kind === 'point' && entry ? { ...entry, ...entry.scenario(null) } : [];
   });
@@ -91,4 +92,23 @@ it("a job's call to a service comes first, and a rival acts while it is in doubt
 it('a crash interrupts the poll that found work', async () => {
   const crash = (await plannedPoints()).find(({ place }) => place.includes('POST /take'));
   expect(crash?.faults).toMatchObject([{ kind: 'crash', atMs: 500, point: { nth: 2 } }]);
+});
+
+it.each([
+  ['client-link', ['partition', 'client-link'], { kind: 'client-link', point: { node: QUEUE } }],
+  ['partitions alone', ['partition'], { kind: 'partition', point: { node: BANK } }],
+])('with %s, a replica loses an answer and gets a second write', async (_, faults, fault) => {
+  const calls = [
+    { ...sends('replica.mjs:1', BANK, '', [41]), replica: QUEUE },
+    { ...sends('bank.mjs:1', QUEUE, '', [42]), replica: BANK, requests: [null] },
+  ];
+  const outcome = { ...OUTCOME, activity: { calls, timers: [], unobserved: [] } };
+  const points = await plannedPoints({ faults, operations: { add: { item: fresh() } } }, outcome);
+  expect(points).toContainEqual(
+    expect.objectContaining({
+      fault: 'reset for 300 ms',
+      faults: [expect.objectContaining({ ...fault, point: expect.objectContaining(fault.point) })],
+      clients: [expect.anything(), expect.objectContaining({ firstReplica: QUEUE })],
+    }),
+  );
 });

@@ -16,19 +16,25 @@ const operations = {
 const statements = (count: number) =>
   Array.from({ length: count }, (_, nth) => `\`table t${nth}\``);
 
-function sweep(sites: string[], nodeFaults?: Stage['nodeFaults']) {
+function sweep(
+  sites: string[],
+  nodeFaults?: Stage['nodeFaults'],
+  kinds = operations,
+  contexts: object[] = [],
+) {
   const steps = sites.map(
-    (site) =>
+    (site, nth) =>
       ({
         node: 0,
         point: { call: 'send', stack: [site], nth: 3 },
         request: { peer: 1 },
+        ...contexts[nth],
       }) as unknown as Step,
   );
   const stage = { faults: ['crash', 'partition'], servers: 1, outageMs: 500, nodeFaults };
   const settings = {
     stage,
-    workload: new PlanWorkload(operations, 1),
+    workload: new PlanWorkload(kinds, 1),
     scenarioOf: (clients: unknown, faults: unknown) => ({ clients, faults }) as Scenario,
   };
   return sweepsOf(settings as never, { ...NO_OBSERVATION, steps }, 960).map(({ scenario }) =>
@@ -72,5 +78,28 @@ it('uses only the faults that a role allows', () => {
   expect(sweep(statements(4), [[], undefined]).map(({ faults }) => faults[0]?.kind)).toEqual([
     'partition',
     'partition',
+  ]);
+});
+
+it("ends a turn's workflow with the write that its fault strikes", () => {
+  const id = { $result: 'place', path: 'id', nth: -1 };
+  const workflow = {
+    ...operations,
+    kinds: ['place', 'pay', 'cancel', 'log'],
+    draw: (kind: string) => (['pay', 'cancel'].includes(kind) ? { kind, id } : { kind }),
+  } as unknown as Operations;
+  const contexts = [
+    { phase: 'operation', shape: 'place' },
+    { phase: 'operation', shape: 'pay' },
+    { phase: 'background', shape: 'place' },
+    { phase: 'operation', shape: 'place', node: 2 },
+  ];
+  const [crashes] = sweep(statements(4), undefined, workflow, contexts);
+  const turns = crashes?.clients.map((each) => each.operations.map((step) => step.operation.kind));
+  expect(turns).toEqual([
+    ['place', 'log'],
+    ['place', 'pay', 'log'],
+    workflow.kinds,
+    workflow.kinds,
   ]);
 });
