@@ -43,7 +43,9 @@ const codec: Codec = {
     const body = yield* readBody(reader, head, false);
     const describe = (): string => `${method} ${path} ${body}`;
     const idempotencyKey = head.headers.get('idempotency-key');
-    const http = { method, path: path.replace(/\?.*/, ''), idempotencyKey };
+    const [resource = '', ...query] = path.split('?');
+    const metadata = [...query, ...head.headers.values()].join(' ');
+    const http = { method, path: resource, idempotencyKey, metadata, body };
     return { kind: 'scheduled', label: method.toLowerCase(), describe, http };
   },
 
@@ -57,7 +59,8 @@ const codec: Codec = {
     const body = hasBody ? yield* readBody(reader, head, true) : '';
     // A server error may follow the effect, and status 303 points to its result.
     const isRejection = /^(30[78]|4)/.test(status ?? '');
-    return { isNotification: request === null, isRejection, describe: () => `${status} ${body}` };
+    const describe = (): string => `${status} ${body}`;
+    return { isNotification: request === null, isRejection, body, describe };
   },
 };
 

@@ -2,7 +2,7 @@
 
 import type { Change } from '../engine/changes.ts';
 import type { Provenance } from '../engine/provenance.ts';
-import { compareAmounts } from './amounts.ts';
+import { Amounts } from './amounts.ts';
 import type { Mode } from './comparison.ts';
 import { Match } from './comparison.ts';
 import type { Mismatch } from './difference.ts';
@@ -31,30 +31,32 @@ export type Selector = (change: Change) => boolean;
 export interface DataFilter {
   readonly select: Selector;
   readonly isExcused?: (mismatch: Mismatch) => boolean;
-  /** Whether the changes of the stored numbers are compared instead of the data. */
+  /** Whether the changes of the unrestored fields are compared instead of the data. */
   readonly byAmounts?: boolean;
 }
 
 /** A part that is first seen to vary is sampled this often, to tell a token from a coin flip. */
 const FIRST_SAMPLES = 4;
 
+const methodsOf = (outcomes: Outcomes): string[] => outcomes.flatMap((each) => each?.method ?? []);
+
 export class Comparer {
   readonly tolerance: Tolerance;
   readonly ignored: Ignored;
-  /** The slots whose changes differ even between sequential executions, as those of a time do. */
-  readonly #irregular = new Set<string>();
+  readonly amounts: Amounts;
   readonly #trees = new WeakMap<Outcome, Tree>();
   readonly #data = new WeakMap<Outcome, readonly DecodedChange[]>();
 
   constructor(tolerance: Tolerance, ignored: Ignored) {
     this.tolerance = tolerance;
     this.ignored = ignored;
+    this.amounts = new Amounts(tolerance);
   }
 
   compare(expected: Outcomes, actual: Outcomes, mode?: Mode, filter?: DataFilter): Match {
     const match = new Match(this.tolerance, mode);
     const dataOf = (outcome: Outcome): DecodedChange[] =>
-      this.#decodeData(outcome).filter(({ change }) => filter?.select(change) ?? true);
+      this.decodeData(outcome).filter(({ change }) => filter?.select(change) ?? true);
     for (const [index, found] of actual.entries()) {
       const wanted = expected[index];
       if (!wanted || !found) continue;
@@ -64,19 +66,11 @@ export class Comparer {
           match.add(rootOf('result', method), this.#decode(wanted), this.#decode(found));
       } else if (filter?.byAmounts === true)
         match.mismatches.push(
-          ...compareAmounts(dataOf(wanted), dataOf(found)).filter(({ place }) =>
-            this.isAmount(place.slot),
-          ),
+          ...this.amounts.compare(methodsOf(expected), dataOf(wanted), dataOf(found)),
         );
       else addData(match, dataOf(wanted), dataOf(found));
     }
     return match.finish(filter?.isExcused);
-  }
-
-  /** Returns whether the values in a slot vary between sequential executions, but their changes do not. */
-  isAmount(slot: string): boolean {
-    const { kind = 'time', place } = this.tolerance.variations.get(slot) ?? {};
-    return kind !== 'time' && place?.area === 'data' && !this.#irregular.has(slot);
   }
 
   /** Returns whether two executions differ at most in parts that hold generated values. */
@@ -94,8 +88,7 @@ export class Comparer {
       tolerance.learn(this.compare(first, again, 'learn'), probes);
       const [wanted, found] = [first.at(-1), again.at(-1)];
       if (wanted?.method === DATA_METHOD && found?.method === DATA_METHOD)
-        for (const { place } of compareAmounts(this.#decodeData(wanted), this.#decodeData(found)))
-          this.#irregular.add(place.slot);
+        this.amounts.learn(methodsOf(first), this.decodeData(wanted), this.decodeData(found));
       if (tolerance.variations.size > known) needed = FIRST_SAMPLES;
     }
   }
@@ -107,7 +100,7 @@ export class Comparer {
     return tree;
   }
 
-  #decodeData(outcome: Outcome): readonly DecodedChange[] {
+  decodeData(outcome: Outcome): readonly DecodedChange[] {
     const changes = (outcome.output ?? []) as readonly Change[];
     const data =
       this.#data.get(outcome) ?? decodeChanges(changes, outcome.provenance, this.ignored);

@@ -23,7 +23,7 @@ export interface Pair {
 
 export interface Difference extends Pick<Place, 'source' | 'isTable' | 'field' | 'path'> {
   /**
-   * `length` and `rows` compare counts, and `amount` compares the changes of a number. With `identity`,
+   * `length` and `rows` compare counts, and `amount` compares the changes of a field. With `identity`,
    * no renaming fits the generated IDs.
    */
   readonly kind: 'value' | 'length' | 'order' | 'rows' | 'identity' | 'amount';

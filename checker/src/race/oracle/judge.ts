@@ -71,6 +71,12 @@ const orIfUndecided = <T>(work: Promise<T>, fallback: T): Promise<T> =>
     error instanceof UndecidedError ? fallback : Promise.reject(error),
   );
 
+/** After a fault or a refusal, correct code repeats requests. */
+const isUndisturbed = (run: Run): boolean => !hasFault(run) && !hasFailedCall(run);
+
+const isFewer = ({ expected, actual }: Mismatch): boolean =>
+  Number(actual.value) < Number(expected.value);
+
 export class Judge {
   /** Null if the test has a `model`, or only an `invariant`. */
   readonly sequentialModel: SequentialModel | null;
@@ -226,6 +232,16 @@ export class Judge {
       scope = excusing(scope, (each) => this.#warned.has(nameOf(each)));
     let mismatches = await dataCheck.findDamage(run, scope);
     dataCheck.noteCompared(run);
+    // The first comparison has learned which stored values are generated IDs.
+    const lost =
+      this.#test.compareData && isUndisturbed(run) ? dataCheck.findLostReceipts(run) : [];
+    if (lost.length > 0) {
+      const select: Selector = (change) => data.isReadable(change) || lost.includes(change.name);
+      const isExcused = (each: Mismatch): boolean =>
+        lost.includes(each.place.source) && isFewer(each);
+      scope = excusing({ ...scope, select }, isExcused);
+      mismatches = await dataCheck.findDamage(run, scope);
+    }
     if (mismatches.length > 0 && !acceptance.isEmpty) {
       scope = excusing(scope, (each) => acceptance.has('data', nameOf(each)));
       const closest = await dataCheck.findClosest(run, scope);
@@ -258,14 +274,10 @@ export class Judge {
     const isKnown = (each: Mismatch): boolean =>
       this.#doubted.has(nameData(toDifference(each), run));
     const scopes = new Map<Doubt, DataFilter>();
-    if ([...comparer.tolerance.variations.keys()].some((slot) => comparer.isAmount(slot)))
+    if (comparer.amounts.hasUnrestored)
       scopes.set('unrestored-data', { select: isReadable, byAmounts: true });
-    // After a fault or a refusal, correct code repeats requests.
-    if (run.changes?.some(isUnknown) && !hasFault(run) && !hasFailedCall(run))
-      scopes.set('repeated-requests', {
-        select: isUnknown,
-        isExcused: ({ expected, actual }) => Number(actual.value) < Number(expected.value),
-      });
+    if (run.changes?.some(isUnknown) && isUndisturbed(run))
+      scopes.set('repeated-requests', { select: isUnknown, isExcused: isFewer });
     for (const [code, filter] of scopes) {
       const scope = excusing({ ...filter, withResults: true }, isKnown);
       const mismatches = await orIfUndecided(dataCheck.findDamage(run, scope), []);

@@ -3,7 +3,8 @@
 import type { Change, Row } from '../engine/changes.ts';
 import type { Provenance } from '../engine/provenance.ts';
 import type { Item, Match } from './comparison.ts';
-import { rootOf } from './difference.ts';
+import type { Place } from './difference.ts';
+import { rootOf, within } from './difference.ts';
 import type { Ignored } from './ignored.ts';
 import type { Tree } from './tree.ts';
 import { toTree } from './tree.ts';
@@ -85,4 +86,16 @@ function countRows(expected?: Change, actual?: Change): number | undefined {
   const change = actual ?? expected;
   if (!change?.isTable || change.rowCount === undefined) return undefined;
   return change.rowCount - (actual ? 0 : change.added.length - change.removed.length);
+}
+
+/** Returns an item with all its fields and their items, but without the words of its strings. */
+export function fieldsOf(item: Item): Item[] {
+  const { place, tree } = item;
+  if (tree.kind === 'scalar') return [item];
+  const placeOf = (key: string): Place =>
+    tree.kind === 'record' ? within(place, `.${key}`) : within(place, `[${key}]`, '[]');
+  return [
+    item,
+    ...[...tree.children].flatMap(([key, child]) => fieldsOf({ place: placeOf(key), tree: child })),
+  ];
 }

@@ -4,7 +4,7 @@ import type { Plan } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import type { FailedRun } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
-import { REAL_REPEATS } from '../runner.ts';
+import { REAL_REPEATS, SAMPLES } from '../runner.ts';
 import type { Examiner } from './examiner.ts';
 import type { Finding } from './finding.ts';
 import { turnsOf } from './shrink.ts';
@@ -27,7 +27,10 @@ export async function confirmWarning(
     (await runner.recheck(run, round)) ?? runner.judge.exemptionOf(run)?.fault;
   const hasWaitedLong = runner.watchWaiting();
   let fault = await faultOf(0);
-  for (let round = 1; fault && round <= WARNING_SAMPLES && !hasWaitedLong(); round++)
+  // This code can make the test inconclusive, so it needs as much evidence as a failure.
+  const samples =
+    runner.judge.exemptionOf(run)?.code === 'unrestored-data' ? SAMPLES : WARNING_SAMPLES;
+  for (let round = 1; fault && round <= samples && !hasWaitedLong(); round++)
     fault = await faultOf(round);
   if (fault === undefined) return null;
   let plan: Plan = { calls: run.plan.calls, last: run.plan.last, order: turnsOf(run.plan) };

@@ -115,7 +115,15 @@ function serviceHints(headline: string, run: Run, failure: Finding['fault']): st
   const hangs = failure.kind === 'stuck' || failure.kind === 'endless';
   if (hangs && run.history[failure.eventIndex ?? -1] !== undefined && fault === 'answer')
     hints.push('The request has no timeout in this process.');
-  if (failure.kind === 'data')
+  const repeated = run.changes?.find(
+    ({ name, requests = 'writes' }) =>
+      requests !== 'writes' && failure.differences?.some(({ source }) => source === name),
+  );
+  if (repeated !== undefined)
+    hints.push(
+      `The service issued a new ID for each request, and the application has lost one of them. If the request has no effect, list '${repeated.name}' in \`ignore\`.`,
+    );
+  else if (failure.kind === 'data')
     hints.push('If this difference is harmless, list the table, key or field in `ignore`.');
   hints.push(...replayHints(run));
   return hints;

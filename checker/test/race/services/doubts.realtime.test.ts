@@ -23,7 +23,8 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
   let redis: Redis;
   let url = '';
   let status = (): number => 200;
-  const provider = createServer((_, response) => response.writeHead(status()).end(randomUUID()));
+  let body = (): string => randomUUID();
+  const provider = createServer((_, response) => response.writeHead(status()).end(body()));
 
   beforeAll(async () => {
     server = await startRedis();
@@ -35,6 +36,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
   });
   beforeEach(() => {
     status = () => 200;
+    body = () => randomUUID();
     vi.spyOn(console, 'warn').mockReturnValue();
   });
   afterEach(() => void vi.restoreAllMocks());
@@ -47,7 +49,9 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
     const post = async (path: string, headers = {}) =>
       (await fetch(url + path, { method: 'POST', headers })).text();
     const postOnce = (path: string, headersOf?: (n: number) => object) => async (n: number) => {
-      if ((await redis.get('id')) === null) await redis.set('id', await post(path, headersOf?.(n)));
+      if ((await redis.get('id')) !== null) return;
+      await post(path, headersOf?.(n));
+      await redis.set('id', 'sent');
     };
     const withProvider = (writes: string[], more?: Options): Options => ({
       services: [server.url, { url, writes }],
@@ -93,6 +97,108 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       expect(codes).not.toContain('repeated-requests');
     });
 
+    describe('whose response is stored', () => {
+      const once = (keep: (text: string) => Promise<unknown>) => async () => {
+        if ((await redis.get('id')) === null) await keep(await post('/things'));
+      };
+      const store = (text: string) => redis.set('id', text);
+      const json = (fields: () => object) => () => JSON.stringify(fields());
+      const charge = json(() => ({ id: `ch_${randomUUID()}`, status: 'paid' }));
+      const storeId = (text: string) => store(JSON.parse(text).id);
+      const LOST =
+        /^not linearizable: .*two requests to `POST \/things`, expected one[^]*has lost one/;
+
+      it.each([
+        ['is the whole body', randomUUID, store],
+        ['is a field of the body', charge, storeId],
+        [
+          'becomes a field of a record',
+          charge,
+          (text: string) => store(JSON.stringify({ state: 'done', charge: JSON.parse(text).id })),
+        ],
+        [
+          'loses against the first',
+          charge,
+          (text: string) => redis.setnx('id', JSON.parse(text).id),
+        ],
+      ])('fails the test if a lost ID %s', async (_, respond, keep) => {
+        body = () => respond();
+        expect(await search(once(keep), withProvider([]))).toMatch(LOST);
+      });
+
+      it('fails the test if workers lose an ID', async () => {
+        const work = async () => {
+          while ((await redis.get('due')) === null) await new Promise((go) => setTimeout(go, 50));
+          await once(store)();
+        };
+        const object = () => (
+          void work(),
+          void work(),
+          { op: () => redis.set('due', 1), read() {} }
+        );
+        const services = [server.url, url];
+        expect(await search(() => {}, { object, services, runs: 40 })).toMatch(LOST);
+      });
+
+      const refundIfLate = async (id: string) =>
+        (await redis.setnx('id', id)) ||
+        (await fetch(`${url}/things/${id}`, { method: 'DELETE' })).text();
+      const storeAnd = (request: (token: string) => Promise<Response>) => async (token: string) => {
+        await store(token);
+        await (await request(token)).text();
+      };
+      it.each([
+        [
+          'is a bearer token',
+          randomUUID,
+          storeAnd((token) => fetch(url, { headers: { authorization: `Bearer ${token}` } })),
+        ],
+        [
+          'is a token for the query',
+          () => `${randomUUID()}+/=`,
+          storeAnd((token) => fetch(`${url}/?${new URLSearchParams({ token })}`)),
+        ],
+        [
+          'is an OAuth token',
+          json(() => ({ access_token: randomUUID() })),
+          (text: string) => store(JSON.parse(text).access_token),
+        ],
+        ['expires', randomUUID, (text: string) => redis.set('id', text, 'EX', 600)],
+        ['is cached as a whole', charge, store],
+        ['is a time', json(() => ({ id: new Date(Date.now() + Math.random() * 500) })), storeId],
+        ['is a measurement', json(() => ({ id: String(Math.random()) })), storeId],
+        ['is the same each time', () => 'ch_1', store],
+        ['is sent back for a refund', randomUUID, refundIfLate],
+      ])('only causes a warning if the value %s', async (_, respond, keep) => {
+        body = () => respond();
+        const codes = (await warningsOf(once(keep), withProvider([]))).map(({ code }) => code);
+        expect(codes).toContain('repeated-requests');
+      });
+
+      it('passes if only another method presents the token', async () => {
+        const read = async () =>
+          void (await (
+            await fetch(url, { headers: { 'x-token': String(await redis.get('id')) } })
+          ).text());
+        const object = () => ({ op: once(store), read });
+        const options = {
+          object,
+          calls: { op: [], read: [] } as never,
+          services: [server.url, url],
+        };
+        for (const seed of [1, 2, 3])
+          expect(await search(() => {}, { ...options, seed })).toBe(PASSED);
+      });
+
+      it.each([
+        ['`ignore` lists the request', { ignore: ['POST /things'] }],
+        ['`ignore` lists its service', { ignore: ['http'] }],
+        ['`compareData` is not set', { compareData: undefined as never }],
+      ])('passes if %s', async (_, options) => {
+        expect(await search(once(store), withProvider([], options))).toBe(PASSED);
+      });
+    });
+
     it('is refused in `writes` without its method, and for a database', async () => {
       const op = postOnce('/token');
       expect(await search(op, withProvider(['/charges']))).toContain("as in ['POST /charges']");
@@ -134,6 +240,69 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         ({ code }) => code,
       );
       expect(codes).not.toContain('unrestored-data');
+    });
+  });
+
+  describe('another kind of field that `reset` leaves different', () => {
+    type Step = (value: ReturnType<typeof JSON.parse>, n: number) => unknown;
+    const random = (max: number) => Math.floor(Math.random() * max);
+    const forgetful = (value: unknown) => () =>
+      redis.multi().del('updates').setnx('doc', JSON.stringify({ value })).exec();
+    const randomly = (draw: () => unknown) => () =>
+      redis.mset('updates', 0, 'doc', JSON.stringify({ value: draw() }));
+    const update = (next: Step) => async (n: number) => {
+      const { value } = JSON.parse(String(await redis.get('doc')));
+      await redis.set('doc', JSON.stringify({ value: next(value, n) }));
+      await redis.incr('updates');
+    };
+    const updateInTurn = (next: Step) => {
+      let turn: Promise<unknown> = Promise.resolve();
+      return (n: number) => (turn = turn.then(() => update(next)(n)));
+    };
+    const DAY_MS = 86_400_000;
+    const FIELDS: [string, () => unknown, Step, string][] = [
+      ['list', forgetful([]), (list, n) => [...list, `tag ${n}`], '1 item, expected 2 items'],
+      ['text', forgetful('log'), (text) => `${text}.ok`, '3 characters, expected 6 characters'],
+      [
+        'random text',
+        randomly(randomUUID),
+        (text) => `ok${text}`,
+        '2 characters, expected 4 characters',
+      ],
+      [
+        'date',
+        forgetful('2040-01-01T00:00:00Z'),
+        (date) => new Date(Date.parse(date) + DAY_MS),
+        `${DAY_MS} milliseconds, expected`,
+      ],
+      [
+        'price',
+        randomly(() => 1e6 + random(1e6)),
+        (price) => Math.round(price * 0.9),
+        'a factor of 0.9, expected a factor of 0.81',
+      ],
+    ];
+    beforeEach(() => redis.flushdb());
+
+    it.each(FIELDS)(
+      'is inconclusive after a lost update of a %s',
+      async (_, reset, next, change) => {
+        const message = await search(update(next), {
+          reset,
+          replay: BOTH_READ.replace('@', '@ data'),
+        });
+        expect(message).toMatch(/^race: inconclusive: `reset` leaves different values in doc/);
+        expect(message).toContain(`changes by ${change}`);
+      },
+    );
+
+    it.each<[string, () => unknown, Step, string?]>([
+      ...FIELDS,
+      ['replaced text', randomly(randomUUID), () => randomUUID().slice(random(3))],
+      ['capped list', forgetful([]), (list, n) => [...list, n].slice(-7)],
+      ['number with a random step', forgetful(1), (value) => value + 1 + random(3)],
+    ])('has no such doubt about correct updates of a %s', async (_, reset, next) => {
+      expect(await search(updateInTurn(next), { reset })).toBe(PASSED);
     });
   });
 });

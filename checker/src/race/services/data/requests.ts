@@ -1,28 +1,65 @@
 /**
  * Counts the POST and PATCH requests of a run, which HTTP does not allow a client to repeat freely.
- * A server does not reveal whether one has had an effect: a charge and a token request look alike.
+ * A server does not reveal whether one has had an effect, so this also follows the strings in its
+ * response: an application records the ID of a charge, but presents a token in later requests.
  */
 
-import type { Change } from '../../engine/changes.ts';
+import { unescape } from 'node:querystring';
+import type { Change, Receipt } from '../../engine/changes.ts';
 import { first } from '../../engine/pending-event.ts';
+import { isReference } from '../../engine/values.ts';
 import { SETUP_OWNER } from '../../engine/world.ts';
+import { parseBody } from '../../libraries/service-results.ts';
 import { Ignored } from '../../oracle/ignored.ts';
 import { groupOf } from '../../oracle/stored-data.ts';
 import type { Message } from '../host.ts';
+import { getOrCreate } from './store.ts';
 
-interface Sent {
-  readonly service: string;
+type OpenReceipt = Omit<Receipt, 'isUsed'> & { isUsed: boolean };
+
+interface Sent extends Required<Pick<Change, 'service' | 'requests'>> {
   /** The method and the path, such as `POST /orders/*`. */
   readonly name: string;
   readonly key: string | undefined;
-  readonly isDeclared: boolean;
+  readonly receipts: OpenReceipt[];
+}
+
+const wordsOf = (text: string): string[] =>
+  unescape(text)
+    .toLowerCase()
+    .match(/[\w.-]+/g) ?? [];
+
+/** A request may embed or encode a value, but leaves its longest word intact. */
+const keyOf = (value: string): string =>
+  wordsOf(value).reduce((longest, word) => (word.length > longest.length ? word : longest), '');
+
+function stringsIn(holder: object, path: string): OpenReceipt[] {
+  return Object.entries(holder).flatMap(([key, value]: [string, unknown]) => {
+    const field = `${path}.${Array.isArray(holder) ? '' : key}`;
+    if (typeof value === 'string') return { field, value, holder, isUsed: false };
+    return isReference(value) ? stringsIn(value, field) : [];
+  });
 }
 
 export class Requests {
   readonly #sent = new Map<Message['http'], Sent>();
+  /** The receipts of this run, by their keys. */
+  readonly #issued = new Map<string, OpenReceipt[]>();
+  /** The fields whose values a request of any run has presented in a header or in its query. */
+  readonly #credentials = new Set<string>();
 
   beginCalls(): void {
     this.#sent.clear();
+    this.#issued.clear();
+  }
+
+  /** Takes every request, whatever its method. */
+  noteUse({ http }: Message): void {
+    if (http === undefined) return;
+    const receiptsIn = (text: string): OpenReceipt[] =>
+      wordsOf(text).flatMap((word) => this.#issued.get(word) ?? []);
+    for (const { field } of receiptsIn(http.metadata)) this.#credentials.add(field);
+    for (const receipt of receiptsIn(`${http.path} ${http.body}`)) receipt.isUsed = true;
   }
 
   /** Returns whether the request is among the `writes` of its service. */
@@ -31,33 +68,56 @@ export class Requests {
     const { method, path, idempotencyKey: key } = http;
     const pattern = service.writes.find((each) => new Ignored([each]).has(`${method} ${path}`));
     const isDeclared = pattern !== undefined;
-    // A worker may poll with POST, as often as the length of the run allows.
-    if (isDeclared || (/^(POST|PATCH)$/.test(method) && origin.owner !== SETUP_OWNER)) {
+    if (isDeclared || /^(POST|PATCH)$/.test(method)) {
       const name = pattern ?? `${method} ${groupOf(path)}`;
-      this.#sent.set(http, { service: service.name, name, key, isDeclared });
+      // A worker may poll with POST, as often as the length of the run allows.
+      const undeclared = origin.owner === SETUP_OWNER ? 'background' : 'unknown';
+      const requests = isDeclared ? 'writes' : undeclared;
+      this.#sent.set(http, { service: service.name, name, key, requests, receipts: [] });
     }
     return isDeclared;
   }
 
   /** A request that the server has rejected, or has never received, does not count. */
-  noteResponse({ http, isRejection }: Message): void {
+  noteResponse({ http, isRejection, body = '' }: Message): void {
     if (isRejection === true) this.#sent.delete(http);
+    const sent = this.#sent.get(http);
+    if (http === undefined || sent === undefined || sent.requests === 'writes') return;
+    const content = parseBody(body.trim());
+    // This is the response of an OAuth token endpoint (RFC 6749, section 5.1).
+    if (isReference(content) && 'access_token' in content) return;
+    const echoes = new Set(['', ...wordsOf(`${http.path} ${http.metadata} ${http.body}`)]);
+    for (const receipt of stringsIn([content], `${sent.service} ${sent.name}`)) {
+      const key = keyOf(receipt.value);
+      if (echoes.has(key)) continue;
+      sent.receipts.push(receipt);
+      getOrCreate(this.#issued, key, () => []).push(receipt);
+    }
   }
 
   /** Returns a table for each name, with a row for each request. Requests with one idempotency key share a row. */
   get changes(): Change[] {
     const tables = new Map<string, Sent[]>();
     for (const sent of this.#sent.values()) {
-      const id = `${sent.service} ${sent.name}`;
-      const rows = tables.get(id) ?? [];
-      if (sent.key === undefined || rows.every(({ key }) => key !== sent.key))
-        tables.set(id, [...rows, sent]);
+      const rows = getOrCreate(tables, `${sent.service} ${sent.name} ${sent.requests}`, () => []);
+      if (sent.key === undefined || rows.every(({ key }) => key !== sent.key)) rows.push(sent);
     }
     return [...tables.values()].map((rows) => {
-      const { service, name, isDeclared } = first(rows);
-      const requests = isDeclared ? 'writes' : 'unknown';
+      const { service, name, requests } = first(rows);
+      const receipts = rows
+        .flatMap((row) => row.receipts)
+        .filter(({ field }) => !this.#credentials.has(field));
       const added = rows.map(() => ({}));
-      return { service, name, isTable: true, idColumns: [], requests, added, removed: [] };
+      return {
+        service,
+        name,
+        isTable: true,
+        idColumns: [],
+        requests,
+        receipts,
+        added,
+        removed: [],
+      };
     });
   }
 }
