@@ -7,6 +7,7 @@ import type { StepView } from './diagram.ts';
 import { FAULT_LABELS, buildDiagram, formatDiagram } from './diagram.ts';
 import { affects } from '../engine/access.ts';
 import type { Run } from '../engine/run.ts';
+import { groupOf } from '../oracle/stored-data.ts';
 import { shorten, wrap } from '../../wire/text.ts';
 import type { Statement } from './statements.ts';
 import { beginsTransaction, findRepeats, statementsOf } from './statements.ts';
@@ -117,10 +118,15 @@ const fillsRenamedFile = (
         ),
   );
 
+/** Returns whether the headline counts HTTP requests with the method and path of a statement. */
+const isCounted = ({ text }: Statement, headline: string): boolean =>
+  headline.includes(`to \`${groupOf(/^[A-Z]+ \/[^\s?]*/.exec(text)?.[0] ?? '')}\``);
+
 function foldUnrelated(
   run: Run,
   statements: readonly Statement[],
   cause: readonly Statement[],
+  headline: string,
 ): Map<number, StepView> {
   const views = foldPolling(run, statements, cause);
   for (const [step, { turn }] of run.trace.entries())
@@ -150,7 +156,11 @@ function foldUnrelated(
         views.set(response.step, { text: `[${number}] is answered` });
     } else if (turn.owner === SETUP_OWNER && step < run.setupSteps) fold(views, statement, null);
     else if (views.has(step) || (isCall && isNotable)) continue;
-    else if (isRivalWrite || fillsRenamedFile(statement, statements, cause))
+    else if (
+      isRivalWrite ||
+      isCounted(statement, headline) ||
+      fillsRenamedFile(statement, statements, cause)
+    )
       fold(views, statement, { text: shorten(statement.text, RESPONSE_LENGTH_MAX) });
     else if (isBoundary) fold(views, statement, { text: statement.text.replace(/;.*/, '') });
     else fold(views, statement);
@@ -166,6 +176,6 @@ export function summarize(run: Run, headline: string): Summary {
   return {
     cause: cause.length === 0 ? null : formatCause(cause),
     full,
-    short: isShort ? full : buildDiagram(run, foldUnrelated(run, statements, cause)),
+    short: isShort ? full : buildDiagram(run, foldUnrelated(run, statements, cause, headline)),
   };
 }

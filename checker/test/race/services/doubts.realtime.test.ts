@@ -126,6 +126,15 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         expect(await search(once(keep), withProvider([]))).toMatch(LOST);
       });
 
+      it('shows the repeated requests in a folded diagram', async () => {
+        const keep = async (id: string) => {
+          for (const key of 'abcdef') await redis.get(key);
+          await store(id);
+        };
+        const message = await search(once(keep), { services: [server.url, url] });
+        expect(message).toMatch(/│ POST \/things[^]*│ POST \/things[^]*the folded requests/);
+      });
+
       it('fails the test if workers lose an ID', async () => {
         const work = async () => {
           while ((await redis.get('due')) === null) await new Promise((go) => setTimeout(go, 50));
