@@ -7,8 +7,8 @@ export interface Receipt {
   /** Its position in the body. */
   readonly field: string;
   readonly value: string;
-  /** The object or list that holds it. */
-  readonly holder: object;
+  /** All values that the response did not copy from the request. */
+  readonly content: readonly unknown[];
   /** Whether a later request contained it, as a refund does. */
   readonly isUsed: boolean;
 }

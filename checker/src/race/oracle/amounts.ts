@@ -13,6 +13,7 @@ import { dateOf, isNumeric, toTree } from './tree.ts';
 
 /** Sums that differ by less than this share of their size are equal apart from rounding. */
 const PRECISION = 1e-12;
+const DAY_MS = 86_400_000;
 
 interface Measure {
   /** Returns NaN if the measure does not apply. */
@@ -36,7 +37,7 @@ const MEASURES: readonly Measure[] = [
       10 ** -(String(tree.value).split('.')[1]?.length ?? 0) / Math.abs(numberOf(tree)),
     format: (change) => `a factor of ${Number(Math.exp(change).toPrecision(4))}`,
   },
-  { of: dateOf, format: counted('millisecond') },
+  { of: dateOf, format: (ms) => (ms % DAY_MS === 0 ? counted('day')(ms / DAY_MS) : `${ms} ms`) },
   {
     of: ({ kind, children }) => (kind === 'scalar' ? NaN : children.size),
     format: counted('item'),
@@ -149,7 +150,7 @@ export class Amounts {
     expected: readonly DecodedChange[],
     actual: readonly DecodedChange[],
   ): Mismatch[] {
-    return pairFields(expected, actual).flatMap(([wanted, found]): Mismatch | [] => {
+    const mismatches = pairFields(expected, actual).flatMap(([wanted, found]): Mismatch | [] => {
       const { place } = wanted;
       if (!this.#isUnrestored(place.slot) || [wanted, found].some(isReplacedText)) return [];
       const irregular = this.#irregular.get(keyOf(methods, wanted));
@@ -163,6 +164,9 @@ export class Amounts {
         toTree(measure.format(changeOf(field, measure)), field.tree.provenance);
       return { kind: 'amount', place, expected: amountOf(wanted), actual: amountOf(found) };
     });
+    // The items of a list differ whenever its length does.
+    const lists = mismatches.map(({ place }) => `${place.slot}[]`);
+    return mismatches.filter(({ place }) => !lists.some((list) => place.slot.startsWith(list)));
   }
 
   /** The change of a time depends on the clock. */

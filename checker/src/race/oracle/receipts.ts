@@ -1,9 +1,9 @@
 /**
  * Finds the requests that have had an effect of which the application keeps no record. The service has
- * issued an ID for each request, and the application has stored one ID but lost another.
+ * issued an ID for each request, and the application has stored one ID but lost another. A request
+ * whose answer the application stores beside that ID, such as a price, may have been sent only to read.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import type { Receipt } from '../engine/changes.ts';
 import { EXPIRY_FIELD } from '../services/data/redis.ts';
 import type { Comparer } from './comparer.ts';
@@ -12,14 +12,11 @@ import type { DecodedChange } from './stored-data.ts';
 import { fieldsOf } from './stored-data.ts';
 import { isNumeric } from './tree.ts';
 
-/** Returns whether a record holds a whole part of the response, as a cache does. */
-function isCopy({ tree: { value } }: Item, { holder }: Receipt): boolean {
-  const entries = Object.entries(holder);
-  return (
-    entries.length > 1 &&
-    entries.every(([key, part]) => isDeepStrictEqual(Reflect.get(Object(value), key), part))
+/** A database may return a number as text, with other decimals. */
+const isFrom = ({ tree }: Item, { content }: Receipt): boolean =>
+  content.some(
+    (value) => value === tree.value || (isNumeric(tree) && Number(value) === Number(tree.value)),
   );
-}
 
 /** Returns the names of those requests. */
 export function findLostReceipts(
@@ -38,7 +35,7 @@ export function findLostReceipts(
     lasting.some(
       (row) =>
         row.some((field) => field.tree.value === receipt.value && isId(field)) &&
-        !row.some((field) => isCopy(field, receipt)),
+        row.every((field) => isId(field) || !isFrom(field, receipt)),
     );
   const texts = fields.flatMap(({ tree: { value } }) => (typeof value === 'string' ? value : []));
   const isLost = ({ value, isUsed }: Receipt): boolean =>

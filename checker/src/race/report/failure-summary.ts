@@ -7,7 +7,7 @@ import type { StepView } from './diagram.ts';
 import { FAULT_LABELS, buildDiagram, formatDiagram } from './diagram.ts';
 import { affects } from '../engine/access.ts';
 import type { Run } from '../engine/run.ts';
-import { groupOf } from '../oracle/stored-data.ts';
+import { nameRequest } from '../services/data/requests.ts';
 import { shorten, wrap } from '../../wire/text.ts';
 import type { Statement } from './statements.ts';
 import { beginsTransaction, findRepeats, statementsOf } from './statements.ts';
@@ -119,8 +119,10 @@ const fillsRenamedFile = (
   );
 
 /** Returns whether the headline counts HTTP requests with the method and path of a statement. */
-const isCounted = ({ text }: Statement, headline: string): boolean =>
-  headline.includes(`to \`${groupOf(/^[A-Z]+ \/[^\s?]*/.exec(text)?.[0] ?? '')}\``);
+function isCounted({ text }: Statement, headline: string): boolean {
+  const [, method, path = ''] = /^([A-Z]+) (\/[^\s?]*)/.exec(text) ?? [];
+  return method !== undefined && headline.includes(`to \`${nameRequest(method, path)}\``);
+}
 
 function foldUnrelated(
   run: Run,

@@ -226,7 +226,7 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
   ],
   'unjudged-writes': [
     'no comparison covers the writes of {names}',
-    'Check that `reset` restores the data, or add a method that reads it. If `invariant` checks it, or it does not matter, list it in `ignore`.',
+    'Check that `reset` restores the data, add a method that reads it, or list an HTTP request in `writes`. If `invariant` checks it, or it does not matter, list it in `ignore`.',
   ],
   'outdated-failure': [
     'a saved failure in {names} was skipped, because this test cannot make its calls',

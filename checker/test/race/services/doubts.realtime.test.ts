@@ -99,14 +99,14 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
 
     describe('whose response is stored', () => {
       const once = (keep: (text: string) => Promise<unknown>) => async () => {
-        if ((await redis.get('id')) === null) await keep(await post('/things'));
+        if ((await redis.get('id')) === null) await keep(await post('/v1/things'));
       };
       const store = (text: string) => redis.set('id', text);
       const json = (fields: () => object) => () => JSON.stringify(fields());
       const charge = json(() => ({ id: `ch_${randomUUID()}`, status: 'paid' }));
       const storeId = (text: string) => store(JSON.parse(text).id);
       const LOST =
-        /^not linearizable: .*two requests to `POST \/things`, expected one[^]*has lost one/;
+        /^not linearizable: .*two requests to `POST \/v1\/things`, expected one[^]*has lost one/;
 
       it.each([
         ['is the whole body', randomUUID, store],
@@ -132,7 +132,9 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
           await store(id);
         };
         const message = await search(once(keep), { services: [server.url, url] });
-        expect(message).toMatch(/│ POST \/things[^]*│ POST \/things[^]*the folded requests/);
+        expect(message).toMatch(
+          /│ POST \/v1\/things[^]*│ POST \/v1\/things[^]*the folded requests/,
+        );
       });
 
       it('fails the test if workers lose an ID', async () => {
@@ -174,6 +176,11 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         ],
         ['expires', randomUUID, (text: string) => redis.set('id', text, 'EX', 600)],
         ['is cached as a whole', charge, store],
+        [
+          'is stored beside the price that it quotes',
+          json(() => ({ id: randomUUID(), amount: 7.5, days: 3 })),
+          (text: string) => store(JSON.stringify({ rate: JSON.parse(text).id, shipping: '7.50' })),
+        ],
         ['is a time', json(() => ({ id: new Date(Date.now() + Math.random() * 500) })), storeId],
         ['is a measurement', json(() => ({ id: String(Math.random()) })), storeId],
         ['is the same each time', () => 'ch_1', store],
@@ -200,7 +207,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       });
 
       it.each([
-        ['`ignore` lists the request', { ignore: ['POST /things'] }],
+        ['`ignore` lists the request', { ignore: ['POST /v1/things'] }],
         ['`ignore` lists its service', { ignore: ['http'] }],
         ['`compareData` is not set', { compareData: undefined as never }],
       ])('passes if %s', async (_, options) => {
@@ -270,7 +277,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
     };
     const DAY_MS = 86_400_000;
     const FIELDS: [string, () => unknown, Step, string][] = [
-      ['list', forgetful([]), (list, n) => [...list, `tag ${n}`], '1 item, expected 2 items'],
+      ['list', forgetful([]), (list, n) => [...list, `tag ${n}`], '1 item, expected 2 items.'],
       ['text', forgetful('log'), (text) => `${text}.ok`, '3 characters, expected 6 characters'],
       [
         'random text',
@@ -282,7 +289,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         'date',
         forgetful('2040-01-01T00:00:00Z'),
         (date) => new Date(Date.parse(date) + DAY_MS),
-        `${DAY_MS} milliseconds, expected`,
+        '1 day, expected 2 days',
       ],
       [
         'price',

@@ -33,13 +33,16 @@ const wordsOf = (text: string): string[] =>
 const keyOf = (value: string): string =>
   wordsOf(value).reduce((longest, word) => (word.length > longest.length ? word : longest), '');
 
-function stringsIn(holder: object, path: string): OpenReceipt[] {
-  return Object.entries(holder).flatMap(([key, value]: [string, unknown]) => {
-    const field = `${path}.${Array.isArray(holder) ? '' : key}`;
-    if (typeof value === 'string') return { field, value, holder, isUsed: false };
-    return isReference(value) ? stringsIn(value, field) : [];
-  });
-}
+const scalarsIn = (value: unknown, field: string): { field: string; value: unknown }[] =>
+  isReference(value)
+    ? Object.entries(value).flatMap(([key, part]) =>
+        scalarsIn(part, `${field}.${Array.isArray(value) ? '' : key}`),
+      )
+    : [{ field, value }];
+
+/** Returns a common name for similar requests, such as `POST /v1/orders/*`. */
+export const nameRequest = (method: string, path: string): string =>
+  `${method} ${path.replaceAll(/[^/]+/g, (part) => (/^(v\d\d?|oauth2)$/.test(part) ? part : groupOf(part)))}`;
 
 export class Requests {
   readonly #sent = new Map<Message['http'], Sent>();
@@ -69,7 +72,7 @@ export class Requests {
     const pattern = service.writes.find((each) => new Ignored([each]).has(`${method} ${path}`));
     const isDeclared = pattern !== undefined;
     if (isDeclared || /^(POST|PATCH)$/.test(method)) {
-      const name = pattern ?? `${method} ${groupOf(path)}`;
+      const name = pattern ?? nameRequest(method, path);
       // A worker may poll with POST, as often as the length of the run allows.
       const undeclared = origin.owner === SETUP_OWNER ? 'background' : 'unknown';
       const requests = isDeclared ? 'writes' : undeclared;
@@ -83,15 +86,19 @@ export class Requests {
     if (isRejection === true) this.#sent.delete(http);
     const sent = this.#sent.get(http);
     if (http === undefined || sent === undefined || sent.requests === 'writes') return;
-    const content = parseBody(body.trim());
+    const answer = parseBody(body.trim());
     // This is the response of an OAuth token endpoint (RFC 6749, section 5.1).
-    if (isReference(content) && 'access_token' in content) return;
+    if (isReference(answer) && 'access_token' in answer) return;
     const echoes = new Set(['', ...wordsOf(`${http.path} ${http.metadata} ${http.body}`)]);
-    for (const receipt of stringsIn([content], `${sent.service} ${sent.name}`)) {
-      const key = keyOf(receipt.value);
-      if (echoes.has(key)) continue;
+    const scalars = scalarsIn(answer, `${sent.service} ${sent.name}`).filter(
+      ({ value }) => value !== null && !echoes.has(keyOf(String(value))),
+    );
+    const content = scalars.map(({ value }) => value);
+    for (const { field, value } of scalars) {
+      if (typeof value !== 'string') continue;
+      const receipt = { field, value, content, isUsed: false };
       sent.receipts.push(receipt);
-      getOrCreate(this.#issued, key, () => []).push(receipt);
+      getOrCreate(this.#issued, keyOf(value), () => []).push(receipt);
     }
   }
 

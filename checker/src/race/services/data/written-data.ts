@@ -26,7 +26,7 @@ import { ROWS_MAX, getOrCreate } from './store.ts';
 /** Ends the repetitions of an application that writes other tables in each run. */
 const REPEATS_MAX = 20;
 const ID_GAP = 10;
-const USES_HTTP = 'it uses HTTP';
+const USES_HTTP = 'its `writes` option does not list its POST, PUT, PATCH or DELETE requests';
 /** The number of reads during a pause that looks for other writers. */
 const PAUSE_READS = 10;
 const EMPTY = snapshotOf([]);
