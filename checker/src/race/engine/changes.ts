@@ -7,8 +7,9 @@ export interface Receipt {
   /** Its position in the body. */
   readonly field: string;
   readonly value: string;
-  /** All values that the response did not copy from the request. */
-  readonly content: readonly unknown[];
+  /** The words of the request's path and body, and the other words of the response. */
+  readonly asked: ReadonlySet<string>;
+  readonly answered: ReadonlySet<string>;
   /** Whether a later request contained it, as a refund does. */
   readonly isUsed: boolean;
 }

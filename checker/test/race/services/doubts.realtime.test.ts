@@ -105,17 +105,16 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       const json = (fields: () => object) => () => JSON.stringify(fields());
       const charge = json(() => ({ id: `ch_${randomUUID()}`, status: 'paid' }));
       const storeId = (text: string) => store(JSON.parse(text).id);
+      const quote = json(() => ({ id: randomUUID(), amount: 7.5, address: 'THINGS usa' }));
+      const storeBeside = (fields: object) => (text: string) =>
+        store(JSON.stringify({ ...fields, id: JSON.parse(text).id }));
       const LOST =
         /^not linearizable: .*two requests to `POST \/v1\/things`, expected one[^]*has lost one/;
 
       it.each([
         ['is the whole body', randomUUID, store],
         ['is a field of the body', charge, storeId],
-        [
-          'becomes a field of a record',
-          charge,
-          (text: string) => store(JSON.stringify({ state: 'done', charge: JSON.parse(text).id })),
-        ],
+        ['becomes a field of a record', charge, storeBeside({ state: 'done', note: null })],
         [
           'loses against the first',
           charge,
@@ -124,6 +123,16 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       ])('fails the test if a lost ID %s', async (_, respond, keep) => {
         body = () => respond();
         expect(await search(once(keep), withProvider([]))).toMatch(LOST);
+      });
+
+      it('fails the test if the numbers beside a lost ID were there before, or in the request', async () => {
+        const pay = async () => {
+          if (await redis.hexists('order', 'charge')) return;
+          await redis.hset('order', { charge: await post('/v1/things/500'), cents: 500 });
+        };
+        const reset = () => redis.multi().flushdb().hset('order', { items: 3 }).exec();
+        const replay = BOTH_READ.replaceAll('get', 'hexists');
+        expect(await search(pay, withProvider([], { reset, replay }))).toContain('has lost one');
       });
 
       it('shows the repeated requests in a folded diagram', async () => {
@@ -176,11 +185,9 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         ],
         ['expires', randomUUID, (text: string) => redis.set('id', text, 'EX', 600)],
         ['is cached as a whole', charge, store],
-        [
-          'is stored beside the price that it quotes',
-          json(() => ({ id: randomUUID(), amount: 7.5, days: 3 })),
-          (text: string) => store(JSON.stringify({ rate: JSON.parse(text).id, shipping: '7.50' })),
-        ],
+        ['is stored beside a converted price', quote, storeBeside({ cents: 750 })],
+        ['is stored beside a verdict', quote, storeBeside({ isValid: true })],
+        ['is stored beside a text from the answer', quote, storeBeside({ to: 'things, USA' })],
         ['is a time', json(() => ({ id: new Date(Date.now() + Math.random() * 500) })), storeId],
         ['is a measurement', json(() => ({ id: String(Math.random()) })), storeId],
         ['is the same each time', () => 'ch_1', store],

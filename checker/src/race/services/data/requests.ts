@@ -4,13 +4,13 @@
  * response: an application records the ID of a charge, but presents a token in later requests.
  */
 
-import { unescape } from 'node:querystring';
 import type { Change, Receipt } from '../../engine/changes.ts';
 import { first } from '../../engine/pending-event.ts';
 import { isReference } from '../../engine/values.ts';
 import { SETUP_OWNER } from '../../engine/world.ts';
 import { parseBody } from '../../libraries/service-results.ts';
 import { Ignored } from '../../oracle/ignored.ts';
+import { wordsOf } from '../../oracle/receipts.ts';
 import { groupOf } from '../../oracle/stored-data.ts';
 import type { Message } from '../host.ts';
 import { getOrCreate } from './store.ts';
@@ -24,25 +24,20 @@ interface Sent extends Required<Pick<Change, 'service' | 'requests'>> {
   readonly receipts: OpenReceipt[];
 }
 
-const wordsOf = (text: string): string[] =>
-  unescape(text)
-    .toLowerCase()
-    .match(/[\w.-]+/g) ?? [];
-
 /** A request may embed or encode a value, but leaves its longest word intact. */
 const keyOf = (value: string): string =>
   wordsOf(value).reduce((longest, word) => (word.length > longest.length ? word : longest), '');
 
-const scalarsIn = (value: unknown, field: string): { field: string; value: unknown }[] =>
-  isReference(value)
-    ? Object.entries(value).flatMap(([key, part]) =>
-        scalarsIn(part, `${field}.${Array.isArray(value) ? '' : key}`),
-      )
-    : [{ field, value }];
+function stringsIn(value: unknown, field: string): Pick<Receipt, 'field' | 'value'>[] {
+  if (!isReference(value)) return typeof value === 'string' ? [{ field, value }] : [];
+  return Object.entries(value).flatMap(([key, part]) =>
+    stringsIn(part, `${field}.${Array.isArray(value) ? '' : key}`),
+  );
+}
 
 /** Returns a common name for similar requests, such as `POST /v1/orders/*`. */
 export const nameRequest = (method: string, path: string): string =>
-  `${method} ${path.replaceAll(/[^/]+/g, (part) => (/^(v\d\d?|oauth2)$/.test(part) ? part : groupOf(part)))}`;
+  `${method} ${path.replaceAll(/[^/:]+/g, (part) => (/^(v\d\d?|oauth2)$/.test(part) ? part : groupOf(part)))}`;
 
 export class Requests {
   readonly #sent = new Map<Message['http'], Sent>();
@@ -89,14 +84,14 @@ export class Requests {
     const answer = parseBody(body.trim());
     // This is the response of an OAuth token endpoint (RFC 6749, section 5.1).
     if (isReference(answer) && 'access_token' in answer) return;
-    const echoes = new Set(['', ...wordsOf(`${http.path} ${http.metadata} ${http.body}`)]);
-    const scalars = scalarsIn(answer, `${sent.service} ${sent.name}`).filter(
-      ({ value }) => value !== null && !echoes.has(keyOf(String(value))),
+    const asked = new Set(wordsOf(`${http.path} ${http.body}`));
+    const echoes = new Set(['', ...asked, ...wordsOf(http.metadata)]);
+    const strings = stringsIn(answer, `${sent.service} ${sent.name}`);
+    const answered = new Set(
+      strings.flatMap(({ value }) => wordsOf(value)).filter((word) => !asked.has(word)),
     );
-    const content = scalars.map(({ value }) => value);
-    for (const { field, value } of scalars) {
-      if (typeof value !== 'string') continue;
-      const receipt = { field, value, content, isUsed: false };
+    for (const { field, value } of strings.filter((each) => !echoes.has(keyOf(each.value)))) {
+      const receipt = { field, value, asked, answered, isUsed: false };
       sent.receipts.push(receipt);
       getOrCreate(this.#issued, keyOf(value), () => []).push(receipt);
     }
