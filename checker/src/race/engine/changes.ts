@@ -26,6 +26,7 @@ export interface Change {
   readonly connectionColumns?: readonly string[];
   /** Is set if the rows stand for HTTP requests: declared writes, or others from calls or from workers. */
   readonly requests?: 'writes' | 'unknown' | 'background';
+  /** The strings in the responses to undeclared requests. */
   readonly receipts?: readonly Receipt[];
   /** The number of rows after the calls. */
   readonly rowCount?: number;
