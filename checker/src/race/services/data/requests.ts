@@ -51,7 +51,7 @@ export class Requests {
     this.#issued.clear();
   }
 
-  /** Takes every request, whatever its method. */
+  /** Records the receipts that a request of any method contains. */
   noteUse({ http }: Message): void {
     if (http === undefined) return;
     const receiptsIn = (text: string): OpenReceipt[] =>
