@@ -827,7 +827,7 @@ sandboxes-early-reply:
 sandboxes-job-order:
   budget: 45
   linlab:
-    seconds: 10.38
+    seconds: 17.06
     verdict: found
   loop:
     seconds: 8.13
@@ -889,10 +889,10 @@ sequelize-9245:
 sharedb-327:
   budget: null
   fixed:
-    seconds: 30.68
+    seconds: 26.43
     verdict: passes
   linlab:
-    seconds: 28.81
+    seconds: 7.56
     verdict: found
 tanstack-query-8060:
   budget: 10
