@@ -84,6 +84,23 @@
         - file: antilocker.js
           find: if (!this.txn_locks[lock_rev])
           replace: if (lock_rev === -1) return; if (!this.txn_locks[lock_rev])
+    # A node saves the leader's state before it updates its term, so a restart can undo the new term.
+    - name: antietcd-term
+      symptom: get [xy] ->
+      fix:
+        - file: anticluster.js
+          find: etctree.load(msg.load);
+          replace: etctree.load(msg.load); this.antietcd.stored_term = msg.term;
+        - file: anticluster.js
+          find: "update_only);\n        }"
+          replace: update_only); } this.antietcd.stored_term = this.raft.term;
+    # A follower counts as synchronized once it has saved the leader's state, even if that term has ended.
+    - name: antietcd-late-load
+      symptom: get [xy] ->
+      fix:
+        - file: anticluster.js
+          find: "stored_term = msg.term;\n            this.synced = true;"
+          replace: stored_term = msg.term; if (this.raft.term != msg.term) return; this.synced = true;
 
 - name: coaty
   packages: ['@coaty/consensus.raft@1.0.0', '@coaty/core@2.4.1', aedes@0.51.3]
