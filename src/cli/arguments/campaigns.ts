@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { Option } from 'commander';
 import type { DemoFlags } from '../mutants/demo.ts';
 import type { MergeFlags } from '../commands/merge.ts';
-import type { RunFlags } from '../commands/run.ts';
+import type { RunFlags } from '../commands/run-options.ts';
 import type { ServeFlags } from '../commands/serve.ts';
 import type { WorkerFlags } from '../commands/worker.ts';
 import type { Context } from '../io/context.ts';

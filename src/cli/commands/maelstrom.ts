@@ -10,7 +10,7 @@ import type { SettingFlags } from '../../systems/maelstrom/settings.ts';
 import type { Context } from '../io/context.ts';
 import type { Io } from '../io/io.ts';
 import { printStderr, warnNoEffect } from '../io/io.ts';
-import type { RunFlags } from './run.ts';
+import type { RunFlags } from './run-options.ts';
 import { runCommand } from './run.ts';
 
 export interface MaelstromFlags extends Pick<
