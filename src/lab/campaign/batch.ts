@@ -288,6 +288,23 @@ function sumOfBrokenCase(scenario: Scenario, index: number, error: HostError): C
   };
 }
 
+/** An exception in the checker says nothing about the system, so the case gets no verdict. */
+function checkCase(...args: Parameters<typeof checkVerdict>): RunCheckResult {
+  try {
+    return checkVerdict(...args);
+  } catch (error) {
+    const explanation = `the checker threw an exception: ${String(error)}`;
+    return {
+      verdict: 'unknown',
+      anomaly: null,
+      signature: null,
+      explanation,
+      core: [],
+      witness: null,
+    };
+  }
+}
+
 /** Only the first cases may supply the history that a report shows, so later batches carry none. */
 const EXAMPLE_MAX = { index: 16, events: 1000 } as const;
 
@@ -299,7 +316,8 @@ const isExample = (index: number, { outcome: { history }, judgement }: CheckedRu
 
 /**
  * Executes the cases with the given indices and checks them against `guarantees`. A host error is
- * recorded as a broken case. Any other error rejects the promise.
+ * recorded as a broken case, and an exception in the checker as a case without a verdict. Any other
+ * error rejects the promise.
  *
  * `plans` specifies how to generate each case, or is null to generate it from its index alone.
  * `statesMax` is the checker's state budget per case. If `shouldStop` returns true after a case,
@@ -336,7 +354,7 @@ export async function executeBatch(
           missedPoint: missedPoint(scenario, outcome),
           observation: (assigned.isProbe ? observe : observeFiles)(scenario, outcome),
         };
-      const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
+      const judgement = checkCase(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
       artifacts = outcome.artifacts ?? artifacts;
       if (!example?.scenario.faults.length && isExample(index, judged))
