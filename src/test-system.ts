@@ -17,6 +17,7 @@ import { groupHostErrors } from './runner/campaign/host-errors.ts';
 import { fileNameFor } from './runner/files.ts';
 import type { CampaignResult, Progress } from './lab/campaign/campaign.ts';
 import { runCampaign } from './lab/campaign/campaign.ts';
+import { describeErrors } from './lab/campaign/error-log.ts';
 import { InconclusiveError, withUndecidedCases } from './lab/campaign/library.ts';
 import type { FaultKind } from './lab/faults/fault.ts';
 import type { CampaignStrategy } from './lab/generate/strategies.ts';
@@ -259,6 +260,7 @@ async function violationError(
     '',
     ...(finding === undefined ? [] : [...describeRun(finding.record), '']),
     ...(first.rate?.runs ? [`Reproduced in ${describeRate(first.rate)}.`] : []),
+    ...(finding === undefined ? [] : describeErrors(finding)),
     ...problems,
     ...(scenario === null
       ? []

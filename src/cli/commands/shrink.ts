@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
+import { describeErrors } from '../../lab/campaign/error-log.ts';
 import type { Finding, OtherFailure } from '../../lab/campaign/finding-types.ts';
 import { examineSavedFailure } from '../../lab/replay/examine.ts';
 import { isSavedFailure } from '../../lab/replay/search.ts';
@@ -187,10 +188,11 @@ export async function shrinkCommand(
   const output = saveResult(io, file, out, finding, others);
   if (finding.parting !== null && flags.json === true)
     printStderr(io, `${system.name} is not deterministic: ${finding.parting}`);
-  if (finding.rate === null && !finding.shrunkToTheEnd && !signal.aborted)
+  if (finding.rate === null && !finding.shrunkToTheEnd && finding.shrinkRuns > 0 && !signal.aborted)
     printStderr(io, describeRunLimit(finding.shrinkRuns, out));
   if (flags.json === true) printJson(io, output);
   else printShrunk(io, finding, output, flags);
+  for (const line of describeErrors(finding)) printStderr(io, line);
   if (signal.aborted) printStderr(io, 'interrupted: the scenario may not be minimal');
   setExitCode(signal.aborted ? EXIT.interrupted : EXIT.violation);
 }

@@ -50,6 +50,17 @@ export interface Finding {
   readonly parting: string | null;
   /** A failing run of `scenario`, with its trace if one is available. */
   readonly record: RunRecord;
+  /**
+   * The exceptions that occurred while the failure was examined. Each cost only the step that threw
+   * it. `stage` is `shrinking`, `repetition`, `evidence` or `confirmation`, and `count` is the number
+   * of occurrences. A stage lists three messages, and counts the rest together. Absent if there
+   * were none.
+   */
+  readonly errors?: readonly {
+    readonly stage: string;
+    readonly message: string;
+    readonly count: number;
+  }[];
 }
 
 /** A failure that was neither shrunk nor confirmed, and does not count as a finding. */

@@ -7,10 +7,12 @@ import { mayBeSameFailure } from '../run/check-run.ts';
 import { HostError, capabilitiesOf } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { confirmLive } from './confirm-live.ts';
+import { ErrorLog } from './error-log.ts';
 import type { Examination, Finding, OtherFailure } from './finding-types.ts';
 import type { StartedHosts } from './hosts.ts';
 import { findOutsideServer } from './outside-servers.ts';
-import { reduceFailure } from './reduction.ts';
+import type { Failure, Reduction } from './reduction.ts';
+import { reduceFailure, unshrunkFinding } from './reduction.ts';
 
 export type { Examination, Finding, OtherFailure } from './finding-types.ts';
 
@@ -94,9 +96,27 @@ async function withConfirmation(examination: Examination, finding: Finding): Pro
   };
 }
 
+/** Shrinks, explains and confirms one failure. A step that throws leaves the finding as it was. */
+async function examineOne(failure: Failure): Promise<Reduction> {
+  const { errors, isFlaky, signature } = failure;
+  const reduction = await errors.attempt('shrinking', () => reduceFailure(failure));
+  const { finding: reduced, slipped } = reduction ?? {
+    finding: await errors.attempt('evidence', () => unshrunkFinding(failure)),
+    slipped: new Map(),
+  };
+  if (reduced === null) return { finding: null, slipped };
+  if (isFlaky) return { finding: errors.attachTo(reduced), slipped };
+  let finding =
+    reduced.signature === signature ? reduced : { ...reduced, originalSignature: signature };
+  finding = (await errors.attempt('evidence', () => withExplanation(failure, finding))) ?? finding;
+  finding =
+    (await errors.attempt('confirmation', () => withConfirmation(failure, finding))) ?? finding;
+  return { finding: errors.attachTo(finding), slipped };
+}
+
 /**
  * Shrinks and confirms a failing case and any other failures found while shrinking it, up to
- * `findingsMax`.
+ * `findingsMax`. Exceptions do not reject the promise: they are listed in `Finding.errors`.
  */
 export async function examineFailure(examination: Examination): Promise<ExaminationResult> {
   const { system, host, known, findingsMax, firstCase, budget, repeats } = examination;
@@ -119,26 +139,11 @@ export async function examineFailure(examination: Examination): Promise<Examinat
     // cause.
     const acceptsSignature = (actual: string): boolean =>
       isExpensive && mayBeSameFailure(actual, signature) && !isFound(actual);
+    const failure = { ...examination, ...next, scenario, isFlaky, deadlineMs, acceptsSignature };
     const { finding = null, slipped = [] } =
-      findings.size < findingsMax
-        ? await reduceFailure({
-            ...examination,
-            ...next,
-            scenario,
-            isFlaky,
-            deadlineMs,
-            acceptsSignature,
-          })
-        : {};
+      findings.size < findingsMax ? await examineOne({ ...failure, errors: new ErrorLog() }) : {};
     if (finding === null) others.set(signature, { signature, case: firstCase, scenario });
-    else if (isFlaky) findings.set(finding.signature, finding);
-    else {
-      const explained = await withExplanation(examination, finding);
-      findings.set(finding.signature, {
-        ...(await withConfirmation(examination, explained)),
-        ...(finding.signature !== signature && { originalSignature: signature }),
-      });
-    }
+    else findings.set(finding.signature, finding);
     for (const [other, failing] of slipped)
       queue.push({ signature: other, scenario: failing, drawn: null, judged: null });
   }

@@ -5,6 +5,7 @@ import { DEFAULT_LIMITS } from '../generate/generate.ts';
 import { warnIgnoredOption, warnUnknownOptions, warnOfDoubts } from '../run/warnings.ts';
 import type { CampaignResult } from './campaign.ts';
 import { runCampaign } from './campaign.ts';
+import { describeErrors } from './error-log.ts';
 import { describeGaps } from './inconclusive.ts';
 import type { CampaignOptions } from './options.ts';
 import { withHandover } from '../run/handover.ts';
@@ -69,6 +70,12 @@ async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> 
   warnUnknownOptions('runCampaign limits', request.limits, LIMITS);
   const result = await runCampaign(request);
   warnOfDoubts(`runCampaign: ${result.system}`, doubtsOf(result));
+  for (const finding of result.findings)
+    for (const line of describeErrors(finding))
+      process.emitWarning(
+        `runCampaign: ${result.system}: ${finding.signature}: ${line}`,
+        'LinlabWarning',
+      );
   if (request.allowInconclusive === true || result.interrupted) return result;
   if (campaignVerdict(result, { isLenient: true }) === 'unknown')
     throw new InconclusiveError(result);

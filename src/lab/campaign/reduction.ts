@@ -8,6 +8,7 @@ import type { RepeatRequest, Repetition } from '../run/determinism.ts';
 import { repeatScenario } from '../run/determinism.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunOutcome } from '../run/outcome.ts';
+import { failureRate } from '../run/rate.ts';
 import { recordOf, withExpectation } from '../run/record.ts';
 import { capabilitiesOf, HostError, isSlowRun } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -19,6 +20,7 @@ import type { ShrinkResult } from '../shrink/shrink.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { loadShrinkOptions } from '../shrink/system-options.ts';
 import type { CheckedRun } from './batch.ts';
+import type { ErrorLog } from './error-log.ts';
 import type { Examination, Finding, Repeats } from './finding-types.ts';
 import { withoutOrigin } from '../run/signature.ts';
 import type { RunningSystem } from '../run/system.ts';
@@ -31,6 +33,7 @@ export interface Failure extends Examination {
   readonly deadlineMs: number;
   /** Decides whether shrinking may change the signature to the given one. */
   readonly acceptsSignature: (signature: string) => boolean;
+  readonly errors: ErrorLog;
 }
 
 export interface Reduction {
@@ -89,15 +92,20 @@ function newStopCheck(failure: Failure): () => boolean {
 
 /** Adds the explanation that `checkVerdict` left out. A worker cannot send the model, so its run needs `model`. */
 function withConflict(
-  { guarantees, statesMax }: Failure,
+  { guarantees, statesMax, errors }: Failure,
   scenario: Scenario,
   run: CheckedRun,
   model = run.outcome.model,
 ): CheckedRun {
   if (!isUnexplained(run.judgement) || model === undefined) return run;
   const outcome = { ...run.outcome, model };
-  const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario), statesMax);
-  return judgement.signature === run.judgement.signature ? { outcome, judgement } : run;
+  try {
+    const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario), statesMax);
+    return judgement.signature === run.judgement.signature ? { outcome, judgement } : run;
+  } catch (error) {
+    errors.add('evidence', error);
+    return run;
+  }
 }
 
 /** Explains the original run, whose conflicting operations guide the shrinker. */
@@ -110,14 +118,14 @@ async function explainOriginal(failure: Failure): Promise<Failure> {
     const model = judged.outcome.model ?? (await running.execute(source)).model;
     return { ...failure, judged: withConflict(failure, scenario, judged, model) };
   } catch (error) {
-    if (error instanceof HostError) return failure;
-    throw error;
+    if (!(error instanceof HostError)) failure.errors.add('evidence', error);
+    return failure;
   }
 }
 
 /** `isDone` also receives the milliseconds since the first run began. */
 function repeat(
-  { running, signature, guarantees, statesMax, isFlaky, acceptsSignature }: Failure,
+  { running, signature, guarantees, statesMax, isFlaky, acceptsSignature, errors }: Failure,
   scenario: Scenario,
   isDone: (...soFar: [...Parameters<RepeatRequest['isDone']>, ms: number]) => boolean,
   reference?: RunOutcome,
@@ -137,6 +145,7 @@ function repeat(
     judge,
     reference,
     isDone: (soFar, attempts) => isDone(soFar, attempts, performance.now() - startedAt),
+    onError: (error) => errors.add('repetition', error),
   });
 }
 
@@ -144,6 +153,12 @@ const runAgain = async (failure: Failure, scenario: Scenario): Promise<CheckedRu
   (await repeat(failure, scenario, (_, runs) => runs > 0)).failed;
 
 const isExact = ({ rate, parting }: Repetition): boolean => parting === null && rate.reproduced > 0;
+
+/** Returns whether every run threw, so that the repetition says nothing about the failure. */
+const isLost = ({ rate, parting }: Repetition): boolean => parting === null && rate.runs === 0;
+
+/** The details of a finding whose failure could not be repeated. */
+const SEEN_ONCE = { shrinkMs: 0, rate: failureRate(0, 0) } as const;
 
 const checkExactness = (
   failure: Failure,
@@ -219,6 +234,10 @@ function findingOf(
 
 const unshrunk = ({ scenario }: Failure, runs = 0): Shrunk => ({ scenario, runs, finished: false });
 
+/** Returns the finding for the original run, which needs no further one. Returns null if it was not kept. */
+export const unshrunkFinding = (failure: Failure): Finding | null =>
+  failure.judged && findingOf(failure, unshrunk(failure), failure.judged, false, SEEN_ONCE);
+
 /** A node that cannot restart or never answers has one of these signatures. The reported run has the full wait. */
 const mayBeImpatient = ({ host, signature, judged }: Failure): boolean =>
   host === 'live' &&
@@ -255,6 +274,7 @@ async function shrinkByRepeatedRuns(
       runsMax: runsMax - nth * times,
       msMax: Math.min(msMax, shrinkMsMax(failure), failure.deadlineMs - startedAt),
       elapsedMs: () => performance.now() - startedAt,
+      onError: (error) => failure.errors.add('shrinking', error),
     });
     if (shrunk !== null) return shrunk;
   }
@@ -274,8 +294,11 @@ async function reduceFlaky(
   const shrinks = failure.shrink && canShrink;
   if (parting === null) failure.onPhase(shrinks ? 'shrinking' : 'repeating');
   const startedAt = performance.now();
+  const starts = smaller ? [smaller, scenario] : [scenario];
   const shrunk = shrinks
-    ? await shrinkByRepeatedRuns(failure, smaller ? [smaller, scenario] : [scenario], repeats)
+    ? await failure.errors.attempt('shrinking', () =>
+        shrinkByRepeatedRuns(failure, starts, repeats),
+      )
     : null;
   const { max, ms: msMax, afterInterrupt } = TRACE_ATTEMPTS;
   // A result that is still long is not worth many more minutes.
@@ -290,14 +313,17 @@ async function reduceFlaky(
     ));
   const details = { signature, parting, ...(shrunk && { rateBefore: shrunk.rateBefore }) };
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
-  if (shrunk && traced?.failed) {
+  const usesOwnRun = traced !== null && isLost(traced) && !mayBeImpatient(failure);
+  const shrunkRun = usesOwnRun ? shrunk?.failed : traced?.failed;
+  if (shrunk && shrunkRun) {
     // The caller may have asked for repeated runs although they are identical.
     const isReplayable =
+      !usesOwnRun &&
       parting === null &&
       host !== 'live' &&
       isExact(await checkExactness(failure, shrunk.scenario));
     const { rate } = shrunk;
-    return findingOf(failure, shrunk, traced.failed, isReplayable, { ...details, shrinkMs, rate });
+    return findingOf(failure, shrunk, shrunkRun, isReplayable, { ...details, shrinkMs, rate });
   }
   const times = canShrink ? repeats.times : REPEAT_RUNS;
   const isImpatient = judged !== null && mayBeImpatient(failure);
@@ -322,6 +348,7 @@ async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<Sh
     ...(judged && { failed: judged }),
     ...(budget && { runsMax: budget.runsMax }),
     shouldStop: newStopCheck(failure),
+    onError: (error) => failure.errors.add('shrinking', error),
     // A slow failure may not recur, so the run that accepts a candidate must be fit for the report.
     execute: (candidate, options) =>
       running.execute(candidate, isSlow ? { ...options, trace: true } : options),
@@ -342,8 +369,11 @@ export async function reduceFailure(request: Failure): Promise<Reduction> {
   const slow = judged !== null && isSlowRun(judged.outcome) ? failure.judged : null;
   let repetition = slow ? null : await checkExactness(failure, scenario, times);
   const startedAt = performance.now();
-  const shrinks = request.shrink && (repetition === null || isExact(repetition));
-  const shrunk = shrinks ? await shrinkBySingleRuns(failure, slow !== null) : null;
+  const shrinks =
+    request.shrink && (repetition === null || isExact(repetition) || isLost(repetition));
+  const shrunk = shrinks
+    ? await failure.errors.attempt('shrinking', () => shrinkBySingleRuns(failure, slow !== null))
+    : null;
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
   const [result, slipped] = [shrunk ?? unshrunk(failure), shrunk?.slipped ?? new Map()];
   if (slow) {
@@ -365,6 +395,11 @@ export async function reduceFailure(request: Failure): Promise<Reduction> {
   const { failed, parting } = repetition;
   if (failed !== null && parting === null)
     return { finding: findingOf(failure, result, failed, true, { shrinkMs, rate: null }), slipped };
+  if (isLost(repetition)) {
+    const details = { ...SEEN_ONCE, shrinkMs };
+    const finding = shrunk?.failed && findingOf(failure, shrunk, shrunk.failed, false, details);
+    return { finding: finding ?? unshrunkFinding(request), slipped };
+  }
   // If the failure never occurs in the simulator, rerun it on the host where it was found.
   const finding = await reduceFlaky(
     await explainOriginal({ ...(parting === null ? request : simulated), isFlaky: true }),

@@ -1,6 +1,7 @@
 // Examines the failure of a saved scenario in the same way as a campaign examines a new one.
 
 import type { CheckedRun } from '../campaign/batch.ts';
+import { ErrorLog } from '../campaign/error-log.ts';
 import type { OtherFailure } from '../campaign/finding-types.ts';
 import type { Examination, ExaminationResult } from '../campaign/finding.ts';
 import { examineFailure } from '../campaign/finding.ts';
@@ -34,9 +35,21 @@ async function findFailingRun(
   return null;
 }
 
+/** Adds the expected result to the scenario of another failure, if it recurs. */
+async function repeatOther(
+  sim: RunningSystem,
+  { system, host, guarantees }: SavedFailure,
+  other: OtherFailure,
+): Promise<OtherFailure> {
+  const outcome = await sim.execute(other.scenario);
+  const record = buildCheckedRecord(system, host, other.scenario, outcome, guarantees);
+  const hasRecurred = record.judgement.signature === other.signature;
+  return hasRecurred ? { ...other, scenario: withExpectation(record).scenario } : other;
+}
+
 /** Returns at most one finding, and none if the scenario does not fail. */
 export async function examineSavedFailure(saved: SavedFailure): Promise<ExaminationResult> {
-  const { system, host, guarantees, repeats } = saved;
+  const { system, host, repeats } = saved;
   const { expected: _, ...scenario } = saved.scenario;
   const hosts = await startHosts(system, host);
   try {
@@ -61,22 +74,18 @@ export async function examineSavedFailure(saved: SavedFailure): Promise<Examinat
       onPhase: () => undefined,
     });
     const others: OtherFailure[] = [];
+    const errors = new ErrorLog();
     for (const other of result.others) {
-      const record = buildCheckedRecord(
-        system,
-        host,
-        other.scenario,
-        await hosts.sim.execute(other.scenario),
-        guarantees,
+      const repeated = await errors.attempt('repetition', () =>
+        repeatOther(hosts.sim, saved, other),
       );
-      const hasRecurred = record.judgement.signature === other.signature;
-      others.push(hasRecurred ? { ...other, scenario: withExpectation(record).scenario } : other);
+      others.push(repeated ?? other);
     }
     // In real time, the shrinker starts from the failing run instead of measuring a rate.
     const findings = result.findings.map((finding) =>
       finding.rateBefore?.runs === 1 ? { ...finding, rateBefore: failureRate(1, runs) } : finding,
     );
-    return { findings, others };
+    return { findings: findings.map((finding) => errors.attachTo(finding)), others };
   } finally {
     await hosts.stop();
   }

@@ -27,6 +27,8 @@ export interface RepeatRequest {
   readonly reference?: RunOutcome | undefined;
   /** Decides before each run whether to stop. `attempts` includes the runs in which the host failed. */
   readonly isDone: (soFar: Repetition, attempts: number) => boolean;
+  /** Receives any exception other than a host error, and that run does not count. */
+  readonly onError: (error: unknown) => void;
 }
 
 const formatPosition = (entry: TraceEntry): string => {
@@ -59,7 +61,7 @@ function describeDivergence(first: RunOutcome, second: RunOutcome): string {
 }
 
 export async function repeatScenario(request: RepeatRequest): Promise<Repetition> {
-  const { running, scenario, judge, isDone } = request;
+  const { running, scenario, judge, isDone, onError } = request;
   let { reference } = request;
   let soFar: Repetition = { failed: null, rate: failureRate(0, 0), parting: null };
   for (let attempts = 0; !isDone(soFar, attempts); attempts++) {
@@ -75,9 +77,10 @@ export async function repeatScenario(request: RepeatRequest): Promise<Repetition
       };
       reference ??= outcome;
     } catch (error) {
-      if (!(error instanceof HostError)) throw error;
-      const problem = `the host failed while rerunning the scenario: ${error.message}`;
-      soFar = { failed, rate, parting: parting ?? problem };
+      if (error instanceof HostError) {
+        const problem = `the host failed while rerunning the scenario: ${error.message}`;
+        soFar = { failed, rate, parting: parting ?? problem };
+      } else onError(error);
     }
   }
   return soFar;

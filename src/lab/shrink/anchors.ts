@@ -33,8 +33,8 @@ async function record(state: ShrinkState, scenario: Scenario): Promise<RecordedR
     );
     return outcome.recording ? { outcome, judgement, recording: outcome.recording } : null;
   } catch (error) {
-    if (error instanceof HostError) return null;
-    throw error;
+    if (!(error instanceof HostError)) state.onError(error);
+    return null;
   }
 }
 

@@ -12,7 +12,14 @@ import { runSequence } from './sequence.ts';
 import { dropIdleClients, isLong, selectBestReproduction, shrinkExcerpt } from './real-time.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import type { Execute, FailedRun, TargetFailure, ShrinkState } from './state.ts';
-import { isBudgetExhausted, newShrinkState, runOnce, tryCandidates, tallyOf } from './state.ts';
+import {
+  isBudgetExhausted,
+  newShrinkState,
+  runOnce,
+  runPass,
+  tryCandidates,
+  tallyOf,
+} from './state.ts';
 import { createSequentialTest } from './sequential-test.ts';
 
 /**
@@ -74,6 +81,8 @@ export interface FlakyShrinkResult {
   readonly runs: number;
   /** False if the run or time budget ran out before shrinking converged. */
   readonly finished: boolean;
+  /** A run in which `scenario` failed, if the shrinker has kept one. */
+  readonly failed?: FailedRun | undefined;
 }
 
 /**
@@ -156,7 +165,9 @@ async function reduce(
  * Shrinks a flaky failure by running each candidate repeatedly. Returns null if the failure does
  * not reproduce.
  */
-export async function shrinkFlaky(request: FlakyShrinkRequest): Promise<FlakyShrinkResult | null> {
+export async function shrinkFlaky(
+  request: FlakyShrinkRequest & Partial<Pick<ShrinkState, 'onError'>>,
+): Promise<FlakyShrinkResult | null> {
   const { scenario, signature, guarantees, execute, operations = null, shrinking } = request;
   const { times, runsMax, msMax, elapsedMs, signal, isRealTime = false } = request;
   const isOver = (): boolean => signal.aborted || elapsedMs() >= msMax;
@@ -170,6 +181,7 @@ export async function shrinkFlaky(request: FlakyShrinkRequest): Promise<FlakyShr
     shrinking,
   );
   state.repetition = 'varying';
+  state.onError = request.onError ?? state.onError;
   state.matchesTarget = (actual) => mayBeSameFailure(actual, signature);
   const initialRuns = Math.min(times, runsMax);
   const knownFailure = isRealTime ? (request.failed ?? null) : null;
@@ -183,12 +195,12 @@ export async function shrinkFlaky(request: FlakyShrinkRequest): Promise<FlakyShr
   if (knownFailure !== null && isLong(original)) {
     const { virtualMs } = knownFailure.outcome;
     state.isOutOfTime = isOver;
-    await focusOnLongRun(state, knownFailure);
+    await runPass(state, () => focusOnLongRun(state, knownFailure));
     if (state.current === original && elapsedMs() + times * virtualMs > msMax) return null;
   }
   state.isOutOfTime = () => isShortOfTime(request, state);
-  if (state.current !== original) await shrinkExcerpt(state);
-  else await reduce(state, request, rateBefore.reproduced / rateBefore.runs);
+  if (state.current !== original) await runPass(state, shrinkExcerpt);
+  else await runPass(state, () => reduce(state, request, rateBefore.reproduced / rateBefore.runs));
   const finished = !isBudgetExhausted(state);
   const smallest = await confirmSmallest(state, request, isOver);
   const { provenance } = scenario;
@@ -202,5 +214,6 @@ export async function shrinkFlaky(request: FlakyShrinkRequest): Promise<FlakyShr
     rateBefore,
     runs,
     finished,
+    failed: state.failedRuns.get(smallest.scenario),
   };
 }

@@ -34,7 +34,7 @@ import {
 import { convertDelaysToPauses, rescheduleWithoutNoise } from './schedule.ts';
 import { simplifyServerFaults, simplifyValues } from './simplify.ts';
 import type { ShrinkState } from './state.ts';
-import { currentRun, isBudgetExhausted, tryCandidate } from './state.ts';
+import { currentRun, isBudgetExhausted, runPass, tryCandidate } from './state.ts';
 import { startAtOnce } from './timeline.ts';
 import { removePreservingTimes } from './times.ts';
 import { removeAndAdjustTriggers, replaceTimesWithTriggers } from './triggers.ts';
@@ -135,7 +135,7 @@ const PASSES: readonly Step[] = [
 
 async function runSteps(state: ShrinkState, steps: readonly Step[]): Promise<void> {
   for (const [pass, applies] of steps)
-    if (!isBudgetExhausted(state) && applies(state)) await pass(state);
+    if (!isBudgetExhausted(state) && applies(state)) await runPass(state, pass);
 }
 
 async function repeatPasses(state: ShrinkState): Promise<void> {
@@ -153,8 +153,8 @@ export async function runSequence(state: ShrinkState): Promise<void> {
   // The current scenario selects the alternatives, so a smaller one gets another round.
   for (let parts = Infinity; hasShrunk(parts);) {
     parts = countParts(state.current);
-    if (await tryAlternatives(state, repeatPasses)) return;
-    for (let passed = Infinity; hasShrunk(passed); await searchNearby(state)) {
+    if (await runPass(state, () => tryAlternatives(state, repeatPasses))) return;
+    for (let passed = Infinity; hasShrunk(passed); await runPass(state, searchNearby)) {
       await repeatPasses(state);
       passed = countParts(state.current);
     }

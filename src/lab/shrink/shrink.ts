@@ -13,7 +13,7 @@ import { hasManyOperations } from './passes.ts';
 import { runSequence } from './sequence.ts';
 import { simplifyServerFaults } from './simplify.ts';
 import type { Execute, FailedRun, ShrinkState } from './state.ts';
-import { currentRun, isBudgetExhausted, newShrinkState, tryCandidate } from './state.ts';
+import { currentRun, isBudgetExhausted, newShrinkState, runPass, tryCandidate } from './state.ts';
 import { replaceExpiredWaits } from './triggers.ts';
 
 /**
@@ -122,7 +122,9 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
  * Shrinks a failing scenario deterministically. The order of the candidates does not depend on the
  * budget, and the result is the smallest that failed, so a larger budget never gives a larger result.
  */
-export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
+export async function shrink(
+  request: ShrinkRequest & Partial<Pick<ShrinkState, 'onError'>>,
+): Promise<ShrinkResult> {
   const { scenario, signature, statesMax, execute, drawn, failed, willDo, operations } = request;
   const { guarantees = scenario.guarantees ?? LINEARIZABLE, runsMax = SHRINK_RUNS_MAX } = request;
   const target = { signature, guarantees, statesMax };
@@ -130,19 +132,21 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
   state.matchesTarget = (actual) =>
     actual === signature || (actual !== null && willDo?.(actual) === true);
   state.isOutOfTime = request.shouldStop ?? state.isOutOfTime;
+  state.onError = request.onError ?? state.onError;
   state.isThrifty = request.isThrifty === true;
   if (failed !== undefined) state.failedRuns.set(state.current, failed);
   state.recordsSteps = state.isThrifty && request.recordsSteps === true;
   if (request.faults) state.alternatives = { faults: request.faults, known: request.known ?? [] };
-  if (!state.isThrifty) await simplifyServerFaults(state);
+  if (!state.isThrifty) await runPass(state, simplifyServerFaults);
   // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
-  if (drawn && !state.isThrifty && !hasManyOperations(scenario)) await shrinkDraft(state, drawn);
+  if (drawn && !state.isThrifty && !hasManyOperations(scenario))
+    await runPass(state, () => shrinkDraft(state, drawn));
   await (state.isThrifty ? withGuesses(state, () => runSequence(state)) : runSequence(state));
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
   const hasRun = !state.isThrifty || (await currentRun(state)) !== null;
   state.current = hasRun && weightOf(current) <= weightOf(smallest) ? current : smallest;
-  await replaceExpiredWaits(state);
+  await runPass(state, replaceExpiredWaits);
   const result = state.current;
   const { provenance } = scenario;
   return {

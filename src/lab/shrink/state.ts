@@ -58,6 +58,8 @@ export interface ShrinkState extends TargetFailure {
   /** If not null, the only one of the matching signatures that a candidate may have. */
   pinned: string | null;
   isOutOfTime: () => boolean;
+  /** Receives the exception of a candidate or a pass. Shrinking continues unless it throws. */
+  onError: (error: unknown) => void;
   execute: Execute;
   /** The operation definitions of a user-defined system, or null for kvpaxos. */
   readonly operations: Operations | null;
@@ -109,6 +111,9 @@ export function newShrinkState(
     matchesTarget: (signature) => signature === target.signature,
     pinned: null,
     isOutOfTime: () => false,
+    onError: (error) => {
+      throw error;
+    },
     execute,
     operations,
     shrinking,
@@ -142,8 +147,8 @@ export function tallyOf(state: ShrinkState, scenario: Scenario): RunTally {
 }
 
 /**
- * Runs a scenario and returns its failure signature. Returns null if the run did not fail or the
- * host had an error.
+ * Runs a scenario and returns its failure signature. Returns null if the run did not fail, or if the
+ * run or its check threw.
  */
 async function runForSignature(
   state: ShrinkState,
@@ -180,8 +185,8 @@ async function runForSignature(
     }
     return judgement.signature;
   } catch (error) {
-    if (error instanceof HostError) return null;
-    throw error;
+    if (!(error instanceof HostError)) state.onError(error);
+    return null;
   }
 }
 
@@ -213,6 +218,24 @@ export async function currentRun(state: ShrinkState): Promise<FailedRun | null> 
   return failedRuns.get(current) ?? null;
 }
 
+/**
+ * Returns the result of a pass, or null if it throws. Shrinking then continues from the last scenario
+ * that the pass accepted.
+ */
+export async function runPass<Result>(
+  state: ShrinkState,
+  pass: (state: ShrinkState) => Promise<Result>,
+): Promise<Result | null> {
+  const { pinned } = state;
+  try {
+    return await pass(state);
+  } catch (error) {
+    state.pinned = pinned;
+    state.onError(error);
+    return null;
+  }
+}
+
 /** Performs some work with at most `runs` further runs. */
 export async function withinRuns(
   state: ShrinkState,
@@ -221,7 +244,7 @@ export async function withinRuns(
 ): Promise<void> {
   const { runsMax } = state;
   state.runsMax = Math.min(runsMax, state.runs + runs);
-  await work(state);
+  await runPass(state, work);
   state.runsMax = runsMax;
 }
 

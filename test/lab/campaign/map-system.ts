@@ -1,7 +1,14 @@
 // An in-memory store and a campaign request with defaults, for tests that vary one detail.
 
 import fc from 'fast-check';
-import type { CampaignRequest, RunOutcome, Scenario, SystemUnderTest, Tools } from 'linlab';
+import type {
+  CampaignRequest,
+  RunOptions,
+  RunOutcome,
+  Scenario,
+  SystemUnderTest,
+  Tools,
+} from 'linlab';
 import { DEFAULT_LIMITS, defineSystem, fresh } from 'linlab';
 import { kvModel } from 'linlab/porcupine';
 
@@ -42,12 +49,18 @@ export function mapSystem(changes: object = {}): SystemUnderTest {
   });
 }
 
+/** Returns a store that loses every write, so that a write and a later read fail. */
+export const forgetfulSystem = (): SystemUnderTest =>
+  mapSystem({
+    open: ({ slow }: Tools) => slow({ get: async () => null, put: async () => undefined }),
+  });
+
 type Execute = (scenario: Scenario) => Promise<RunOutcome>;
 
 /** Wraps a system so that each run calls `around`, which can change the scenario or the outcome. */
 export function intercept(
   system: SystemUnderTest,
-  around: (scenario: Scenario, execute: Execute) => Promise<RunOutcome>,
+  around: (scenario: Scenario, execute: Execute, options?: RunOptions) => Promise<RunOutcome>,
 ): SystemUnderTest {
   return {
     ...system,
@@ -55,7 +68,7 @@ export function intercept(
       const running = await system.start(host);
       return {
         execute: (scenario, options) =>
-          around(scenario, (candidate) => running.execute(candidate, options)),
+          around(scenario, (candidate) => running.execute(candidate, options), options),
         stop: () => running.stop(),
       };
     },

@@ -2,6 +2,7 @@
 
 import { kvModel } from 'linlab/porcupine';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
 import type { Failure } from '../../../src/lab/campaign/reduction.ts';
 import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
@@ -43,6 +44,7 @@ it('reports the original run if a slow failure does not recur within the time li
     judged: { outcome, judgement },
     signal: new AbortController().signal,
     shrink: false,
+    errors: new ErrorLog(),
   } as unknown as Failure);
   expect(finding?.rate?.reproduced).toBe(1);
   expect(finding?.record.judgement.verdict).toBe('violation');
@@ -77,6 +79,7 @@ it.each([
     signal: new AbortController().signal,
     shrink,
     deadlineMs: Infinity,
+    errors: new ErrorLog(),
     onPhase: () => undefined,
   } as unknown as Failure);
   expect(finding).toMatchObject({

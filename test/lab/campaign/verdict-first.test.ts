@@ -8,6 +8,7 @@ import { ILLEGAL, UNKNOWN } from 'linlab/porcupine';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
+import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
 import type { Failure } from '../../../src/lab/campaign/reduction.ts';
 import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
 import { executeOnce } from '../../../src/lab/replay/execute.ts';
@@ -111,6 +112,7 @@ const failureOf = (
     signal: new AbortController().signal,
     deadlineMs: Infinity,
     onPhase: () => undefined,
+    errors: new ErrorLog(),
     ...changes,
   }) as unknown as Failure;
 

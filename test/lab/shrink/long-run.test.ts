@@ -3,6 +3,7 @@
 import { kvModel } from 'linlab/porcupine';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
+import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
 import type { Failure } from '../../../src/lab/campaign/reduction.ts';
 import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
@@ -110,6 +111,7 @@ async function shrinkLong(bug: Bug, later = bug, long = LONG) {
     ...{ isFlaky: true, shrink: true, secondsMax: 60, deadlineMs: Infinity },
     signal: new AbortController().signal,
     onPhase: () => undefined,
+    errors: new ErrorLog(),
   } as unknown as Failure);
   return { finding, size: finding && sizeOf(finding.scenario), tried, elapsedMs };
 }
