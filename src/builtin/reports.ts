@@ -8,7 +8,7 @@ import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import type { ScreenOptions } from '../report/outputs/screen.ts';
-import { formatScreen } from '../report/outputs/screen.ts';
+import { formatBareScreen, formatScreen } from '../report/outputs/screen.ts';
 import type { ReportedRun, ReportPlugin } from '../report/plugin.ts';
 import type { CampaignSummary, FindingReport, RunReportOptions } from '../report/report.ts';
 import { STORE_REPORT_PLUGIN } from '../kvpaxos/report/plugin.ts';
@@ -51,11 +51,17 @@ export function replayDetails(
  * ```
  */
 export function narrateRun(record: RunRecord, linesMax?: number, hasVerdict = true): string[] {
-  return screenOf(record, { linesMax: linesMax ?? 60, hasVerdict });
+  return formatScreen(withPlugin(record), { linesMax: linesMax ?? 60, hasVerdict });
 }
 
-export const screenOf = (record: RunRecord, options?: ScreenOptions): string[] =>
-  formatScreen(withPlugin(record), options);
+/** Describes a run for the terminal. After an exception, it still has the verdict and the commands. */
+export function screenOf(record: RunRecord, options?: ScreenOptions): string[] {
+  try {
+    return formatScreen(withPlugin(record), options);
+  } catch (error) {
+    return formatBareScreen(record, error, options);
+  }
+}
 
 /** Summarizes the failure of a run in a few sentences, or explains any other verdict. */
 export const summarizeVerdict = (record: RunRecord): string =>

@@ -46,6 +46,7 @@ import {
 } from './verdict.ts';
 import { escapeInvisible } from './view/format.ts';
 import { describeGaps } from '../lab/campaign/inconclusive.ts';
+import { describeErrors } from '../lab/campaign/error-log.ts';
 import { describeEvidence } from '../lab/campaign/evidence.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 import { planSection } from './campaign/plan.ts';
@@ -255,6 +256,7 @@ function findingFacts(finding: CampaignFinding, report: ReportedFinding | null):
     ...(finding.parting === undefined
       ? []
       : [['Not deterministic', escapeInvisible(finding.parting)] as const]),
+    ...describeErrors(finding).map((line): Fact => ['Incomplete', escapeInvisible(line)]),
     ['Scenario', escapeInvisible(finding.scenario)],
   ]);
 }
@@ -295,7 +297,7 @@ function renderFinding(
       <span class="size">${describeShrunkSize(finding, report)}</span
       >${description === null ? NOTHING : html`<span class="gist">${withCode(description)}</span>`}${section === null ? NOTHING : html`<span class="faults">${withCode(section.faults)}</span>`}
     </summary>
-    ${section === null ? html`<p class="note">The run of this finding was not saved.</p>` : section.markup}
+    ${section === null ? html`<p class="note">The run of this finding was not saved, or could not be drawn.</p>` : section.markup}
     <h3>How it was found</h3>
     ${findingFacts(finding, report)}
   </details>`;

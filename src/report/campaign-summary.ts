@@ -3,6 +3,7 @@
 import type { GuaranteeCounts, CaseStatistics } from '../lab/campaign/batch.ts';
 import type { StopReason } from '../lab/campaign/campaign.ts';
 import type { Coverage } from '../lab/campaign/coverage.ts';
+import type { Finding } from '../lab/campaign/finding.ts';
 import type { Assessment } from '../lab/campaign/inconclusive.ts';
 import type { CaseMix } from '../lab/campaign/mix.ts';
 import type { CampaignCounts } from '../lab/campaign/summary.ts';
@@ -124,6 +125,8 @@ export interface CampaignFinding {
   readonly parting?: string | undefined;
   /** Whether the failure reproduced on each host. The value is null if the host itself failed. */
   readonly confirmed: Readonly<Record<string, boolean | null>>;
+  /** The exceptions that occurred while the failure was examined. Default: none. */
+  readonly errors?: Finding['errors'];
 }
 
 /** The run that demonstrates a finding, with the options for rendering it. */

@@ -12,6 +12,7 @@ import { VERSION } from './version.ts';
 import { replayDetails, withPlugin } from '../builtin/reports.ts';
 import type { ReportedFinding } from '../report/campaign-summary.ts';
 import type { Workspace } from './workspace.ts';
+import { warnOfOmission } from './workspace.ts';
 
 export { MODULE_PLACEHOLDER };
 
@@ -49,19 +50,19 @@ export function replayCommandForRun(
  * @param statesMax The checker's state limit, if the user set one.
  */
 export function findingReport(
-  io: Pick<Workspace, 'command'>,
+  io: Pick<Workspace, 'command' | 'stderr'>,
   record: RunRecord,
   path: string,
   systemArg: string,
   loaded?: SystemUnderTest,
   statesMax?: number,
 ): ReportedFinding {
-  return {
-    record: withPlugin(record),
-    extra: {
-      command: replayCommandForRun(io, path, record, systemArg, statesMax),
-      version: VERSION,
-      ...replayDetails(record, loaded),
-    },
-  };
+  const command = replayCommandForRun(io, path, record, systemArg, statesMax);
+  const report = { record: withPlugin(record), extra: { command, version: VERSION } };
+  try {
+    return { ...report, extra: { ...report.extra, ...replayDetails(record, loaded) } };
+  } catch (error) {
+    warnOfOmission(io, `the states and the comparison run of ${path}`, error);
+    return report;
+  }
 }

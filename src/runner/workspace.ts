@@ -17,8 +17,13 @@ export interface Workspace {
   readonly command: string;
 }
 
-export function warn({ stderr }: Workspace, text: string): void {
+export function warn({ stderr }: Pick<Workspace, 'stderr'>, text: string): void {
   stderr.write(`${printable(text)}\n`);
+}
+
+/** Reports an exception that cost only a part of the output. */
+export function warnOfOmission(io: Pick<Workspace, 'stderr'>, part: string, error: unknown): void {
+  warn(io, `warning: omitted ${part} after an exception: ${String(error)}`);
 }
 
 /** Returns the columns that output should fit. A file or a pipe has no limit, unless `COLUMNS` sets one. */

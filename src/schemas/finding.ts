@@ -77,6 +77,16 @@ export const findingSchema = z.strictObject({
     ),
   rate: rateSchema.optional(),
   parting: divergenceSchema,
+  errors: z
+    .array(
+      z.strictObject({
+        stage: z.string().describe('shrinking, repetition, evidence or confirmation.'),
+        message: z.string(),
+        count: count('Number of steps that threw this exception.'),
+      }),
+    )
+    .optional()
+    .describe('Exceptions while the failure was examined. Each cost only the step that threw it.'),
 });
 
 export const otherFailureSchema = z.strictObject({

@@ -9,10 +9,10 @@ import type { FolderOptions } from '../../src/runner/campaign/folder.ts';
 import {
   addFinding,
   campaignOutput,
-  closeFolder,
   findingOutputs,
   openFolder,
 } from '../../src/runner/campaign/folder.ts';
+import { closeFolder } from '../../src/runner/campaign/close-folder.ts';
 import { loadFinding } from '../../src/runner/campaign/state.ts';
 import { executeOnce } from '../../src/lab/replay/execute.ts';
 import type { Io } from '../../src/cli/io/io.ts';

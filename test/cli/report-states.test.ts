@@ -13,7 +13,7 @@ import { simulateRecord, STALE_READ } from '../report/records.ts';
 import type { ObservedStep } from '../../src/kvpaxos/testing/observed-run.ts';
 import { withPlugin } from '../../src/builtin/reports.ts';
 
-const IO = { command: 'npx linlab' };
+const IO = { command: 'npx linlab', stderr: process.stderr };
 
 const statesOf = (run: RunRecord) => findingReport(IO, run, 'x.json', 'x.ts').extra.states;
 

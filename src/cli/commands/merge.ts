@@ -23,9 +23,9 @@ import {
   EMPTY_CAMPAIGN_COUNTS,
   RERUN_FILE,
   campaignOutput,
-  closeFolder,
   openFolder,
 } from '../../runner/campaign/folder.ts';
+import { closeFolder } from '../../runner/campaign/close-folder.ts';
 import { loadFinding } from '../../runner/campaign/state.ts';
 import type { Context } from '../io/context.ts';
 import { mergeCorpusResults } from '../../runner/campaign/corpus.ts';

@@ -2,6 +2,7 @@
 
 import { pluralize } from '../../base/numbers.ts';
 import { screenOf } from '../../builtin/reports.ts';
+import { describeErrors } from '../../lab/campaign/error-log.ts';
 import type { Finding } from '../../lab/campaign/finding.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { ScreenOptions } from '../../report/outputs/screen.ts';
@@ -25,6 +26,9 @@ export function printFinding(io: Io, finding: Finding, options: ScreenOptions): 
     ...options,
     remark: `${state}; ${describeConfirmed(finding)}`,
     notes: [...(options.notes ?? []), ...(shrinkRuns === 0 ? [] : [shrinking])],
-    warnings: parting === null ? [] : [`the system is not deterministic: ${parting}`],
+    warnings: [
+      ...(parting === null ? [] : [`the system is not deterministic: ${parting}`]),
+      ...describeErrors(finding),
+    ],
   });
 }

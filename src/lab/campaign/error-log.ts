@@ -54,7 +54,11 @@ export class ErrorLog {
 }
 
 /** Returns one line for each entry of `Finding.errors`. */
-export const describeErrors = ({ errors = [] }: Pick<Finding, 'errors'>): string[] =>
+export const describeErrors = ({
+  errors = [],
+}: {
+  readonly errors?: Finding['errors'];
+}): string[] =>
   errors.map(({ stage, message, count }) => {
     const steps = count === 1 ? 'a step' : `${count.toLocaleString('en')} steps`;
     return `skipped ${steps} of the ${stage} after an exception: ${message}`;

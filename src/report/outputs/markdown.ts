@@ -16,6 +16,7 @@ import {
   pairFindingsWithReports,
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
+import { describeErrors } from '../../lab/campaign/error-log.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 import { doubtSentence, markOf } from '../verdict.ts';
 
@@ -51,6 +52,7 @@ function findingDetails(entry: FindingWithReport): string[] {
     ...(divergence === undefined
       ? []
       : [`The system is not deterministic: ${escapeMarkdown(divergence)}.`, '']),
+    ...describeErrors(finding).map((line) => `Incomplete: ${escapeMarkdown(line)}\n`),
     ...narrative,
     ...command,
     '',

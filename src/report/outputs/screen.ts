@@ -12,6 +12,7 @@ import { splitPlace } from '../../lab/run/cause.ts';
 import type { Verdict } from '../../lab/run/check-run.ts';
 import { verdictLabel } from '../../lab/run/check-run.ts';
 import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
+import type { RunRecord } from '../../lab/run/record.ts';
 import { doubtSentence, formatSummarySentence, introduceAnomaly, markOf } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
 
@@ -115,9 +116,28 @@ function evidenceLines(
   ]);
 }
 
+const commandLines = ({ commands = [] }: ScreenOptions): string[] =>
+  commands.map(([label, text]) => `${label}: ${text}`);
+
+/** Prints only the checker's result and the commands, for a run whose account threw `error`. */
+export function formatBareScreen(
+  { judgement, property }: RunRecord,
+  error: unknown,
+  options: ScreenOptions = {},
+): string[] {
+  const { verdict, anomaly, explanation } = judgement;
+  const label = verdictLabel(verdict, property) + (anomaly === null ? '' : `: ${anomaly}`);
+  const omission = `omitted the story after an exception: ${String(error)}`;
+  return [
+    `${markOf(verdict).sign} ${label}`,
+    ...[explanation, omission, ...(options.warnings ?? [])].map((line) => INDENT + line),
+    ...commandLines(options),
+  ];
+}
+
 export function formatScreen(record: NarratedRun, options: ScreenOptions = {}): string[] {
   const { width = Infinity, paint, hasVerdict = true, remark = '' } = options;
-  const { notes = [], warnings = [], commands = [] } = options;
+  const { notes = [], warnings = [] } = options;
   const account = accountOf(record, options.linesMax);
   const block: Block = (prefix, text, tone) =>
     wrapText(prefix, text, width).map((line) => (tone && paint ? paint(tone, line) : line));
@@ -129,7 +149,7 @@ export function formatScreen(record: NarratedRun, options: ScreenOptions = {}): 
       ...notes.flatMap((note) => block(INDENT, note)),
       ...warnings.flatMap((warning) => block(INDENT, warning, 'unknown')),
     ],
-    commands.map(([label, text]) => `${label}: ${text}`),
+    commandLines(options),
   ];
   return sections
     .filter((lines) => lines.length > 0)

@@ -5,10 +5,8 @@ import { resolve } from 'node:path';
 import type { Backend } from '../../lab/campaign/backend.ts';
 import type { CampaignRequest, CampaignResult } from '../../lab/campaign/campaign.ts';
 import { runCampaign } from '../../lab/campaign/campaign.ts';
-import type { Finding } from '../../lab/campaign/finding.ts';
 import type { ChosenFaults } from '../../lab/campaign/options.ts';
 import type { Progress } from '../../lab/campaign/progress.ts';
-import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import type { SearchLimits } from '../../lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
@@ -19,19 +17,15 @@ import { makeInterruptible } from '../event-loop-yield.ts';
 import { quoteArgument } from '../replay-command.ts';
 import type { Workspace } from '../workspace.ts';
 import type { HostErrorGroup } from './host-errors.ts';
+import type { RunRecord } from '../../lab/run/record.ts';
 import { recordOf } from '../../lab/run/record.ts';
 import { saveArtifacts } from './artifacts.ts';
 import { groupHostErrors } from './host-errors.ts';
 import { appendCurrentCommit } from '../commit.ts';
-import type { CampaignFolder, CloseFolderResult } from './folder.ts';
-import {
-  addFinding,
-  addUnknown,
-  campaignOutput,
-  closeFolder,
-  openFolder,
-  reopenFolder,
-} from './folder.ts';
+import type { CloseFolderResult } from './close-folder.ts';
+import { closeFolder } from './close-folder.ts';
+import type { CampaignFolder } from './folder.ts';
+import { addFinding, addUnknown, campaignOutput, openFolder, reopenFolder } from './folder.ts';
 import type { Checkpointer, ResumableCampaign } from './state.ts';
 import { newCheckpointer } from './state.ts';
 import type { Corpus, CorpusRun } from './corpus.ts';
@@ -115,30 +109,24 @@ export interface FinishedCampaign {
 }
 
 /**
- * Saves a finding and returns a message for the user. A write error goes into the message and does
- * not stop the campaign.
+ * Returns a message with the path that `save` returns. An error goes into the message and does not
+ * stop the campaign.
  */
-function saveFinding(io: Workspace, folder: CampaignFolder, finding: Finding): string {
-  const summary = `found ${finding.anomaly} in case ${finding.firstCase.toLocaleString('en')}`;
+function describeSaved(summary: string, save: () => string): string {
   try {
-    return `${summary}: ${addFinding(io, folder, finding)}`;
+    return `${summary}: ${save()}`;
   } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-    return `${summary}; ${error.message}; will retry when the campaign ends`;
+    const reason = error instanceof CliError ? error.message : String(error);
+    return `${summary}; ${reason}; will retry when the campaign ends`;
   }
 }
 
-/**
- * Saves a case that the checker could not decide. Returns a message for the user, which includes
- * any write error.
- */
-function saveUnknownCase(io: Workspace, folder: CampaignFolder, unknown: UnknownCase): string {
-  const summary = `unknown verdict in case ${unknown.case.toLocaleString('en')}`;
+/** Falls back to the checker's explanation, because the failure is printed in full later. */
+function summarizeFailure(explanation: string, run: RunRecord | undefined): string {
   try {
-    return `${summary}: ${addUnknown(io, folder, unknown)}`;
-  } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-    return `${summary}; ${error.message}; will retry when the campaign ends`;
+    return run && !isUnexplained(run.judgement) ? summarizeVerdict(run) : explanation;
+  } catch {
+    return explanation;
   }
 }
 
@@ -233,9 +221,7 @@ function runHandlers(
   return {
     onFailure(index, explanation, run, scenario) {
       const saved = scenario && addUnshrunk(io, folder, scenario);
-      const [summary = ''] = (
-        run && !isUnexplained(run.judgement) ? summarizeVerdict(run) : explanation
-      ).split('\n');
+      const [summary = ''] = summarizeFailure(explanation, run).split('\n');
       view.log(`case ${index.toLocaleString('en')} failed: ${summary}`);
       if (saved !== undefined) view.log(`  ${saved}`);
     },
@@ -248,11 +234,13 @@ function runHandlers(
         folder.example = recordOf(system, host, run.scenario, run);
     },
     onFinding(finding) {
-      view.log(saveFinding(io, folder, finding));
+      const summary = `found ${finding.anomaly} in case ${finding.firstCase.toLocaleString('en')}`;
+      view.log(describeSaved(summary, () => addFinding(io, folder, finding)));
       live.flush();
     },
     onUnknown(unknown) {
-      view.log(saveUnknownCase(io, folder, unknown));
+      const summary = `unknown verdict in case ${unknown.case.toLocaleString('en')}`;
+      view.log(describeSaved(summary, () => addUnknown(io, folder, unknown)));
       live.flush();
     },
   };

@@ -1,7 +1,6 @@
-// Writes a campaign's output directory, which contains campaign.json, report.html, summary.md,
-// junit.xml and the details of host errors. It also holds a scenario and a run record for each
-// finding, and for the first few cases that the checker could not decide. Findings are written
-// immediately, so they survive an interrupt or a crash of linlab.
+// Maintains a campaign's output directory while the campaign runs. It holds a scenario and a run
+// record for each finding, and for the first few cases that the checker could not decide. Findings
+// are written immediately, so they survive an interrupt or a crash of linlab.
 
 import { existsSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -11,14 +10,14 @@ import type { Coverage } from '../../lab/campaign/coverage.ts';
 import { EMPTY_SUM, EMPTY_GUARANTEE_COUNTS } from '../../lab/campaign/batch.ts';
 import { totalOf } from '../../lab/campaign/counts.ts';
 import { summarizeCounts } from '../../lab/campaign/summary.ts';
-import type { Finding, OtherFailure } from '../../lab/campaign/finding.ts';
+import type { Finding } from '../../lab/campaign/finding.ts';
 import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
 import { formatScenario } from '../../builtin/formats.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { HostErrorOutput, CampaignOutput, FindingOutput } from '../../schemas/output.ts';
 import type { CampaignCounters } from '../../schemas/counts.ts';
-import { formatCounts, parseCounts } from '../../schemas/counts.ts';
+import { parseCounts } from '../../schemas/counts.ts';
 import { parseCampaign } from '../../schemas/output.ts';
 import { formatRun } from '../../schemas/run.ts';
 import { CliError } from '../errors.ts';
@@ -30,11 +29,10 @@ import { makeFolder, numberedName, readText, displayPath, writeText } from '../f
 import { withCommit } from '../commit.ts';
 import { detectFileKind } from '../load/load-file.ts';
 import { nodeFolderOf, saveNodeFiles } from './node-files.ts';
-import { otherFailureFiles, otherFailureOutputs, otherFailurePath } from './other-failures.ts';
+import { otherFailureOutputs, otherFailurePath } from './other-failures.ts';
 import { keepPreviousFindings } from './previous.ts';
 import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
-import { removeUnshrunk } from './unshrunk.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { EXAMPLE_FILE, runPathOf } from './run-path.ts';
 
@@ -59,7 +57,7 @@ export interface CampaignFolder extends UnshrunkFiles {
 }
 
 /** The file that describes the cases in which the host (the test environment) failed. */
-const HOST_ERRORS_FILE = 'broken.json';
+export const HOST_ERRORS_FILE = 'broken.json';
 
 /** The checkpoint file of an unfinished campaign. */
 export const PROGRESS_FILE = 'progress.json';
@@ -68,7 +66,7 @@ export const PROGRESS_FILE = 'progress.json';
  * The file with the campaign's raw statistics, which are needed to merge shards and render the
  * report.
  */
-const COUNTS_FILE = 'counts.json';
+export const COUNTS_FILE = 'counts.json';
 
 /**
  * Reads a campaign's statistics. Returns null if the file is missing; older versions did not write
@@ -194,7 +192,7 @@ export async function openFolder(io: Workspace, options: FolderOptions): Promise
   return reopenFolder(io, options, [], []);
 }
 
-function scenarioPath({ path, findings }: CampaignFolder, index: number): string {
+export function scenarioPath({ path, findings }: CampaignFolder, index: number): string {
   const name = numberedName(findings[index]?.anomaly ?? '', index);
   return join(path, 'findings', `${name}.json`);
 }
@@ -210,8 +208,8 @@ function saveFinding(io: Workspace, folder: CampaignFolder, index: number): void
 }
 
 /**
- * Adds a finding, writes its files and returns the display path of its scenario. If writing throws
- * CliError, the finding stays in memory and `closeFolder` retries.
+ * Adds a finding, writes its files and returns the display path of its scenario. If writing throws,
+ * the finding stays in memory and `closeFolder` retries.
  */
 export function addFinding(io: Workspace, folder: CampaignFolder, finding: Finding): string {
   const index = folder.findings.length;
@@ -233,7 +231,7 @@ export function addUnknown(io: Workspace, folder: CampaignFolder, unknown: Unkno
   return path;
 }
 
-function hostErrorPath(folder: string, { code }: HostErrorGroup, index: number): string {
+export function hostErrorPath(folder: string, { code }: HostErrorGroup, index: number): string {
   return join(folder, 'broken', `${numberedName(code, index)}.json`);
 }
 
@@ -266,6 +264,7 @@ export function findingOutputs(io: Workspace, folder: CampaignFolder): FindingOu
       confirmed: finding.confirmed,
       ...(finding.rate === null ? {} : { rate: finding.rate }),
       ...(finding.parting === null ? {} : { parting: finding.parting }),
+      ...(finding.errors && { errors: [...finding.errors] }),
     };
   });
 }
@@ -354,102 +353,3 @@ export function campaignOutput(
 
 /** The file that contains the command to rerun the campaign. */
 export const RERUN_FILE = 'again.txt';
-
-/** The outcome of writing a campaign's final output files. */
-export interface CloseFolderResult {
-  /** GitHub Actions annotations to show on the commit or pull request. */
-  readonly annotations: readonly string[];
-  /** Display path of the report, or null if the report could not be written. */
-  readonly report: string | null;
-  /** The first write error, or null if all writes succeeded. */
-  readonly problem: CliError | null;
-  /** Indexes of the findings whose scenario files could not be written. */
-  readonly lost: readonly number[];
-}
-
-function hostErrorFiles(folder: string, groups: readonly HostErrorGroup[]): [string, string][] {
-  if (groups.length === 0) return [];
-  const entries = groups.map(({ scenario: _scenario, ...group }, index) => {
-    return { ...group, scenario: `broken/${numberedName(group.code, index)}.json` };
-  });
-  return [
-    [join(folder, HOST_ERRORS_FILE), `${JSON.stringify(entries, null, 2)}\n`],
-    ...groups.map((group, index): [string, string] => {
-      return [hostErrorPath(folder, group, index), formatScenario(group.scenario)];
-    }),
-  ];
-}
-
-export interface CampaignArtifacts {
-  readonly campaign: CampaignOutput;
-  readonly counts: CampaignCounters;
-  readonly broken: readonly HostErrorGroup[];
-  readonly others: readonly OtherFailure[];
-  readonly rerunCommand: string;
-}
-
-/**
- * Writes the campaign's final output files, continuing after a failed write. Small files come
- * first, so that on a nearly full disk replayable scenarios take priority over reports, which can
- * be regenerated.
- */
-export async function closeFolder(
-  io: Workspace,
-  folder: CampaignFolder,
-  artifacts: CampaignArtifacts,
-): Promise<CloseFolderResult> {
-  const { campaign, counts, broken, others, rerunCommand } = artifacts;
-  const { path, systemGiven, findings, unsaved } = folder;
-  let problem: CliError | null = null;
-  const tryWrite = (file: string, text: string): boolean => {
-    try {
-      writeText(io, file, text);
-      return true;
-    } catch (error) {
-      if (!(error instanceof CliError)) throw error;
-      problem ??= error;
-      return false;
-    }
-  };
-  const unsavedFindings = findings.flatMap((finding, index) => {
-    return unsaved.has(index) ? [{ finding, index, file: scenarioPath(folder, index) }] : [];
-  });
-  for (const unknown of folder.unknowns) {
-    if (!folder.unsavedUnknowns.has(unknown.case)) continue;
-    const { scenario, run } = unknownFiles(path, unknown.case);
-    tryWrite(scenario, formatScenario(unknown.scenario));
-    tryWrite(run, formatRun(withCommit(io, unknown.record)));
-  }
-  const lost = unsavedFindings
-    .filter(({ finding, file }) => !tryWrite(file, formatScenario(finding.scenario)))
-    .map(({ index }) => index);
-  tryWrite(join(path, 'campaign.json'), `${JSON.stringify(campaign, null, 2)}\n`);
-  tryWrite(join(path, COUNTS_FILE), formatCounts(counts));
-  tryWrite(join(path, RERUN_FILE), `${rerunCommand}\n`);
-  const extraFiles = [...hostErrorFiles(path, broken), ...otherFailureFiles(path, others)];
-  for (const [file, text] of extraFiles) tryWrite(file, text);
-  for (const { finding, index, file } of unsavedFindings) {
-    const written = tryWrite(runPathOf(path, file), formatRun(withCommit(io, finding.record)));
-    if (written && !lost.includes(index)) unsaved.delete(index);
-  }
-  const example = campaign.verdicts.violation === 0 ? folder.example : undefined;
-  if (example) tryWrite(join(path, EXAMPLE_FILE), formatRun(example));
-  if (problem === null) removeUnshrunk(io, folder);
-  // Import the report modules lazily so that they do not delay the first case.
-  const { formatGitHubAnnotations, formatJUnit, formatCampaignMarkdown } =
-    await import('../../report/report.ts');
-  const { renderCampaignPage, buildReportData } = await import('./page.ts');
-  const report = join(path, 'report.html');
-  const records = findings.map(({ record }) => withCommit(io, record));
-  const page = { campaign, counts, records, example, rerunCommand, systemGiven };
-  const reportData = buildReportData(io, page);
-  tryWrite(
-    join(path, 'summary.md'),
-    formatCampaignMarkdown(reportData.campaign, reportData.findings),
-  );
-  tryWrite(join(path, 'junit.xml'), formatJUnit(reportData.campaign, reportData.findings));
-  const html = await renderCampaignPage(io, page);
-  const reportPath = tryWrite(report, html) ? displayPath(io, resolve(io.cwd, report)) : null;
-  const annotations = formatGitHubAnnotations(reportData.campaign, reportData.findings);
-  return { report: reportPath, problem, lost, annotations };
-}

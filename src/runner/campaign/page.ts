@@ -1,6 +1,7 @@
 // Converts a campaign and its findings to report data and renders the HTML report.
 
 import { join } from 'node:path';
+import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { CampaignSummary, ReportedFinding } from '../../report/report.ts';
 import { renderCampaignReport } from '../../report/report.ts';
@@ -11,6 +12,7 @@ import { formatReplayCommand } from '../replay-command.ts';
 import { withPlugin } from '../../builtin/reports.ts';
 import { findingReport, replayCommandForRun } from '../report-parts.ts';
 import type { Workspace } from '../workspace.ts';
+import { warnOfOmission } from '../workspace.ts';
 import { listNodeFiles } from './node-files.ts';
 import { formatRetryCommand } from './unknown-cases.ts';
 import { VERSION } from '../version.ts';
@@ -47,6 +49,19 @@ function toConfirmations({
 export interface CampaignReportData {
   readonly campaign: CampaignSummary;
   readonly findings: readonly (ReportedFinding | null)[];
+  /** A run that passed. Absent if the campaign failed. */
+  readonly example?: ReportedFinding | undefined;
+}
+
+function exampleOf(
+  io: Workspace,
+  { campaign, example, systemGiven }: CampaignPage,
+): ReportedFinding | undefined {
+  // A resumed campaign may have failed after an earlier part saved its passing run.
+  if (example === undefined || campaignVerdict(campaign) === 'violation') return undefined;
+  const path = join(campaign.out, EXAMPLE_FILE);
+  const command = replayCommandForRun(io, path, example, systemGiven, undefined);
+  return { record: withPlugin(example), extra: { command, version: VERSION } };
 }
 
 /** Builds the campaign data that all report formats share. */
@@ -75,25 +90,56 @@ export function buildReportData(io: Workspace, page: CampaignPage): CampaignRepo
   return {
     campaign: { ...campaign, ...countsField, marks, unknowns, findings: confirmed },
     findings,
+    example: exampleOf(io, page),
   };
 }
 
-export async function renderCampaignPage(io: Workspace, page: CampaignPage): Promise<string> {
-  const { campaign, findings } = buildReportData(io, page);
-  const path = join(page.campaign.out, EXAMPLE_FILE);
-  // A resumed campaign may have failed after an earlier part saved its passing run.
-  const passed = page.campaign.verdicts.violation === 0 ? page.example : undefined;
-  const example = passed && {
-    record: withPlugin(passed),
-    extra: {
-      command: replayCommandForRun(io, path, passed, page.systemGiven, undefined),
-      version: VERSION,
-    },
-  };
-  return renderCampaignReport(
-    campaign,
-    findings,
-    { command: page.rerunCommand, version: VERSION },
-    example,
+type Runs = readonly (ReportedFinding | null)[];
+
+/**
+ * Renders one format of the report, which warnings call `name`. A run that makes `render` throw is
+ * left out, and its finding stays. Rejects if the format fails even without any run.
+ */
+export async function renderReport<Output>(
+  io: Workspace,
+  name: string,
+  { campaign, findings, example }: CampaignReportData,
+  render: (
+    campaign: CampaignSummary,
+    findings: Runs,
+    example?: ReportedFinding,
+  ) => Output | Promise<Output>,
+): Promise<Output> {
+  const renderWith = async (runs: Runs): Promise<Output> =>
+    render(campaign, runs.slice(0, -1), runs.at(-1) ?? undefined);
+  const runs = [...findings, example ?? null];
+  try {
+    return await renderWith(runs);
+  } catch {
+    const kept: (ReportedFinding | null)[] = runs.map(() => null);
+    let output = await renderWith(kept);
+    for (const [index, run] of runs.entries()) {
+      if (run === null) continue;
+      kept[index] = run;
+      try {
+        output = await renderWith(kept);
+      } catch (error) {
+        kept[index] = null;
+        const subject = campaign.findings[index]?.scenario ?? 'the passing case';
+        warnOfOmission(io, `the run of ${subject} from ${name}`, error);
+      }
+    }
+    return output;
+  }
+}
+
+export function renderCampaignPage(
+  io: Workspace,
+  page: CampaignPage,
+  data: CampaignReportData = buildReportData(io, page),
+): Promise<string> {
+  const extra = { command: page.rerunCommand, version: VERSION };
+  return renderReport(io, 'report.html', data, (campaign, findings, example) =>
+    renderCampaignReport(campaign, findings, extra, example),
   );
 }

@@ -132,12 +132,13 @@ export async function loadFinding(
   const record = parseRun(await readText(io, runPath), runPath);
   const { signature, anomaly, firstCase, shrinkRuns, shrinkMs } = output;
   const confirmed = withSkipReason(output.confirmed);
-  const { rate = null, parting = null, originalSignature } = output;
+  const { rate = null, parting = null, originalSignature, errors } = output;
   const details = { rate, parting, signature, anomaly, firstCase, shrinkRuns, shrinkMs, confirmed };
   const shrunkToTheEnd = output.shrunkToTheEnd ?? true;
   return {
     ...details,
     ...(originalSignature && { originalSignature }),
+    ...(errors && { errors }),
     original: scenario,
     scenario,
     shrunkToTheEnd,
