@@ -2,7 +2,6 @@
 // statistics.
 
 import { formatDecimal, formatDuration, formatShare, pluralize } from '../base/numbers.ts';
-import { describeExits, describeUncovered } from '../lab/campaign/reach.ts';
 import {
   corpusResultsWith,
   campaignVerdict,
@@ -11,7 +10,7 @@ import {
 } from '../lab/campaign/verdict.ts';
 import { describeMeasurements } from './measurements.ts';
 import type { IndexedFinding } from './campaign/findings.ts';
-import { describeFailingCases, sortFindings } from './campaign/findings.ts';
+import { describeFailingCases, describeFirstCase, sortFindings } from './campaign/findings.ts';
 import {
   discoverySection,
   coveragePointsSection,
@@ -22,7 +21,12 @@ import { unanalyzedFailuresSection } from './campaign/unanalyzed-failures.ts';
 import { unknownsSection } from './campaign/unknowns.ts';
 import { summarizeVerdict } from '../lab/narrative/summary.ts';
 import { describeRate } from '../lab/run/rate.ts';
-import type { CampaignFinding, CampaignSummary, ReportedFinding } from './campaign-summary.ts';
+import type {
+  CampaignFinding,
+  CampaignSummary,
+  CampaignTotals,
+  ReportedFinding,
+} from './campaign-summary.ts';
 import { corpusSection } from './corpus-section.ts';
 import { describeStopReason } from './stop-reason.ts';
 import type { Markup } from './markup.ts';
@@ -45,14 +49,20 @@ import {
   markOf,
 } from './verdict.ts';
 import { escapeInvisible } from './view/format.ts';
-import { describeGaps } from '../lab/campaign/inconclusive.ts';
 import { describeErrors } from '../lab/campaign/error-log.ts';
-import { describeEvidence } from '../lab/campaign/evidence.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
+import {
+  countPassedCases,
+  describeStoppedStage,
+  rerunCommandOf,
+  sourceOf,
+  subjectOf,
+} from './campaign/stages.ts';
+import { scopeSection } from './campaign/scope-section.ts';
 import { planSection } from './campaign/plan.ts';
 
 /** Summarizes the results of the corpus scenarios. Returns an empty string if none were run. */
-export function describeCorpusResults(campaign: CampaignSummary): string {
+export function describeCorpusResults(campaign: CampaignTotals): string {
   const { corpus = [] } = campaign;
   if (corpus.length === 0) return '';
   const failing = corpusResultsWith('violation', campaign).length;
@@ -62,11 +72,6 @@ export function describeCorpusResults(campaign: CampaignSummary): string {
   const failureSummary =
     failing === 0 ? `${scenarios}, none failed` : `${String(failing)} of ${scenarios} failed`;
   return failureSummary + unknown;
-}
-
-/** Counts the cases that satisfied every checked guarantee. */
-export function countPassedCases({ verdicts }: CampaignSummary): number {
-  return verdicts.linearizable + (verdicts.holds ?? 0);
 }
 
 /**
@@ -81,7 +86,9 @@ function renderHeadline(
   campaign: CampaignSummary,
   reports: readonly (ReportedFinding | null)[],
 ): Markup {
-  const { system, cases, findings, verdicts, vacuous = [] } = campaign;
+  const { findings, vacuous = [] } = campaign;
+  const { system, cases, verdicts } = subjectOf(campaign);
+  const stopped = describeStoppedStage(campaign);
   const kind = campaignVerdict(campaign);
   const doubts = doubtsOf(campaign);
   const { sign, tone, suffix } = markOf(kind, doubts);
@@ -107,22 +114,24 @@ function renderHeadline(
   const sentence =
     verdicts.violation > 0
       ? `${systemTitle(system)} failed in ${formatDecimal(verdicts.violation)} of ${pluralize(cases, 'case')}${distinctSuffix}.`
-      : `${systemTitle(system)} passed ${formatDecimal(countPassedCases(campaign))} of ${pluralize(cases, 'case')}.`;
+      : `${systemTitle(system)} passed ${formatDecimal(countPassedCases({ verdicts }))} of ${pluralize(cases, 'case')}.`;
   return html`<header class="verdict ${tone}">
     <p class="badge ${tone}"><span aria-hidden="true">${sign}</span> ${badge}</p>
-    <h1>${sentence}</h1>
+    <h1>${stopped === null ? sentence : withCode(escapeInvisible(`${stopped}.`))}</h1>
     ${renderDoubts(doubts)}${partial === null ? NOTHING : html`<p class="gist">This is a ${partial}.</p>`}
     ${rule === null ? NOTHING : html`<p class="gist">${causePrefix}${rule}.</p>`}
   </header>`;
 }
 
 /** Renders the verdict counts as a stacked bar with a legend. */
-function verdictBar({ verdicts, cases, guarantees, property }: CampaignSummary): Markup {
+function verdictBar(campaign: CampaignSummary): Markup {
+  const { guarantees, property } = campaign;
+  const { verdicts, cases } = subjectOf(campaign);
   let x = 0;
   const passVerdict = guarantees === undefined ? 'linearizable' : 'holds';
   const kinds = [passVerdict, 'violation', 'unknown'] as const;
   const parts = kinds.map((kind) => {
-    const width = cases === 0 ? 0 : ((verdicts[kind] ?? 0) / cases) * 1000;
+    const width = cases === 0 ? 0 : (verdicts[kind] / cases) * 1000;
     const barWidth = width > 0 ? Math.max(4, width) : 0;
     const part = html`<rect
       class="share ${kind}"
@@ -136,7 +145,7 @@ function verdictBar({ verdicts, cases, guarantees, property }: CampaignSummary):
   const names = kinds.map(
     (kind) =>
       html`<li>
-        <span class="key ${kind}" aria-hidden="true"></span>${formatDecimal(verdicts[kind] ?? 0)}
+        <span class="key ${kind}" aria-hidden="true"></span>${formatDecimal(verdicts[kind])}
         ${verdictLabel(kind, property)}
       </li>`,
   );
@@ -150,26 +159,6 @@ function verdictBar({ verdicts, cases, guarantees, property }: CampaignSummary):
     </svg>
     <ul class="legend">
       ${names}
-    </ul>`;
-}
-
-function renderEvidence(campaign: CampaignSummary): Markup {
-  const { evidence, verdicts } = campaign;
-  const items = describeGaps(campaign).map((gap) => html`<li>${escapeInvisible(gap)}</li>`);
-  if (items.length === 0) {
-    if (evidence === undefined || verdicts.violation > 0) return NOTHING;
-    const exits = describeExits(evidence.reach).map(
-      (exit) => html`<p class="note">${escapeInvisible(exit)}</p>`,
-    );
-    const uncovered = describeUncovered(evidence).map(
-      (item) => html`<p class="note">Not covered: ${escapeInvisible(item)}.</p>`,
-    );
-    return html`<p class="note">Evidence: ${describeEvidence(evidence)}.</p>
-      ${exits} ${uncovered}`;
-  }
-  return html`<p class="note">This campaign is inconclusive:</p>
-    <ul>
-      ${items}
     </ul>`;
 }
 
@@ -240,7 +229,7 @@ function findingFacts(finding: CampaignFinding, report: ReportedFinding | null):
   const isShrunk = finding.shrinkRuns > 0;
   return factList([
     ['Signature', escapeInvisible(finding.signature)],
-    ['First seen', `case ${formatDecimal(finding.firstCase)}`],
+    ['First seen', escapeInvisible(describeFirstCase(finding))],
     [isShrunk ? 'Shrunk to' : 'Size', describeShrunkSize(finding, report)],
     [
       'Shrinking',
@@ -329,7 +318,8 @@ export function campaignSection(
 ): Markup {
   let run = 0;
   const findingSections = sortFindings(campaign.findings).map((indexed, position) => {
-    const caseCountText = describeFailingCases(indexed.finding, campaign.verdicts.violation);
+    const { violation } = sourceOf(campaign, indexed.finding).verdicts;
+    const caseCountText = describeFailingCases(indexed.finding, violation);
     const report = findings[indexed.index] ?? null;
     const { markup, nextRun } = renderFinding(indexed, report, caseCountText, run, position === 0);
     run = nextRun;
@@ -369,13 +359,15 @@ export function campaignSection(
         ]),
     ['linlab', extra.version],
   ]);
+  const scope = scopeSection(campaign);
+  const isFailure = campaignVerdict(campaign) === 'violation';
   // Findings come first because most readers open the report to see them.
-  return html`${renderHeadline(campaign, findings)}${verdictBar(campaign)}${renderEvidence(campaign)}
-    ${findingSections.length === 0 ? NOTHING : html`<h2>Findings</h2>`}${findingSections}${unanalyzedFailuresSection(campaign)}${unknownsSection(campaign)}
+  return html`${renderHeadline(campaign, findings)}${verdictBar(campaign)}${isFailure ? NOTHING : scope}
+    ${findingSections.length === 0 ? NOTHING : html`<h2>Findings</h2>`}${findingSections}${unanalyzedFailuresSection(campaign)}${unknownsSection(campaign)}${isFailure ? scope : NOTHING}
     <div class="top">
       <div class="told">
         <h2>Reproduce</h2>
-        ${commandBox(extra.command)}
+        ${commandBox(rerunCommandOf(campaign, extra.command))}
       </div>
       <div class="known">
         <h2>Details</h2>

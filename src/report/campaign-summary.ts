@@ -1,7 +1,7 @@
 // Defines the input types of campaign reports.
 
 import type { GuaranteeCounts, CaseStatistics } from '../lab/campaign/batch.ts';
-import type { StopReason } from '../lab/campaign/campaign.ts';
+import type { Shard, StopReason } from '../lab/campaign/campaign.ts';
 import type { Coverage } from '../lab/campaign/coverage.ts';
 import type { Finding } from '../lab/campaign/finding.ts';
 import type { Assessment } from '../lab/campaign/inconclusive.ts';
@@ -83,6 +83,30 @@ export interface CampaignSummary extends Assessment {
   readonly unknowns?: readonly UnknownCaseSummary[] | undefined;
   /** Counts of the cases that did not finish because the host failed. */
   readonly broken?: readonly { readonly cases: number }[] | undefined;
+  /** The shard that ran. Default: the whole campaign. */
+  readonly shard?: Shard | undefined;
+  /** The stages of the default campaign that tested the deployed store. Default: none. */
+  readonly deployed?: readonly StageSummary[] | undefined;
+  /** The code of kvpaxos that the campaign did not run. Default: none. */
+  readonly untested?: readonly string[] | undefined;
+}
+
+/** The fields that a campaign shares with its stages, and with its JSON result. */
+export interface CampaignTotals extends Omit<CampaignSummary, 'findings' | 'unknowns'> {
+  readonly findings: readonly unknown[];
+}
+
+export interface StageSummary extends CampaignTotals {
+  /** The command that runs the stage's cases again. */
+  readonly rerun: string;
+  /** The error that stopped the stage. */
+  readonly error?: string | undefined;
+  readonly unknowns?:
+    | readonly { readonly case: number; readonly why: string; readonly scenario: string }[]
+    | undefined;
+  readonly broken?:
+    | readonly { readonly cases: number; readonly message: string; readonly scenario: string }[]
+    | undefined;
 }
 
 export interface UnanalyzedFailure {
@@ -103,6 +127,10 @@ export interface UnknownCaseSummary {
 export interface CampaignFinding {
   readonly signature: string;
   readonly anomaly: string;
+  /** The system of the stage that found the failure. Default: that of the campaign. */
+  readonly system?: string | undefined;
+  /** The host of that stage. */
+  readonly host?: string | undefined;
   readonly firstCase: number;
   /** The number of cases that failed with this signature, if it was recorded. */
   readonly cases?: number | undefined;

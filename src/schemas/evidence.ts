@@ -39,6 +39,13 @@ export const evidenceSchema = z
       .optional()
       .describe('The crash points and timers of servers.'),
     plan: planCoverageSchema.optional(),
+    zeromq: z
+      .strictObject({
+        processes: count('The most processes that a case used at once.'),
+        messages: count('Protocol messages that the processes sent over ZeroMQ sockets.'),
+      })
+      .optional()
+      .describe('Present on the zeromq host.'),
     doubts: doubtsSchema,
     uncaughtError: z.string().nullable().describe('An error that the adapter left uncaught.'),
   })

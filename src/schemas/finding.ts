@@ -50,6 +50,11 @@ export const findingSchema = z.strictObject({
     .describe(
       'Type of failure: invariant:ID, crash, liveness, guarantee:NAME, isolation:NAME, rule:NAME, or the name of a history anomaly.',
     ),
+  system: z
+    .string()
+    .optional()
+    .describe('Present if a stage in `deployed` found the failure: the system of that stage.'),
+  host: z.string().optional().describe('Present with `system`: the host of that stage.'),
   firstCase: count('First case that hit this failure.'),
   cases: count(
     'Number of cases with this failure. 0 if it was found while shrinking another failure.',

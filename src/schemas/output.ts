@@ -98,94 +98,117 @@ export const commitsSchema = z
     'Git commits at which the cases ran. The suffix -dirty marks uncommitted changes. Shards may run at different commits. Empty outside a repository.',
   );
 
+const campaignFields = {
+  format: z.literal('linlab/campaign@1'),
+  system: z.string().describe('The system under test.'),
+  systemGiven: z
+    .string()
+    .optional()
+    .describe("Value of --system, if it differs from the system's name."),
+  host,
+  seed: count('Seed of the campaign.'),
+  commits: commitsSchema.optional(),
+  cases: count('Cases that have a verdict.'),
+  casesPerSecond: nonNegativeNumber(
+    'Cases per second, measured from the start of the first case to the last verdict.',
+  ),
+  operations: count('Total number of client operations.'),
+  virtualSeconds: nonNegativeNumber('Total virtual time of all cases, in seconds.'),
+  property: z.string().optional().describe('The checked property, if it is not linearizability.'),
+  measurements: z
+    .record(z.string(), z.number())
+    .optional()
+    .describe(
+      'For Maelstrom nodes: the figures of the last full test, such as `stableLatencyMs.median`.',
+    ),
+  verdicts: z.strictObject({
+    linearizable: count('Cases.'),
+    holds: count('Cases.')
+      .optional()
+      .describe('Cases that satisfied the requested guarantees other than linearizability.'),
+    violation: count('Cases.'),
+    unknown: count('Cases.'),
+  }),
+  guarantees: z
+    .array(guaranteeCountsSchema.extend({ guarantee: z.enum(ALL_GUARANTEES) }))
+    .optional()
+    .describe(
+      'Verdict counts per guarantee. Present if guarantees other than linearizability were checked.',
+    ),
+  coverage: coverageSchema.optional(),
+  mix: mixSchema.optional(),
+  service: serviceSummarySchema.optional(),
+  discovery: discoverySchema.optional(),
+  faults: z
+    .array(z.string())
+    .optional()
+    .describe(
+      'Injected fault kinds. Present if they depend on the machine or were selected explicitly.',
+    ),
+  leftOut: z
+    .array(z.strictObject({ fault: z.string(), why: z.string() }))
+    .optional()
+    .describe(
+      'Fault kinds that the system should tolerate but that cannot be injected in this environment.',
+    ),
+  ...assessmentFields,
+  shard: shardSchema.optional(),
+  missingShards: z
+    .array(z.int().min(1))
+    .optional()
+    .describe('Shards whose results a merged campaign lacks.'),
+  ended: stopReasonSchema.optional(),
+  corpus: z
+    .array(corpusSchema)
+    .optional()
+    .describe('Results of the --corpus scenarios, which run before the generated cases.'),
+  findings: z.array(findingSchema).describe('One finding per failure signature.'),
+  others: z
+    .array(otherFailureSchema)
+    .optional()
+    .describe(
+      'Failures that were not shrunk, because the finding limit was reached or they did not reproduce.',
+    ),
+  broken: z
+    .array(hostErrorSchema)
+    .optional()
+    .describe(
+      'Host errors that left cases without a verdict, one per error code. Absent if there were none.',
+    ),
+  unknowns: z
+    .array(undecidedCaseSchema)
+    .optional()
+    .describe('The first cases that the checker gave up on. Absent if there were none.'),
+};
+
+const closingFields = {
+  out: z.string().describe('Output directory of the campaign, relative to the working directory.'),
+  realSeconds: nonNegativeNumber(
+    'Duration of the campaign, including startup and shrinking.',
+  ).optional(),
+};
+
+export const stageSchema = z.strictObject({
+  ...campaignFields,
+  ...closingFields,
+  rerun: z.string().describe('Command that runs the cases of this stage again.'),
+  error: z.string().optional().describe('The error that stopped the stage without a verdict.'),
+});
+
 export const campaignSchema = z
   .strictObject({
-    format: z.literal('linlab/campaign@1'),
-    system: z.string().describe('The system under test.'),
-    systemGiven: z
-      .string()
-      .optional()
-      .describe("Value of --system, if it differs from the system's name."),
-    host,
-    seed: count('Seed of the campaign.'),
-    commits: commitsSchema.optional(),
-    cases: count('Cases that have a verdict.'),
-    casesPerSecond: nonNegativeNumber(
-      'Cases per second, measured from the start of the first case to the last verdict.',
-    ),
-    operations: count('Total number of client operations.'),
-    virtualSeconds: nonNegativeNumber('Total virtual time of all cases, in seconds.'),
-    property: z.string().optional().describe('The checked property, if it is not linearizability.'),
-    measurements: z
-      .record(z.string(), z.number())
+    ...campaignFields,
+    deployed: z
+      .array(stageSchema)
       .optional()
       .describe(
-        'For Maelstrom nodes: the figures of the last full test, such as `stableLatencyMs.median`.',
+        'For the default campaign: the stages that tested the deployed store. They count toward the exit code, and `findings` includes theirs. The other counts cover only `system`.',
       ),
-    verdicts: z.strictObject({
-      linearizable: count('Cases.'),
-      holds: count('Cases.')
-        .optional()
-        .describe('Cases that satisfied the requested guarantees other than linearizability.'),
-      violation: count('Cases.'),
-      unknown: count('Cases.'),
-    }),
-    guarantees: z
-      .array(guaranteeCountsSchema.extend({ guarantee: z.enum(ALL_GUARANTEES) }))
-      .optional()
-      .describe(
-        'Verdict counts per guarantee. Present if guarantees other than linearizability were checked.',
-      ),
-    coverage: coverageSchema.optional(),
-    mix: mixSchema.optional(),
-    service: serviceSummarySchema.optional(),
-    discovery: discoverySchema.optional(),
-    faults: z
+    untested: z
       .array(z.string())
       .optional()
-      .describe(
-        'Injected fault kinds. Present if they depend on the machine or were selected explicitly.',
-      ),
-    leftOut: z
-      .array(z.strictObject({ fault: z.string(), why: z.string() }))
-      .optional()
-      .describe(
-        'Fault kinds that the system should tolerate but that cannot be injected in this environment.',
-      ),
-    ...assessmentFields,
-    shard: shardSchema.optional(),
-    missingShards: z
-      .array(z.int().min(1))
-      .optional()
-      .describe('Shards whose results a merged campaign lacks.'),
-    ended: stopReasonSchema.optional(),
-    corpus: z
-      .array(corpusSchema)
-      .optional()
-      .describe('Results of the --corpus scenarios, which run before the generated cases.'),
-    findings: z.array(findingSchema).describe('One finding per failure signature.'),
-    others: z
-      .array(otherFailureSchema)
-      .optional()
-      .describe(
-        'Failures that were not shrunk, because the finding limit was reached or they did not reproduce.',
-      ),
-    broken: z
-      .array(hostErrorSchema)
-      .optional()
-      .describe(
-        'Host errors that left cases without a verdict, one per error code. Absent if there were none.',
-      ),
-    unknowns: z
-      .array(undecidedCaseSchema)
-      .optional()
-      .describe('The first cases that the checker gave up on. Absent if there were none.'),
-    out: z
-      .string()
-      .describe('Output directory of the campaign, relative to the working directory.'),
-    realSeconds: nonNegativeNumber(
-      'Duration of the campaign, including startup and shrinking.',
-    ).optional(),
+      .describe('For kvpaxos: the code that a campaign without a violation did not run.'),
+    ...closingFields,
   })
   .meta({ title: 'linlab campaign' });
 
@@ -314,6 +337,7 @@ export const errorSchema = z
 
 /** The JSON result of a campaign: its verdicts, coverage and findings. */
 export type CampaignOutput = z.output<typeof campaignSchema>;
+export type StageOutput = z.output<typeof stageSchema>;
 /** One finding of a campaign: a failure signature and the path of its shrunk scenario. */
 export type FindingOutput = z.output<typeof findingSchema>;
 export type OtherFailureOutput = z.output<typeof otherFailureSchema>;

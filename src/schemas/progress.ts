@@ -18,6 +18,7 @@ import {
   coverageSchema,
   guaranteeCountsSchema,
   shardSchema,
+  stageSchema,
   undecidedCaseSchema,
 } from './output.ts';
 import { checkResultSchema } from './run.ts';
@@ -142,6 +143,10 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
       .nullable()
       .default(null)
       .describe('Results of the corpus scenarios, which run before the generated cases.'),
+    deployed: z
+      .array(stageSchema)
+      .optional()
+      .describe('Present for the default campaign: its stages on the deployed store so far.'),
     commits: commitsSchema.default([]),
     spentMs: z.number().min(0).describe('Total wall-clock time in milliseconds.'),
     runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),

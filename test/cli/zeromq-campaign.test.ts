@@ -34,6 +34,13 @@ describe('a campaign over ZeroMQ', () => {
     expect(campaign.findings[0]?.shrunk.operations).toBeLessThanOrEqual(4);
   });
 
+  it('counts its processes and their messages', () => {
+    const { processes, messages } = campaign.evidence?.zeromq ?? {};
+    // The clients have a process of their own.
+    expect(processes).toBe(1 + Math.max(...Object.keys(campaign.mix?.replicas ?? {}).map(Number)));
+    expect(messages).toBeGreaterThan(2 * (campaign.coverage?.ok ?? Infinity));
+  });
+
   it.each(['zeromq', 'sim'])('saves a scenario that replays exactly on %s', async (host) => {
     const { expected } = parseScenario(cli.read(scenarioPath), scenarioPath);
     const { code, stdout } = await cli.run('replay', scenarioPath, '--host', host, '--json');

@@ -79,7 +79,7 @@ function addRun(program: Command, context: Context): void {
     .command('run')
     .description('run a campaign: generate and check scenarios until a stop condition is reached')
     .optionsGroup('System under test:')
-    .addOption(systemFlag().default('kvpaxos'))
+    .addOption(systemFlag().default('kvpaxos', 'kvpaxos, and without --host also kvpaxos:deployed'))
     .addOption(supportedHostFlag())
     .addOption(replicasFlag('; kvpaxos varies it in some cases').default(3))
     .addOption(describeDefault(guaranteeFlag(), 'those of the system, or linearizable'))
@@ -120,6 +120,7 @@ function addRun(program: Command, context: Context): void {
     .addHelpText(
       'after',
       examples(
+        'linlab run',
         'linlab run --host sim --time 30',
         'linlab run --system kvpaxos:local-reads --host sim --findings 1',
         'linlab run --system ./my-system.ts --until 5000cases,10m --out reports/mine',
@@ -128,7 +129,11 @@ function addRun(program: Command, context: Context): void {
     )
     .action(async (flags: RunFlags, command: Command) => {
       const { runCommand } = await import('../commands/run.ts');
-      await runCommand(context, { ...flags, hasReplicas: isExplicit(command, 'replicas') });
+      await runCommand(context, {
+        ...flags,
+        hasReplicas: isExplicit(command, 'replicas'),
+        isDefaultCampaign: !isExplicit(command, 'system') && flags.host === undefined,
+      });
     });
 }
 

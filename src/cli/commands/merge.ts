@@ -13,7 +13,7 @@ import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { parseScenario } from '../../builtin/formats.ts';
 import { CliError } from '../../runner/errors.ts';
-import type { CampaignOutput } from '../../schemas/output.ts';
+import type { CampaignOutput, StageOutput } from '../../schemas/output.ts';
 import { parseCampaign } from '../../schemas/output.ts';
 import { groupHostErrors } from '../../runner/campaign/host-errors.ts';
 import {
@@ -25,6 +25,9 @@ import {
   campaignOutput,
   openFolder,
 } from '../../runner/campaign/folder.ts';
+import type { FinishedCampaign } from '../../runner/campaign/campaign.ts';
+import type { CampaignFolder } from '../../runner/campaign/folder.ts';
+import { stagePathOf } from '../../runner/campaign/run-path.ts';
 import { closeFolder } from '../../runner/campaign/close-folder.ts';
 import { loadFinding } from '../../runner/campaign/state.ts';
 import type { Context } from '../io/context.ts';
@@ -155,10 +158,11 @@ async function loadTotals(io: Io, part: ShardResult): Promise<CaseStatistics> {
   };
 }
 
-/** Loads the earliest finding for each failure signature, in case order. */
+/** Loads the earliest finding for each failure signature, in case order. Stages add their own. */
 async function mergeFindings(io: Io, parts: readonly ShardResult[]): Promise<Finding[]> {
   const sorted = parts
     .flatMap(({ folder, campaign }) => campaign.findings.map((summary) => ({ folder, summary })))
+    .filter(({ summary }) => summary.system === undefined)
     .sort((left, right) => left.summary.firstCase - right.summary.firstCase);
   const distinct: typeof sorted = [];
   for (const entry of sorted) {
@@ -228,15 +232,41 @@ function unshardedCommand(part: ShardResult, cases: number): string {
     .replace(/ --cases \d+/, ` --cases ${String(cases)}`);
 }
 
-export async function mergeCommand(
-  { io, setExitCode }: Context,
-  folders: readonly string[],
+/** Merges each further stage like a campaign. A stage that stopped in any shard keeps that error. */
+async function mergeStages(
+  io: Io,
+  parts: readonly ShardResult[],
+  parent: CampaignFolder,
   flags: MergeFlags,
-): Promise<void> {
-  const parts = await Promise.all(folders.map((folder) => readShard(io, folder)));
-  checkShards(parts);
+): Promise<StageOutput[]> {
+  const entries = parts.flatMap(({ folder, campaign }) =>
+    (campaign.deployed ?? []).map((stage) => ({ stage, path: stagePathOf(folder, stage.host) })),
+  );
+  const stages: StageOutput[] = [];
+  for (const host of new Set(entries.map(({ stage }) => stage.host))) {
+    const own = entries.filter(({ stage }) => stage.host === host);
+    const stopped = own.find(({ stage }) => stage.error !== undefined)?.stage;
+    const finished = own.filter(({ stage }) => stage.shard !== undefined);
+    const [first, ...rest] = await Promise.all(finished.map(({ path }) => readShard(io, path)));
+    if (first === undefined) {
+      if (stopped) stages.push(stopped);
+      continue;
+    }
+    const out = stagePathOf(parent.path, host);
+    const merged = await mergeShards(io, [first, ...rest], { ...flags, out }, parent);
+    const error = stopped?.error ?? merged.closeResult.problem?.message;
+    stages.push({ ...merged.output, rerun: merged.rerunCommand, ...(error && { error }) });
+  }
+  return stages;
+}
+
+async function mergeShards(
+  io: Io,
+  parts: readonly [ShardResult, ...ShardResult[]],
+  flags: MergeFlags,
+  parent?: CampaignFolder,
+): Promise<FinishedCampaign & { readonly rerunCommand: string }> {
   const [first] = parts;
-  if (first === undefined) return;
   const sums = await Promise.all(parts.map((part) => loadTotals(io, part)));
   const sum = sumAll(sums);
   const findings = await mergeFindings(io, parts);
@@ -266,8 +296,11 @@ export async function mergeCommand(
     seed,
     systemGiven: first.campaign.systemGiven ?? system,
     commits: [...new Set(parts.flatMap(({ campaign }) => campaign.commits ?? []))],
+    parent,
   });
   for (const finding of findings) addFinding(io, folder, finding);
+  if (parts.some(({ campaign }) => campaign.deployed !== undefined))
+    folder.deployed = await mergeStages(io, parts, folder, flags);
   for (const unknown of unknowns) addUnknown(io, folder, unknown);
   const allowInconclusive =
     flags.allowInconclusive ?? parts.every(({ campaign }) => campaign.allowInconclusive === true);
@@ -286,7 +319,21 @@ export async function mergeCommand(
     others,
     rerunCommand,
   });
-  const finished = { marks, result, output, folder, broken, closeResult };
+  return { marks, result, output, folder, broken, closeResult, rerunCommand };
+}
+
+export async function mergeCommand(
+  { io, setExitCode }: Context,
+  folders: readonly string[],
+  flags: MergeFlags,
+): Promise<void> {
+  const parts = await Promise.all(folders.map((folder) => readShard(io, folder)));
+  checkShards(parts);
+  const [first, ...rest] = parts;
+  if (first === undefined) return;
+  const finished = await mergeShards(io, [first, ...rest], flags);
+  const { output, closeResult, rerunCommand } = finished;
+  const { missingShards: missing = [] } = output;
   if (flags.json === true) printJson(io, output);
   else printCampaign(io, finished, rerunCommand);
   reportUnsavedFindings(io, finished, (text) =>

@@ -13,8 +13,7 @@ import { CliError } from '../../runner/errors.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { parseRun } from '../../builtin/formats.ts';
-import { RERUN_FILE, readCampaignCounts } from '../../runner/campaign/folder.ts';
-import { EXAMPLE_FILE } from '../../runner/campaign/run-path.ts';
+import { RERUN_FILE, readCampaignCounts, readExample } from '../../runner/campaign/folder.ts';
 import { renderCampaignPage } from '../../runner/campaign/page.ts';
 import { rebaseCampaignPaths } from '../../runner/campaign/summary.ts';
 import { withCommit } from '../../runner/commit.ts';
@@ -87,16 +86,12 @@ async function buildCampaignPage(
   }
   const rerunCommand = await loadRerunCommand(io, folder, campaign);
   const counts = await readCampaignCounts(io, folder);
-  const examplePath = join(folder, EXAMPLE_FILE);
   return {
     html: await renderCampaignPage(io, {
       campaign,
       counts,
       records,
-      example: await readText(io, examplePath).then(
-        (text) => parseRun(text, examplePath),
-        () => undefined,
-      ),
+      example: await readExample(io, folder),
       rerunCommand,
       systemGiven,
     }),

@@ -32,6 +32,8 @@ export interface RunFlags {
   readonly time?: number;
   readonly seed?: number;
   readonly replicas: number;
+  /** True if the user set neither --system nor --host. */
+  readonly isDefaultCampaign?: boolean;
   /** True if the user set --replicas. */
   readonly hasReplicas?: boolean;
   readonly allowInconclusive?: boolean | undefined;
@@ -75,6 +77,7 @@ function formatRerunCommand(
   flags: Pick<
     RunFlags,
     | 'system'
+    | 'isDefaultCampaign'
     | 'replicas'
     | 'strategy'
     | 'faults'
@@ -91,7 +94,10 @@ function formatRerunCommand(
   seed: number,
   cases: number,
 ): string {
-  const args = ['--system', quoteArgument(flags.system), '--host', host, '--seed', String(seed)];
+  const args = flags.isDefaultCampaign
+    ? []
+    : ['--system', quoteArgument(flags.system), '--host', host];
+  args.push('--seed', String(seed));
   const { index, of } = flags.shard ?? UNSHARDED;
   // The flag has no effect on a system that sets its own nodes, but `merge` compares it between shards.
   if (system.nodes === undefined || of > 1) args.push('--replicas', String(flags.replicas));
@@ -272,7 +278,15 @@ export async function resumedCampaignOptions(
   }
   const allowInconclusive = flags.allowInconclusive ?? limits.allowInconclusive;
   const { statesMax, shrink } = limits;
-  const systemFlags = { system: systemGiven, shard, replicas, allowInconclusive, shrink };
+  const isDefaultCampaign = resumed.deployed !== undefined;
+  const systemFlags = {
+    system: systemGiven,
+    isDefaultCampaign,
+    shard,
+    replicas,
+    allowInconclusive,
+    shrink,
+  };
   const redis = parseBackend(flags, host);
   const budget = statesMax === null ? {} : { checkBudget: statesMax };
   const corpus = corpusOptions(flags);

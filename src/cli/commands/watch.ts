@@ -5,9 +5,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { pluralize } from '../../base/numbers.ts';
 import { campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
-import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { CliError } from '../../runner/errors.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { LiveOutput, WatchOutput } from '../../schemas/live.ts';
@@ -26,7 +24,7 @@ import { isFolder, displayPath } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
 import { newProgressView } from '../output/progress.ts';
-import { colorVerdict, verdictCounts, doubtLines } from '../output/format.ts';
+import { colorVerdict, describeCounts, doubtLines } from '../output/format.ts';
 
 const POLL_INTERVAL_MS = 250;
 
@@ -86,13 +84,9 @@ function exitCodeOf(status: FinalStatus, folder: string): ExitCode {
 }
 
 function printResult(io: Io, folder: string, campaign: CampaignOutput, exitCode: ExitCode): void {
-  const { system, host, verdicts, findings } = campaign;
-  const guarantees = campaign.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
-  const counts = { verdicts: { ...verdicts, holds: verdicts.holds ?? 0 }, guarantees };
-  const text = `${system} on ${host}: ${verdictCounts(counts)}; ${pluralize(findings.length, 'finding')}`;
   const verdict = campaignVerdict(campaign);
   const [colors, doubts] = [colorsFor(io, io.stdout), doubtsOf(campaign)];
-  print(io, colorVerdict(colors, verdict, text, doubts));
+  print(io, colorVerdict(colors, verdict, describeCounts(campaign), doubts));
   for (const line of doubtLines(colors, doubts)) print(io, line);
   if (exitCode === EXIT.interrupted)
     print(io, `  the campaign was interrupted${resumeHint(io, folder)}`);

@@ -10,7 +10,7 @@ import { NOVELTY } from '../../lab/generate/strategies.ts';
 import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { Verdict } from '../../lab/run/check-run.ts';
-import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
+import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { summarizeOverrides } from '../../lab/narrative/scenario-size.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
@@ -18,6 +18,8 @@ import type { Colors } from '../io/io.ts';
 import { formatDecimal, formatPercent, formatShare, pluralize } from '../../base/numbers.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
 import type { Doubt } from '../../lab/run/doubts.ts';
+import type { CampaignOutput } from '../../schemas/output.ts';
+import { describeStoppedStage, subjectOf } from '../../report/campaign/stages.ts';
 import { describeGuarantee } from '../../report/outputs/screen.ts';
 import { doubtSentence, markOf } from '../../report/verdict.ts';
 
@@ -54,6 +56,17 @@ export function verdictCounts({
     ? `${linearizable.toLocaleString('en')} ${property === undefined ? 'linearizable' : `passed (${property})`}`
     : `${holds.toLocaleString('en')} satisfied ${guarantees.join(', ')}`;
   return `${passed}, ${pluralize(violation, 'violation')}, ${unknown.toLocaleString('en')} unknown`;
+}
+
+/** Returns the headline of a finished campaign, without its mark. */
+export function describeCounts(campaign: CampaignOutput): string {
+  const stopped = describeStoppedStage(campaign);
+  if (stopped !== null) return stopped;
+  const { system, host, verdicts } = subjectOf(campaign);
+  const guarantees = campaign.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
+  const counts = verdictCounts({ verdicts, guarantees, property: campaign.property });
+  const name = host === null ? system : `${system} on ${host}`;
+  return `${name}: ${counts}; ${pluralize(campaign.findings.length, 'finding')}`;
 }
 
 export const doubtLines = (colors: Colors, doubts: readonly Doubt[] = []): string[] =>

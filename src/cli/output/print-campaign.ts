@@ -14,6 +14,14 @@ import {
   describeStatus,
   sortFindings,
 } from '../../report/report.ts';
+import { describeScope } from '../../report/campaign/scope.ts';
+import {
+  describePassedCases,
+  describeStage,
+  rerunCommandOf,
+  stageNotes,
+  subjectOf,
+} from '../../report/campaign/stages.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { wrapText } from '../../base/wrap-text.ts';
 import type { Finding } from '../../lab/campaign/finding.ts';
@@ -34,6 +42,7 @@ import {
 import { describeUnknowns } from '../../runner/campaign/unknown-cases.ts';
 import {
   coverageLine,
+  describeCounts,
   formatGuaranteeCounts,
   inTone,
   strategyLines,
@@ -154,8 +163,8 @@ function describeMutantBug(system: string): string | null {
 }
 
 /** Formats the headline with the number of failing cases and of distinct failures. */
-function failureLine({ result, folder }: FinishedCampaign): string {
-  const { system, cases, verdicts } = result;
+function failureLine({ output, folder }: FinishedCampaign): string {
+  const { system, cases, verdicts } = subjectOf(output);
   const findingCount = folder.findings.length;
   const failed = `${verdicts.violation.toLocaleString('en')} of ${pluralize(cases, 'case')}`;
   const distinctText = findingCount > 1 ? `, with ${String(findingCount)} distinct failures` : '';
@@ -180,9 +189,6 @@ function printEvidence(io: Io, output: CampaignOutput): void {
     say(io, `  not covered: ${item}`);
   const label = allowInconclusive ? 'inconclusive (allowed)' : 'inconclusive';
   for (const gap of describeGaps(output)) say(io, `  ${label}: ${gap}`, 'unknown');
-  if (campaignVerdict(output) !== campaignVerdict({ ...output, allowInconclusive: true })) {
-    print(io, '  to accept this result, add --allow-inconclusive');
-  }
 }
 
 /**
@@ -199,8 +205,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
       ? `${formatDecimal(casesPerSecond)} cases/s`
       : `${formatDuration(Math.round(1000 / casesPerSecond))} each`;
   const totals = `${pluralize(operations, 'operation')}, ${formatDuration(virtualMs)} ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
-  const counts = `${system} on ${host}: ${verdictCounts(result)}; ${pluralize(findingCount, 'finding')}`;
-  const headline = findingCount === 0 ? counts : failureLine(finished);
+  const headline = findingCount === 0 ? describeCounts(finished.output) : failureLine(finished);
   const partial = describePartialPass(finished.output);
   const doubts = doubtsOf(finished.output);
   const { sign, tone, suffix } = markOf(verdict, doubts);
@@ -213,7 +218,9 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const rule = findingCount === 0 ? null : describeMutantBug(system);
   if (rule !== null) say(io, `  ${rule}`, 'violation');
   printFindings(io, finished);
-  if (findingCount > 0) print(io, `\n  ${verdictCounts(result)}`);
+  const { deployed = [] } = finished.output;
+  if (deployed.length > 0) print(io, `\n${describePassedCases(finished.output)}`);
+  else if (findingCount > 0) print(io, `\n  ${verdictCounts(result)}`);
   say(io, `  ${pluralize(cases, 'case')} (${rate}), ${totals}`);
   for (const [label, text] of describeMeasurements(finished.output.measurements))
     say(io, `  ${label.toLowerCase()}: ${text}`);
@@ -234,11 +241,23 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
     );
   }
   printEvidence(io, finished.output);
+  for (const [label, text] of describeScope(finished.output))
+    say(io, `  ${label.toLowerCase()}: ${text}`);
   for (const line of describeHostErrors(finished.broken)) say(io, `  ${line}`, 'unknown');
   printUnknowns(io, finished);
   const others = describeOtherFailures(io, finished.output.others ?? [], folder.systemGiven);
   others.forEach((line, position) => print(io, `${position === 0 ? '\n' : ''}  ${line}`));
-  print(io, `\nreport: ${closeResult.report ?? 'could not be written'}\nrerun:  ${rerunCommand}`);
+  for (const stage of deployed) {
+    say(io, describeStage(stage));
+    for (const note of stageNotes(stage)) say(io, `  ${note}`);
+  }
+  if (
+    campaignVerdict(finished.output) !==
+    campaignVerdict({ ...finished.output, allowInconclusive: true })
+  )
+    print(io, '  to accept this result, add --allow-inconclusive');
+  const rerun = rerunCommandOf(finished.output, rerunCommand);
+  print(io, `\nreport: ${closeResult.report ?? 'could not be written'}\nrerun:  ${rerun}`);
   if (finished.output.measurements !== undefined)
     print(io, `full test: history.edn and node-logs/ in ${finished.output.out}`);
   if (io.env['GITHUB_ACTIONS'] === 'true')

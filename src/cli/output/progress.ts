@@ -10,7 +10,7 @@ import {
 } from '../../base/numbers.ts';
 import type { Progress } from '../../lab/campaign/campaign.ts';
 import { secondsLeft } from '../../lab/campaign/progress.ts';
-import type { ProgressView } from '../../runner/campaign/campaign.ts';
+import type { ProgressView } from '../../runner/campaign/views.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, sanitizeOutput, printStderr } from '../io/io.ts';
 

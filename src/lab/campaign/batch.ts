@@ -20,6 +20,7 @@ import type { StateSeen, StatesSeen } from './discovery.ts';
 import { recordStates, mergeStates } from './discovery.ts';
 import type { Evidence } from './evidence.ts';
 import { addEvidence, evidenceOf } from './evidence.ts';
+import { asExample, betterExample, needsTrace } from './example.ts';
 import type { CaseMix, MutableCaseMix } from './mix.ts';
 import { newMix, NO_MIX, recordFeatures, recordMix, mergeMix } from './mix.ts';
 import type { StrategyByCase } from './coverage-attribution.ts';
@@ -305,15 +306,6 @@ function checkCase(...args: Parameters<typeof checkVerdict>): RunCheckResult {
   }
 }
 
-/** Only the first cases may supply the history that a report shows, so later batches carry none. */
-const EXAMPLE_MAX = { index: 16, events: 1000 } as const;
-
-const isExample = (index: number, { outcome: { history }, judgement }: CheckedRun): boolean =>
-  index < EXAMPLE_MAX.index &&
-  history.length <= EXAMPLE_MAX.events &&
-  (judgement.verdict === 'linearizable' || judgement.verdict === 'holds') &&
-  history.some(({ type }) => type === 'ok');
-
 /**
  * Executes the cases with the given indices and checks them against `guarantees`. A host error is
  * recorded as a broken case, and an exception in the checker as a case without a verdict. Any other
@@ -347,6 +339,7 @@ export async function executeBatch(
       const assigned = plans?.[position]?.assigned;
       const outcome = await running.execute(scenario, {
         hash: false,
+        ...(needsTrace(generator, index, scenario) && { trace: true }),
         ...(assigned && { callSites: assigned.isProbe, keepsFiles: true }),
       });
       if (assigned)
@@ -357,8 +350,8 @@ export async function executeBatch(
       const judgement = checkCase(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
       artifacts = outcome.artifacts ?? artifacts;
-      if (!example?.scenario.faults.length && isExample(index, judged))
-        example = { ...judged, scenario };
+      const candidate = asExample(index, { ...judged, scenario });
+      if (candidate !== null) example = betterExample(example, candidate);
       waitHint ??= waitHintFor(outcome);
       recordFeatures(sum.mix, generator.settings.features?.(scenario) ?? []);
       sum = recordCase(sum, generatedCase, scenario, index, judged);

@@ -3,7 +3,7 @@
 import { kvModel } from 'linlab/porcupine';
 import { pluralize } from '../../base/numbers.ts';
 import { listedKindOf } from '../faults/fault.ts';
-import type { RunOutcome } from '../run/outcome.ts';
+import type { RunOutcome, ZeromqUse } from '../run/outcome.ts';
 import type { SystemUnderTest } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
@@ -55,6 +55,8 @@ export interface Evidence extends Doubts {
   readonly reach?: Reach | undefined;
   /** How much of the plan ran. Present only for simulated servers. */
   readonly plan?: PlanCoverage | undefined;
+  /** The processes and messages of all cases. Present on the `zeromq` host. */
+  readonly zeromq?: ZeromqUse | undefined;
 }
 
 export const zeros = (names: readonly string[]): Counts =>
@@ -135,6 +137,7 @@ export function evidenceOf(scenario: Scenario, outcome: RunOutcome): Evidence {
   const reach = reachOf(scenario, outcome);
   return {
     ...(reach && { reach }),
+    ...(outcome.zeromq && { zeromq: outcome.zeromq }),
     ...mergeDoubts(outcome),
     cases: 1,
     declaresOperations: false,
@@ -174,6 +177,14 @@ function addCounts(left: Counts, right: Counts): Counts {
   return total;
 }
 
+function addZeromqUse(left?: ZeromqUse, right?: ZeromqUse): ZeromqUse | undefined {
+  if (left === undefined || right === undefined) return left ?? right;
+  return {
+    processes: Math.max(left.processes, right.processes),
+    messages: left.messages + right.messages,
+  };
+}
+
 export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undefined {
   if (left === undefined || right === undefined) return left ?? right;
   const completed = addCounts(left.completed, right.completed);
@@ -181,7 +192,9 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
   const { requiredMarks = right.requiredMarks } = left;
   const reach = addReach(left.reach, right.reach);
   const plan = addPlanCoverage(left.plan, right.plan);
+  const zeromq = addZeromqUse(left.zeromq, right.zeromq);
   return {
+    ...(zeromq && { zeromq }),
     ...(plan && { plan }),
     ...(reach && { reach }),
     ...(requiredMarks === undefined ? {} : { requiredMarks }),

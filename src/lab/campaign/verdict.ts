@@ -23,6 +23,10 @@ interface CampaignFacts extends Assessment {
   readonly findings: readonly unknown[];
   readonly corpus?: readonly CorpusVerdict[] | undefined;
   readonly allowInconclusive?: boolean | undefined;
+  /** The further stages of the campaign, each of which must pass too. */
+  readonly deployed?: readonly CampaignFacts[] | undefined;
+  /** The error that stopped a stage. */
+  readonly error?: string | undefined;
 }
 
 /**
@@ -62,22 +66,28 @@ export function campaignVerdict(
     vacuous = [],
     missingShards = [],
   } = campaign;
+  const { deployed = [], allowInconclusive } = campaign;
+  const stages = deployed.map((stage) => campaignVerdict({ ...stage, allowInconclusive }));
   const count = (verdict: 'violation' | 'unknown'): number =>
-    verdicts[verdict] + corpusResultsWith(verdict, campaign).length;
+    verdicts[verdict] +
+    corpusResultsWith(verdict, campaign).length +
+    stages.filter((stage) => stage === verdict).length;
   if (count('violation') + findings.length > 0) return 'violation';
+  if (campaign.error !== undefined) return 'unknown';
   if (!isLenient && count('unknown') + missingShards.length > 0) return 'unknown';
   // A backend or checkpoint of an earlier version has no `evidence`.
   const hasGap = isLenient
     ? evidence !== undefined && inconclusive.some(({ mayBeChance }) => !mayBeChance)
     : vacuous.length > 0;
-  return hasGap && campaign.allowInconclusive !== true ? 'unknown' : 'linearizable';
+  return hasGap && allowInconclusive !== true ? 'unknown' : 'linearizable';
 }
 
 /** Lists the doubts of a campaign. It has none after a violation, which may have caused them. */
-export const doubtsOf = (campaign: CampaignFacts): Doubt[] =>
-  campaignVerdict(campaign) === 'violation'
-    ? []
-    : (mergeDoubts(campaign.evidence, ...(campaign.corpus ?? [])).doubts ?? []);
+export function doubtsOf(campaign: CampaignFacts): Doubt[] {
+  if (campaignVerdict(campaign) === 'violation') return [];
+  const { evidence, corpus = [], deployed = [] } = campaign;
+  return mergeDoubts(evidence, ...corpus, ...deployed.map((stage) => stage.evidence)).doubts ?? [];
+}
 
 /**
  * Returns a phrase such as `partial pass: 40 of 95 planned cases ran, about 20 s to finish`, or null

@@ -59,7 +59,8 @@ export function newGenerator(settings: GeneratorSettings): Generator {
   return { settings, arbitrary: draftArbitrary(settings) };
 }
 
-function caseSeed(seed: number, index: number): number {
+/** Returns the seed that fast-check receives for one case of a campaign. */
+export function caseSeed(seed: number, index: number): number {
   const hash = newHash();
   mixWide(hash, seed);
   mix(hash, index);

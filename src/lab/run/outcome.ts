@@ -142,6 +142,14 @@ export interface EventualOutcome {
   readonly core: readonly number[];
 }
 
+/** The use of real processes and sockets on the `zeromq` host. */
+export interface ZeromqUse {
+  /** The most processes that ran at once. */
+  readonly processes: number;
+  /** The protocol messages that the processes sent over ZeroMQ sockets. */
+  readonly messages: number;
+}
+
 /** Results of a run that a campaign keeps even if the run passes. */
 export interface RunArtifacts {
   /** Named figures, such as `messagesPerOperation.servers`. */
@@ -224,6 +232,8 @@ export interface RunOutcome extends RunLog, Observations {
   readonly ineffectiveFaults?: readonly IneffectiveFault[];
   /** The system calls and timers of servers. Default: none. */
   readonly activity?: Activity;
+  /** Present on the `zeromq` host. */
+  readonly zeromq?: ZeromqUse;
   /** An error that the adapter threw outside any operation. It makes a campaign inconclusive. */
   readonly uncaughtError?: string;
   /**

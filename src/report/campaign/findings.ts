@@ -59,3 +59,9 @@ export function formatFindingSize({ shrunk }: CampaignFinding): string {
   const { operations, faults, overrides } = shrunk;
   return `${pluralize(operations, 'operation')}, ${pluralize(faults, 'fault')}, ${pluralize(overrides, 'override')}`;
 }
+
+/** Returns `case 4`, followed by the stage if the campaign's own cases did not have the failure. */
+export function describeFirstCase({ firstCase, system, host = '' }: CampaignFinding): string {
+  const stage = system === undefined ? '' : ` of ${system} on ${host}`;
+  return `case ${firstCase.toLocaleString('en')}${stage}`;
+}

@@ -35,7 +35,8 @@ export function formatGitHubAnnotations(
   reports: readonly (ReportedFinding | null)[],
 ): string[] {
   const errors = pairFindingsWithReports(campaign, reports).map((entry) => {
-    const title = escapeProperty(escapeInvisible(`${campaign.system}: ${entry.finding.anomaly}`));
+    const { system = campaign.system, anomaly } = entry.finding;
+    const title = escapeProperty(escapeInvisible(`${system}: ${anomaly}`));
     const { report } = entry;
     const lines =
       report === null

@@ -2,8 +2,14 @@
 
 import { pluralize } from '../../base/numbers.ts';
 import { summarizeVerdict } from '../../lab/narrative/summary.ts';
-import type { CampaignFinding, CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
+import type {
+  CampaignFinding,
+  CampaignSummary,
+  CampaignTotals,
+  ReportedFinding,
+} from '../campaign-summary.ts';
 import { sortFindings } from '../campaign/findings.ts';
+import { describeStoppedStage, subjectOf } from '../campaign/stages.ts';
 import { describeCorpusResults } from '../campaign-section.ts';
 import { formatSummarySentence, markOf } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
@@ -18,8 +24,11 @@ export interface FindingWithReport {
   readonly report: ReportedFinding | null;
 }
 
-export function formatCampaignHeadline(campaign: CampaignSummary): string {
-  const { system, host, seed, cases, verdicts, findings } = campaign;
+export function formatCampaignHeadline(campaign: CampaignTotals): string {
+  const stopped = describeStoppedStage(campaign);
+  if (stopped !== null) return escapeInvisible(stopped);
+  const { seed, findings } = campaign;
+  const { system, host, cases, verdicts } = subjectOf(campaign);
   const findingCount =
     findings.length > 0
       ? pluralize(findings.length, 'finding')
@@ -29,7 +38,7 @@ export function formatCampaignHeadline(campaign: CampaignSummary): string {
   const unknown =
     verdicts.unknown === 0 ? '' : `, ${verdicts.unknown.toLocaleString('en')} unknown`;
   const corpus = campaign.corpus === undefined ? '' : `; ${describeCorpusResults(campaign)}`;
-  const subject = `${escapeInvisible(system)} over ${host}, seed ${String(seed)}`;
+  const subject = `${escapeInvisible(system)}${host === null ? '' : ` over ${host}`}, seed ${String(seed)}`;
   const partial = describePartialPass(campaign);
   const { suffix } = markOf(campaignVerdict(campaign), doubtsOf(campaign));
   return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${suffix}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;

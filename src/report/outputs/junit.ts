@@ -8,8 +8,8 @@ import {
   overallResult,
   doubtsOf,
 } from '../../lab/campaign/verdict.ts';
-import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
-import { countPassedCases } from '../campaign-section.ts';
+import type { CampaignSummary, CampaignTotals, ReportedFinding } from '../campaign-summary.ts';
+import { countPassedCases, sourceOf } from '../campaign/stages.ts';
 import type { CorpusSummary } from '../corpus-section.ts';
 import { xmlText } from '../svg/serialize-shape.ts';
 import type { FindingWithReport } from './campaign-text.ts';
@@ -57,7 +57,7 @@ function corpusTest({ scenario, verdict, signature, broken }: CorpusSummary): Te
   return { name: scenario, outcome: outcome[verdict] };
 }
 
-function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport[]): Test[] {
+function testsOf(campaign: CampaignTotals, findings: readonly FindingWithReport[]): Test[] {
   const { verdicts, cases, allowInconclusive = false } = campaign;
   const { guarantees = [] } = campaign;
   const property =
@@ -97,28 +97,46 @@ function testsOf(campaign: CampaignSummary, findings: readonly FindingWithReport
   ];
 }
 
-/**
- * Returns the contents of a JUnit XML file. `reports[i]` holds the run of `campaign.findings[i]`.
- */
-export function formatJUnit(
-  campaign: CampaignSummary,
-  reports: readonly (ReportedFinding | null)[],
-): string {
+function suiteLines(campaign: CampaignTotals, tests: readonly Test[]): string[] {
   const suite = xmlText(`linlab: ${campaign.system} over ${campaign.host}`);
   const seconds = campaign.casesPerSecond === 0 ? 0 : campaign.cases / campaign.casesPerSecond;
-  const tests = testsOf(campaign, pairFindingsWithReports(campaign, reports));
   const failures = tests.filter(isFailure).length;
   const skipped = tests.filter(({ outcome }) => outcome.startsWith('<skipped')).length;
   const counts = `tests="${String(tests.length)}" failures="${String(failures)}" errors="0" skipped="${String(skipped)}"`;
   return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    '<testsuites>',
     `  <testsuite name="${suite}" ${counts} time="${seconds.toFixed(3)}">`,
     ...tests.map(({ name, outcome }) => {
       const openingTag = `    <testcase classname="${suite}" name="${xmlText(name)}"`;
       return outcome === '' ? `${openingTag}/>` : `${openingTag}>${outcome}</testcase>`;
     }),
     '  </testsuite>',
+  ];
+}
+
+const errorTest = (error: string): Test => ({
+  name: 'the stage ran to its end',
+  outcome: `<failure type="error" message="${xmlText(error)}"/>`,
+});
+
+/**
+ * Returns the contents of a JUnit XML file, with one suite for the campaign's own cases and one for
+ * each further stage. `reports[i]` holds the run of `campaign.findings[i]`.
+ */
+export function formatJUnit(
+  campaign: CampaignSummary,
+  reports: readonly (ReportedFinding | null)[],
+): string {
+  const all = pairFindingsWithReports(campaign, reports);
+  const suiteOf = (stage: CampaignTotals & { readonly error?: string | undefined }): string[] => {
+    const findings = all.filter(({ finding }) => sourceOf(campaign, finding) === stage);
+    const tests = testsOf({ ...stage, findings, deployed: [] }, findings);
+    if (stage.error !== undefined) tests.push(errorTest(stage.error));
+    return suiteLines(stage, tests);
+  };
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    '<testsuites>',
+    ...[campaign, ...(campaign.deployed ?? [])].flatMap(suiteOf),
     '</testsuites>',
     '',
   ].join('\n');

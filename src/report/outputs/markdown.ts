@@ -5,8 +5,10 @@ import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
 import { corpusResultsWith, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { formatFindingSize } from '../campaign/findings.ts';
+import { describeScope } from '../campaign/scope.ts';
+import { describeStage, stageNotes } from '../campaign/stages.ts';
 import { formatScreen } from './screen.ts';
-import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
+import type { CampaignSummary, ReportedFinding, StageSummary } from '../campaign-summary.ts';
 import { escapeText } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';
 import type { FindingWithReport } from './campaign-text.ts';
@@ -99,6 +101,12 @@ function unknownLines({ unknowns = [] }: CampaignSummary): string[] {
   ]);
 }
 
+const stageLines = (stage: StageSummary): string[] => [
+  `- ${escapeMarkdown(describeStage(stage))}`,
+  ...stageNotes(stage).map((note) => `  - ${escapeMarkdown(note)}`),
+  '',
+];
+
 /**
  * Returns a Markdown summary of the campaign. `reports[i]` holds the run of `campaign.findings[i]`.
  */
@@ -123,6 +131,7 @@ export function formatCampaignMarkdown(
           ...describeExits(evidence.reach).map((exit) => `Note: ${escapeMarkdown(exit)}\n`),
           ...describeUncovered(evidence).map((item) => `Not covered: ${escapeMarkdown(item)}.\n`),
         ]),
+    ...describeScope(campaign).map(([label, text]) => `${label}: ${escapeMarkdown(text)}.\n`),
     ...describeGaps(campaign).map((reason) => `> Inconclusive: ${escapeMarkdown(reason)}.\n`),
     ...corpusFailures.map(
       ({ scenario, signature }) =>
@@ -138,6 +147,7 @@ export function formatCampaignMarkdown(
       return `- Other failure (not analyzed): ${escapeMarkdown(signature)} (${escapeMarkdown(scenario)})\n`;
     }),
     ...unknownLines(campaign),
+    ...(campaign.deployed ?? []).flatMap(stageLines),
   ];
   // CI jobs also print the summary, so it must be safe for a terminal.
   return printable(lines.join('\n'));

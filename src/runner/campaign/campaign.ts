@@ -3,10 +3,11 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { Backend } from '../../lab/campaign/backend.ts';
-import type { CampaignRequest, CampaignResult } from '../../lab/campaign/campaign.ts';
+import type { CampaignRequest, CampaignResult, StopReason } from '../../lab/campaign/campaign.ts';
 import { runCampaign } from '../../lab/campaign/campaign.ts';
+import type { Example } from '../../lab/campaign/example.ts';
+import { betterExample } from '../../lab/campaign/example.ts';
 import type { ChosenFaults } from '../../lab/campaign/options.ts';
-import type { Progress } from '../../lab/campaign/progress.ts';
 import type { SearchLimits } from '../../lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
@@ -25,8 +26,15 @@ import { appendCurrentCommit } from '../commit.ts';
 import type { CloseFolderResult } from './close-folder.ts';
 import { closeFolder } from './close-folder.ts';
 import type { CampaignFolder } from './folder.ts';
-import { addFinding, addUnknown, campaignOutput, openFolder, reopenFolder } from './folder.ts';
-import type { Checkpointer, ResumableCampaign } from './state.ts';
+import {
+  addFinding,
+  addUnknown,
+  campaignOutput,
+  openFolder,
+  readExample,
+  reopenFolder,
+} from './folder.ts';
+import type { CampaignSettings, Checkpointer, ResumableCampaign } from './state.ts';
 import { newCheckpointer } from './state.ts';
 import type { Corpus, CorpusRun } from './corpus.ts';
 import { isSearchPending, mergeCorpusResults, runCorpus } from './corpus.ts';
@@ -38,6 +46,8 @@ import { redisBackend } from '../queue/redis-backend.ts';
 import { VERSION } from '../version.ts';
 import { workerPool } from '../workers/worker-pool.ts';
 import { addUnshrunk } from './unshrunk.ts';
+import type { ProgressView } from './views.ts';
+import { viewsOf } from './views.ts';
 import { campaignStatus } from './status.ts';
 import { summarizeVerdict } from '../../builtin/reports.ts';
 
@@ -84,14 +94,32 @@ export interface CampaignConfig
   readonly corpus: Corpus | null;
   /** Returns the command that reruns the campaign, given the final number of cases. */
   readonly rerunCommand: (cases: number) => string;
+  /** The campaigns that follow this one's own cases, and share its limits. Default: none. */
+  readonly stages?: Stages | undefined;
+  /** For such a stage: the directory of the whole campaign. */
+  readonly parent?: CampaignFolder;
 }
 
-export interface ProgressView {
-  update(progress: Progress): void;
-  /** Prints a permanent line that progress updates do not overwrite. */
-  log(text: string): void;
-  /** Clears the progress line. Call this after the last update. */
-  end(): void;
+export interface Stages {
+  /** The share of the time limit that is left to the stages. */
+  readonly share: number;
+  /**
+   * Runs the stages and stores their results in `folder.deployed`. Returns the reason if they ended
+   * the campaign before its limits on time and cases.
+   */
+  readonly run: (campaign: RunningCampaign) => Promise<StopReason | null>;
+}
+
+/** A campaign that has finished its own cases, and whose directory is still open. */
+export interface RunningCampaign {
+  readonly config: CampaignConfig;
+  readonly result: CampaignResult;
+  readonly folder: CampaignFolder;
+  /** The campaign's own view, for the progress of a stage. */
+  readonly view: ProgressView;
+  /** Returns the time that the whole campaign has used. */
+  readonly seconds: () => number;
+  readonly saveCheckpoint: () => void;
 }
 
 export function newCampaignId(): string {
@@ -160,17 +188,19 @@ async function createBackend(
 }
 
 async function prepareFolder(io: Workspace, config: CampaignConfig): Promise<CampaignFolder> {
-  const { out: path, system, seed, systemGiven, resumed } = config;
+  const { out: path, system, seed, systemGiven, resumed, parent } = config;
   const commits = appendCurrentCommit(io, resumed?.commits ?? []);
+  const options = { path, system: system.name, seed, systemGiven, commits, parent };
   if (resumed !== null) {
     const { findings, unknowns } = resumed.before;
-    return reopenFolder(io, { path, systemGiven, commits }, findings, unknowns);
+    const example = await readExample(io, path);
+    return { ...reopenFolder(io, options, findings, unknowns), example };
   }
   if (campaignStatus(resolve(io.cwd, path)).kind === 'running') {
     const text = `another campaign is still writing to ${path}. Wait for it, or choose another directory with --out.`;
     throw new CliError('arguments', text, '--out');
   }
-  return openFolder(io, { path, system: system.name, seed, systemGiven, commits });
+  return openFolder(io, options);
 }
 
 /** Returns a hint with the command that resumes an interrupted campaign. */
@@ -218,6 +248,8 @@ function runHandlers(
   view: ProgressView,
   live: LiveFile,
 ): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onExample' | 'onFinding' | 'onUnknown'> {
+  const hasEarlierExample = folder.example !== undefined;
+  let example: Example | undefined;
   return {
     onFailure(index, explanation, run, scenario) {
       const saved = scenario && addUnshrunk(io, folder, scenario);
@@ -230,8 +262,9 @@ function runHandlers(
       saveArtifacts(io, folder.path, artifacts, printsLogs).forEach(view.log);
     },
     onExample(run) {
-      if (!folder.example?.scenario.faults.length)
-        folder.example = recordOf(system, host, run.scenario, run);
+      if (hasEarlierExample) return;
+      example = betterExample(example, run);
+      if (example === run) folder.example = recordOf(system, host, run.scenario, run);
     },
     onFinding(finding) {
       const summary = `found ${finding.anomaly} in case ${finding.firstCase.toLocaleString('en')}`;
@@ -246,7 +279,35 @@ function runHandlers(
   };
 }
 
-/** Runs the campaign's cases. On an error, writes a checkpoint before rethrowing. */
+function settingsOf(config: CampaignConfig, corpus: CorpusRun | null): CampaignSettings {
+  const { id, system, systemGiven, host, seed, replicas, shard, guarantees, faultsNamed } = config;
+  const { casesMax, secondsMax, plateauCases, plateauChance, untilPlan, findingsMax } = config;
+  const { statesMax, allowInconclusive, shrink } = config;
+  return {
+    id,
+    system: system.name,
+    systemGiven,
+    host,
+    seed,
+    casesMax,
+    secondsMax,
+    plateauCases,
+    plateauChance,
+    findingsMax,
+    untilPlan,
+    replicas,
+    shard,
+    guarantees,
+    statesMax,
+    allowInconclusive,
+    shrink,
+    ...(faultsNamed && { faultsNamed: [...faultsNamed] }),
+    strategies: [...config.strategies],
+    corpus,
+  };
+}
+
+/** Runs the campaign's cases and stages. On an error, writes a checkpoint before rethrowing. */
 async function runCases(
   io: Workspace,
   config: CampaignConfig,
@@ -254,56 +315,35 @@ async function runCases(
   backend: Backend | null,
   view: ProgressView,
 ): Promise<CampaignExecution> {
-  const { id, system, systemGiven, host, seed, casesMax, secondsMax } = config;
-  const { plateauCases, plateauChance, findingsMax, replicas, shard, guarantees, statesMax } =
-    config;
-  const strategies = [...config.strategies];
-  const limits = { casesMax, secondsMax, plateauCases, plateauChance, findingsMax };
-  const { allowInconclusive, shrink } = config;
-  const settings = {
-    host,
-    seed,
-    ...limits,
-    untilPlan: config.untilPlan,
-    replicas,
-    shard,
-    guarantees,
-    statesMax,
-    allowInconclusive,
-    shrink,
-  };
-  const spentMs = config.resumed?.spentMs ?? 0;
+  const { system, secondsMax, resumed, stages, signal } = config;
+  const spentMs = resumed?.spentMs ?? 0;
+  const startedAt = performance.now() - spentMs;
+  const seconds = (): number => (performance.now() - startedAt) / 1000;
   const folder = await prepareFolder(io, config);
-  const faultsField =
-    config.faultsNamed === undefined ? {} : { faultsNamed: [...config.faultsNamed] };
-  const savedSettings = {
-    ...settings,
-    ...faultsField,
-    id,
-    strategies,
-    system: system.name,
-    systemGiven,
-    corpus,
-  };
-  const checkpointer = newCheckpointer(io, folder, savedSettings, spentMs);
+  folder.deployed = stages && (resumed?.deployed ?? []);
+  const settings = settingsOf(config, corpus);
+  const checkpointer = newCheckpointer(io, folder, settings, spentMs);
   const live = openLiveFile(io, folder, config);
+  const views = viewsOf(config, view, live, seconds);
+  const ownShare = 1 - (stages?.share ?? 0);
   try {
     const result = await runCampaign({
       ...settings,
       system: makeInterruptible(system),
-      secondsMax: secondsMax === null ? null : secondsMax - spentMs / 1000,
+      secondsMax: secondsMax === null ? null : secondsMax * ownShare - spentMs / 1000,
       limits: limitsOf(config),
       backend,
-      before: config.resumed?.before ?? null,
-      signal: config.signal,
-      onProgress: (progress) => {
-        view.update(progress);
-        live.update(progress);
-      },
+      before: resumed?.before ?? null,
+      signal,
+      onProgress: views.own.update,
       onState: checkpointer.update,
       ...runHandlers(io, config, folder, view, live),
     });
-    return { result, folder, checkpointer, live };
+    const saveCheckpoint = checkpointer.flush;
+    const running = { config, result, folder, view: views.ofStage, seconds, saveCheckpoint };
+    const ended = await stages?.run(running);
+    const ending = ended && { ended, interrupted: ended.kind === 'interrupt' };
+    return { result: { ...result, ...ending }, folder, checkpointer, live };
   } catch (error) {
     live.close(error instanceof Error ? error.message : String(error));
     if (checkpointer.close(true))

@@ -32,7 +32,7 @@ import { removeUnshrunk } from './unshrunk.ts';
 export interface CloseFolderResult {
   /** GitHub Actions annotations to show on the commit or pull request. */
   readonly annotations: readonly string[];
-  /** Display path of the report, or null if the report could not be written. */
+  /** Display path of the report, or null if it could not be written. A stage has none. */
   readonly report: string | null;
   /** The first write error, or null if all writes succeeded. */
   readonly problem: CliError | null;
@@ -160,6 +160,8 @@ export async function closeFolder(
 ): Promise<CloseFolderResult> {
   const files = new FileWriter(io);
   const lost = await saveResults(io, files, folder, artifacts);
-  const reports = await writeReports(io, files, folder, artifacts);
+  const reports = folder.parent
+    ? { report: null, annotations: [] }
+    : await writeReports(io, files, folder, artifacts);
   return { ...reports, problem: files.problem, lost };
 }

@@ -13,9 +13,15 @@ import { summarizeCounts } from '../../lab/campaign/summary.ts';
 import type { Finding } from '../../lab/campaign/finding.ts';
 import type { UnknownCase } from '../../lab/campaign/unknown.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
-import { formatScenario } from '../../builtin/formats.ts';
+import { listUntested } from '../../builtin/default-campaign.ts';
+import { formatScenario, parseRun } from '../../builtin/formats.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
-import type { HostErrorOutput, CampaignOutput, FindingOutput } from '../../schemas/output.ts';
+import type {
+  HostErrorOutput,
+  CampaignOutput,
+  FindingOutput,
+  StageOutput,
+} from '../../schemas/output.ts';
 import type { CampaignCounters } from '../../schemas/counts.ts';
 import { parseCounts } from '../../schemas/counts.ts';
 import { parseCampaign } from '../../schemas/output.ts';
@@ -34,15 +40,20 @@ import { keepPreviousFindings } from './previous.ts';
 import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
-import { EXAMPLE_FILE, runPathOf } from './run-path.ts';
+import { EXAMPLE_FILE, runPathOf, stagePathOf } from './run-path.ts';
 
 export interface CampaignFolder extends UnshrunkFiles {
   /** The directory path as the user typed it. */
   readonly path: string;
+  readonly system: string;
   /** The `--system` argument as the user typed it. */
   readonly systemGiven: string;
   /** The git commits at which the campaign's cases ran. Empty outside a repository. */
   readonly commits: readonly string[];
+  /** For a stage: the directory of the whole campaign, which has all findings and the only report. */
+  readonly parent?: CampaignFolder | undefined;
+  /** For a campaign with further stages: their results so far. */
+  deployed?: readonly StageOutput[] | undefined;
   readonly findings: Finding[];
   /** Indexes of the findings whose files could not be written yet. */
   readonly unsaved: Set<number>;
@@ -52,8 +63,8 @@ export interface CampaignFolder extends UnshrunkFiles {
   readonly unsavedUnknowns: Set<number>;
   /** The measurements of the last run that had any. */
   measurements?: Readonly<Record<string, number>>;
-  /** A run that passed, with a fault if an early case had one. */
-  example?: RunRecord;
+  /** The run that the report of a pass shows. */
+  example?: RunRecord | undefined;
 }
 
 /** The file that describes the cases in which the host (the test environment) failed. */
@@ -80,17 +91,20 @@ export async function readCampaignCounts(
   return text === null ? null : parseCounts(text, join(folder, COUNTS_FILE));
 }
 
+/** Reads the passing run that a campaign saved for its report, if there is one. */
+export async function readExample(io: Workspace, folder: string): Promise<RunRecord | undefined> {
+  const text = await readIfExists(io, folder, EXAMPLE_FILE);
+  return text === null ? undefined : parseRun(text, join(folder, EXAMPLE_FILE));
+}
+
 export const EMPTY_CAMPAIGN_COUNTS: CampaignCounters = EMPTY_SUM;
 
 /** The settings needed to prepare a new campaign's output directory. */
-export interface FolderOptions {
-  readonly path: string;
-  readonly system: string;
+export interface FolderOptions extends Pick<
+  CampaignFolder,
+  'path' | 'system' | 'systemGiven' | 'commits' | 'parent'
+> {
   readonly seed: number;
-  /** The `--system` argument as the user typed it. */
-  readonly systemGiven: string;
-  /** The git commits at which the campaign's cases ran. Empty outside a repository. */
-  readonly commits: readonly string[];
 }
 
 async function readIfExists(io: Workspace, folder: string, name: string): Promise<string | null> {
@@ -126,7 +140,7 @@ async function readPreviousCampaign(io: Workspace, folder: string): Promise<Camp
 /** Opens a campaign's output directory and keeps all existing files, as resuming requires. */
 export function reopenFolder(
   io: Workspace,
-  { path, systemGiven, commits }: Pick<FolderOptions, 'path' | 'systemGiven' | 'commits'>,
+  { path, system, systemGiven, commits, parent }: FolderOptions,
   findings: readonly Finding[],
   unknowns: readonly UnknownCase[],
 ): CampaignFolder {
@@ -134,8 +148,10 @@ export function reopenFolder(
   makeFolder(io, join(path, 'runs'));
   return {
     path,
+    system,
     systemGiven,
     commits,
+    parent,
     findings: [...findings],
     unsaved: new Set(),
     unknowns: [...unknowns],
@@ -160,6 +176,7 @@ function removePreviousFiles(io: Workspace, path: string, previous: CampaignOutp
   for (const { scenario } of previous.others ?? []) files.push(otherFailurePath(path, scenario));
   for (const { scenario } of previous.broken ?? [])
     files.push(join(path, 'broken', basename(scenario)));
+  for (const { host } of previous.deployed ?? []) files.push(stagePathOf(path, host));
   for (const file of [...files, join(path, HOST_ERRORS_FILE), join(path, EXAMPLE_FILE)]) {
     rmSync(resolve(io.cwd, file), { force: true, recursive: true });
   }
@@ -215,7 +232,18 @@ export function addFinding(io: Workspace, folder: CampaignFolder, finding: Findi
   const index = folder.findings.length;
   folder.findings.push(finding);
   folder.unsaved.add(index);
+  const adopted = folder.parent && adoptFinding(io, folder.parent, finding);
   saveFinding(io, folder, index);
+  return adopted ?? displayPath(io, resolve(io.cwd, scenarioPath(folder, index)));
+}
+
+/** Adds a stage's finding to the whole campaign, which may already have it after a resume or a merge. */
+export function adoptFinding(io: Workspace, folder: CampaignFolder, finding: Finding): string {
+  const index = folder.findings.findIndex(
+    ({ signature, record }) =>
+      signature === finding.signature && record.system === finding.record.system,
+  );
+  if (index === -1) return addFinding(io, folder, finding);
   return displayPath(io, resolve(io.cwd, scenarioPath(folder, index)));
 }
 
@@ -251,10 +279,12 @@ function hostErrorOutputs(
 /** Converts a campaign's findings to their JSON output form. */
 export function findingOutputs(io: Workspace, folder: CampaignFolder): FindingOutput[] {
   return folder.findings.map((finding, index) => {
+    const { system, host } = finding.record;
     return {
       signature: finding.signature,
       ...(finding.originalSignature && { originalSignature: finding.originalSignature }),
       anomaly: finding.anomaly,
+      ...(folder.deployed && system !== folder.system && { system, host }),
       firstCase: finding.firstCase,
       scenario: displayPath(io, resolve(io.cwd, scenarioPath(folder, index))),
       shrunk: shrunkSize(finding.scenario),
@@ -300,12 +330,19 @@ function verdictOutput({
 function withCaseCounts(
   findings: readonly FindingOutput[],
   { signatures, verdicts }: CampaignResult,
+  stages: readonly StageOutput[] = [],
 ): FindingOutput[] {
   if (totalOf(signatures) !== verdicts.violation) return [...findings];
   return findings.map((finding) => {
     const { signature, anomaly, firstCase, ...rest } = finding;
-    const cases = (signatures[signature] ?? 0) + (signatures[finding.originalSignature ?? ''] ?? 0);
-    return { signature, anomaly, firstCase, cases, ...rest };
+    const inStage = stages
+      .find(({ host }) => host === finding.host)
+      ?.findings.find((other) => other.signature === signature);
+    const cases =
+      finding.system === undefined
+        ? (signatures[signature] ?? 0) + (signatures[finding.originalSignature ?? ''] ?? 0)
+        : inStage?.cases;
+    return { signature, anomaly, firstCase, ...(cases !== undefined && { cases }), ...rest };
   });
 }
 
@@ -316,12 +353,15 @@ export function campaignOutput(
   result: CampaignResult,
   allowInconclusive = false,
 ): CampaignOutput {
-  const findings = withCaseCounts(findingOutputs(io, folder), result);
+  const { deployed } = folder;
+  const findings = withCaseCounts(findingOutputs(io, folder), result, deployed);
   const { system, host, seed, cases, operations, coverage, shard, ended } = result;
   const { evidence, inconclusive = [], vacuous = [] } = result;
   const others = otherFailureOutputs(io, folder.path, result.others);
   const broken = hostErrorOutputs(io, folder.path, groupHostErrors(result));
   const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
+  const mayPass = folder.parent === undefined && findings.length + result.verdicts.violation === 0;
+  const untested = mayPass ? listUntested([result, ...(deployed ?? [])]) : [];
   return {
     format: 'linlab/campaign@1',
     system,
@@ -347,6 +387,8 @@ export function campaignOutput(
     ...(others.length === 0 ? {} : { others }),
     ...(broken.length === 0 ? {} : { broken }),
     ...(unknowns.length === 0 ? {} : { unknowns }),
+    ...(deployed && { deployed: [...deployed] }),
+    ...(untested.length === 0 ? {} : { untested }),
     out: displayPath(io, resolve(io.cwd, folder.path)),
   };
 }

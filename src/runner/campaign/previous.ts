@@ -4,15 +4,18 @@
 import { cpSync, existsSync, readdirSync } from 'node:fs';
 import { resolve, join } from 'node:path';
 import type { CampaignOutput } from '../../schemas/output.ts';
+import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { displayPath, fileError } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
 import { warn } from '../workspace.ts';
+import { STAGES_FOLDER } from './run-path.ts';
 
 const KEPT = [
   'findings',
   'others',
   'runs',
   'nodes',
+  STAGES_FOLDER,
   'campaign.json',
   'counts.json',
   'again.txt',
@@ -33,9 +36,12 @@ export function keepPreviousFindings(
     existsSync(inside(name)) && readdirSync(inside(name)).length > 0;
   // A campaign that was killed leaves its findings next to the result of the one before it.
   const mayHaveFindings =
-    previous === null || previous.verdicts.violation > 0 || existsSync(inside('live.json'));
+    previous === null ||
+    campaignVerdict(previous) === 'violation' ||
+    existsSync(inside('live.json'));
+  const hasOthersInStage = previous?.deployed?.some(({ others }) => others !== undefined) === true;
   try {
-    if (!mayHaveFindings || !['findings', 'others'].some(hasFiles)) return;
+    if (!mayHaveFindings || !(hasOthersInStage || ['findings', 'others'].some(hasFiles))) return;
     let number = 1;
     while (existsSync(inside('previous', String(number)))) number++;
     const target = inside('previous', String(number));

@@ -51,6 +51,8 @@ export interface Checkpointer {
    * disk does not stop the campaign.
    */
   readonly update: (state: CampaignState) => void;
+  /** Writes a checkpoint of the last state now. */
+  readonly flush: () => void;
   /**
    * Writes a final checkpoint if the campaign was interrupted, and deletes the file otherwise.
    * Returns whether the campaign can be resumed.
@@ -95,8 +97,8 @@ export function newCheckpointer(
       others,
       unknowns,
     };
-    const { commits } = folder;
-    const file = { format: 'linlab/progress@1', ...settings, commits, ...progress };
+    const { commits, deployed } = folder;
+    const file = { format: 'linlab/progress@1', ...settings, commits, deployed, ...progress };
     try {
       writeText(io, path, JSON.stringify(file));
     } catch (error) {
@@ -110,6 +112,9 @@ export function newCheckpointer(
       if (!hasNewResult && performance.now() - savedAt < SAVE_EVERY_MS) return;
       savedAt = performance.now();
       save(state);
+    },
+    flush: () => {
+      if (last !== null) save(last);
     },
     close: (interrupted) => {
       const finalState = interrupted ? last : null;
@@ -153,6 +158,8 @@ export interface ResumableCampaign {
   /** The git commits at which the campaign's cases have run so far. */
   readonly commits: readonly string[];
   readonly before: CampaignState;
+  /** For a campaign with further stages: their results so far. */
+  readonly deployed: CampaignFolder['deployed'];
 }
 
 /** Loads the checkpoint and findings of an interrupted campaign. Throws CliError or InputError. */
@@ -167,6 +174,7 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
   const {
     format: _,
     commits,
+    deployed,
     spentMs,
     runningMs,
     sum,
@@ -194,5 +202,5 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
     planStart,
     planVersion,
   };
-  return { settings, spentMs, commits, before };
+  return { settings, spentMs, commits, before, deployed };
 }

@@ -7,6 +7,7 @@ import { parseCampaign } from '../../schemas/output.ts';
 import type { Workspace } from '../workspace.ts';
 import { readCampaignCounts } from './folder.ts';
 import { buildReportData } from './page.ts';
+import { stagePathOf } from './run-path.ts';
 import { readText, displayPath } from '../files.ts';
 import { MODULE_PLACEHOLDER } from '../report-parts.ts';
 
@@ -14,18 +15,22 @@ import { MODULE_PLACEHOLDER } from '../report-parts.ts';
  * Rewrites a campaign's scenario paths to point into `folder`, relative to the working directory.
  * The campaign may have been moved since it ran.
  */
-export function rebaseCampaignPaths(
+export function rebaseCampaignPaths<Campaign extends CampaignOutput>(
   io: Workspace,
   folder: string,
-  campaign: CampaignOutput,
-): CampaignOutput {
+  campaign: Campaign,
+): Campaign {
   const rebase = <T extends { readonly scenario: string }>(entry: T): T => {
     const segments = entry.scenario.split('/').slice(-2);
     return { ...entry, scenario: displayPath(io, resolve(io.cwd, folder, ...segments)) };
   };
   const { findings, others, broken, unknowns } = campaign;
+  const deployed = campaign.deployed?.map((stage) =>
+    rebaseCampaignPaths(io, stagePathOf(folder, stage.host), stage),
+  );
   return {
     ...campaign,
+    ...(deployed && { deployed }),
     findings: findings.map(rebase),
     ...(others === undefined ? {} : { others: others.map(rebase) }),
     ...(broken === undefined ? {} : { broken: broken.map(rebase) }),

@@ -7,6 +7,7 @@ import {
   describePartialPass,
   doubtsOf,
 } from '../../../lab/campaign/verdict.ts';
+import { describeStoppedStage, subjectOf } from '../../../report/campaign/stages.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { FindingOutput } from '../../../schemas/output.ts';
 import type { Campaign } from '../campaigns.ts';
@@ -113,12 +114,13 @@ function failureLabel(findings: number, corpusFailures: number, violations: numb
 }
 
 function endedSummary({ campaign }: Extract<Campaign['status'], { kind: 'ended' }>): BaseSummary {
-  const { system, host, seed, cases, casesPerSecond, verdicts, findings, ended } = campaign;
+  const { system, host, seed, casesPerSecond, findings, ended } = campaign;
+  const { system: subject, cases, verdicts } = subjectOf(campaign);
   const { violation } = verdicts;
   const corpusFailures = corpusResultsWith('violation', campaign).length;
-  const name = escapeInvisible(system);
+  const name = escapeInvisible(subject);
   const kind = campaignVerdict(campaign);
-  const passed = verdicts.linearizable + (verdicts.holds ?? 0);
+  const passed = verdicts.linearizable + verdicts.holds;
   const partial = describePartialPass(campaign);
   const interrupted = ended?.kind === 'interrupt' ? ', interrupted' : '';
   const label =
@@ -137,8 +139,8 @@ function endedSummary({ campaign }: Extract<Campaign['status'], { kind: 'ended' 
     label,
     system,
     findings,
-    sentence,
-    about: `${name} on ${host}, seed ${String(seed)}${interrupted}`,
+    sentence: escapeInvisible(describeStoppedStage(campaign) ?? sentence),
+    about: `${escapeInvisible(system)} on ${host}, seed ${String(seed)}${interrupted}`,
     cases: `${caseCount}, ${formatDecimal(casesPerSecond)}/s`,
   };
 }

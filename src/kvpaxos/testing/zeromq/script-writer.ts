@@ -1,6 +1,6 @@
 // Runs a scenario in the simulator, and writes the scripts by which workers repeat the run.
 
-import type { RunOptions, RunOutcome } from '../../../lab/run/outcome.ts';
+import type { RunOptions, RunOutcome, ZeromqUse } from '../../../lab/run/outcome.ts';
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { ProtocolRules } from '../protocol-rules.ts';
 import type { ActorPlan } from '../sim/simulate.ts';
@@ -58,6 +58,7 @@ class ScriptWriter {
   readonly #frameHashes: number[] = [];
   readonly #sessions = new Set<number>();
   #order = 0;
+  #messages = 0;
 
   constructor(setup: RunSetup, plan: ActorPlan) {
     this.#setup = setup;
@@ -65,11 +66,17 @@ class ScriptWriter {
     const onFrame = (role: number, hash: number): void => {
       this.#frameHashes.push(hash);
       const receiver = this.#roles[role];
-      if (receiver !== undefined) receiver.frames++;
+      if (receiver === undefined) return;
+      receiver.frames++;
+      this.#messages++;
     };
     this.#roles = Array.from({ length: plan.replicas + 1 }, () => {
       return { hasher: new StepHasher(setup, onFrame), steps: [], frames: 0, firstFrame: 0 };
     });
+  }
+
+  get zeromq(): ZeromqUse {
+    return { processes: this.#roles.length, messages: this.#messages };
   }
 
   perform(action: ScheduledAction): ActionResult {
@@ -157,5 +164,6 @@ export function writeScripts(
   if (!outcome.failures.some(({ kind }) => kind === 'crash'))
     for (const { id, incarnation } of world.nodes) writer.compareState(id, incarnation);
   writer.endStage(null);
-  return { outcome, stages: writer.stages, steps: writer.steps };
+  const { zeromq, stages, steps } = writer;
+  return { outcome: { ...outcome, zeromq }, stages, steps };
 }

@@ -1,0 +1,102 @@
+// Describes a campaign that has further stages, in words that every output shares.
+
+import { pluralize } from '../../base/numbers.ts';
+import { describeEvidence } from '../../lab/campaign/evidence.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
+import { campaignVerdict, describePartialPass } from '../../lab/campaign/verdict.ts';
+import type { CampaignFinding, CampaignTotals, StageSummary } from '../campaign-summary.ts';
+
+const stageName = ({ system, host }: Pick<CampaignTotals, 'system' | 'host'>): string =>
+  `${system} on ${host}`;
+
+/** Counts the cases that satisfied every checked guarantee. */
+export const countPassedCases = ({ verdicts }: Pick<CampaignTotals, 'verdicts'>): number =>
+  verdicts.linearizable + (verdicts.holds ?? 0);
+
+/** The system and the cases that a headline is about. */
+interface Subject {
+  readonly system: string;
+  /** Null if `system` already names the host, or the cases ran on several. */
+  readonly host: string | null;
+  readonly cases: number;
+  readonly verdicts: Readonly<Record<keyof CampaignTotals['verdicts'], number>>;
+}
+
+function totalOf(stages: readonly CampaignTotals[]): Pick<Subject, 'cases' | 'verdicts'> {
+  const sum = (countOf: (stage: CampaignTotals) => number): number =>
+    stages.reduce((total, stage) => total + countOf(stage), 0);
+  return {
+    cases: sum(({ cases }) => cases),
+    verdicts: {
+      linearizable: sum(({ verdicts }) => verdicts.linearizable),
+      holds: sum(({ verdicts }) => verdicts.holds ?? 0),
+      violation: sum(({ verdicts }) => verdicts.violation),
+      unknown: sum(({ verdicts }) => verdicts.unknown),
+    },
+  };
+}
+
+/** Returns the stage that has a violation, or else all stages together. */
+export function subjectOf(campaign: CampaignTotals): Subject {
+  const { system, host, verdicts, deployed = [] } = campaign;
+  if (deployed.length === 0 || verdicts.violation > 0)
+    return { system, host, ...totalOf([campaign]) };
+  const failed = deployed.find((stage) => stage.verdicts.violation > 0);
+  if (failed) return { system: stageName(failed), host: null, ...totalOf([failed]) };
+  const all = [campaign, ...deployed];
+  const names = new Set(all.map((stage) => stage.system));
+  return { system: [...names].join(' and '), host: null, ...totalOf(all) };
+}
+
+/** Returns the headline of a campaign that has no verdict because a stage stopped, or null. */
+export function describeStoppedStage(campaign: CampaignTotals): string | null {
+  const stopped = campaign.deployed?.find(({ error }) => error !== undefined);
+  if (stopped === undefined || campaignVerdict(campaign) === 'violation') return null;
+  const [error = ''] = (stopped.error ?? '').replace(`${stopped.system}: `, '').split('\n');
+  return `${stageName(stopped)} stopped without a verdict: ${error}`;
+}
+
+/** Returns the stage, or the campaign itself, whose cases had this failure. */
+export const sourceOf = (
+  campaign: CampaignTotals,
+  { host }: Pick<CampaignFinding, 'host'>,
+): CampaignTotals => campaign.deployed?.find((stage) => stage.host === host) ?? campaign;
+
+/** The length of a stage depends on the time that was left, so only its own command repeats its cases. */
+export const rerunCommandOf = ({ deployed = [] }: CampaignTotals, command: string): string =>
+  deployed.find((stage) => campaignVerdict(stage) !== 'linearizable')?.rerun ?? command;
+
+export const describePassedCases = (stage: CampaignTotals): string =>
+  `${stageName(stage)}: ${countPassedCases(stage).toLocaleString('en')} of ${pluralize(stage.cases, 'case')} passed`;
+
+/** Returns a line such as `kvpaxos:deployed on live: 4 of 4 cases passed, on 3 real processes`. */
+export function describeStage(stage: StageSummary): string {
+  const { cases, host, mix, error } = stage;
+  if (error !== undefined && cases === 0) return `${stageName(stage)}: no verdict`;
+  const nodes = Math.max(0, ...Object.keys(mix?.replicas ?? {}).map(Number));
+  const kind = host === 'live' ? 'real' : 'simulated';
+  const processes = nodes === 0 ? '' : `, on ${String(nodes)} ${kind} processes`;
+  return describePassedCases(stage) + processes;
+}
+
+/** Lists the evidence of a stage, and everything that its findings do not show. */
+export function stageNotes(stage: StageSummary): string[] {
+  const { evidence, verdicts, error, others = [], unknowns = [], broken = [] } = stage;
+  const partial = describePartialPass(stage);
+  const gapLabel = stage.allowInconclusive === true ? 'inconclusive (allowed)' : 'inconclusive';
+  return [
+    ...(error?.split('\n') ?? []),
+    ...(evidence && verdicts.violation === 0 ? [`evidence: ${describeEvidence(evidence)}`] : []),
+    // The evidence includes the share of a plan.
+    ...(partial === null || evidence?.plan ? [] : [partial]),
+    ...describeGaps(stage).map((gap) => `${gapLabel}: ${gap}`),
+    ...others.map(
+      ({ signature, scenario }) => `also found, but not shrunk: ${signature} (${scenario})`,
+    ),
+    ...unknowns.map(({ why, scenario }) => `no verdict: ${why} (${scenario})`),
+    ...broken.map(
+      ({ cases, message, scenario }) =>
+        `no verdict for ${pluralize(cases, 'case')}: ${message.split('\n')[0] ?? ''} (${scenario})`,
+    ),
+  ];
+}
