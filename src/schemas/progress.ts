@@ -93,6 +93,11 @@ const observationsSchema = z
   .optional()
   .describe('The observation of each probe of the plan, by case number.');
 
+const stagesSchema = z
+  .array(stageSchema)
+  .optional()
+  .describe('Present for the default campaign: its stages on the deployed store so far.');
+
 const otherFailureSchema = (scenario: z.ZodType<Scenario>) =>
   z.strictObject({ signature: z.string(), case: count('Case number.'), scenario });
 
@@ -143,10 +148,7 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
       .nullable()
       .default(null)
       .describe('Results of the corpus scenarios, which run before the generated cases.'),
-    deployed: z
-      .array(stageSchema)
-      .optional()
-      .describe('Present for the default campaign: its stages on the deployed store so far.'),
+    deployed: stagesSchema,
     commits: commitsSchema.default([]),
     spentMs: z.number().min(0).describe('Total wall-clock time in milliseconds.'),
     runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),

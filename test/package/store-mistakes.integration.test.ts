@@ -38,7 +38,7 @@ it('a store that drops the frames of its peers gets no pass, but a result and a 
   await project.run('linlab watch mute', 2);
 });
 
-it('a store that never syncs its log gets a finding, which survives a merge and replays', async () => {
+it('a store that never syncs its log gets a finding, which survives a merge and fails in a corpus', async () => {
   makeMistake('O_RDWR | O_DSYNC', 'O_RDWR');
   const flags = '--seed 1 --cases 2 --findings 1 --no-shrink --shard 2/2';
   const output = await project.run(`linlab run ${flags} --out unsynced`, 1);
@@ -54,7 +54,11 @@ it('a store that never syncs its log gets a finding, which survives a merge and 
       deployed: [{ host: 'sim', verdicts: { violation: 1 } }],
     });
   }
-  await project.run('linlab replay merged/findings/01-lost-write.json --exact', 1);
+  const corpusRun = await project.run(
+    `linlab run ${flags} --corpus merged/findings --out again`,
+    1,
+  );
+  expect(corpusRun).toContain('✗ merged/findings/01-lost-write.json: lost-write');
   await project.run('linlab report merged --out again.html');
   expect(project.read('again.html')).toContain('case 1 of kvpaxos:deployed on sim');
 });

@@ -184,6 +184,7 @@ async function runStages(
 }
 
 export const defaultStages = (io: Io, flags: RunFlags): Stages => ({
+  systems: DEFAULT_STAGES.map(({ system }) => system),
   share: shareOf(DEFAULT_STAGES),
   run: (campaign) => runStages(io, campaign, flags),
 });

@@ -101,6 +101,8 @@ export interface CampaignConfig
 }
 
 export interface Stages {
+  /** The names of the systems that the stages test. */
+  readonly systems: readonly string[];
   /** The share of the time limit that is left to the stages. */
   readonly share: number;
   /**
@@ -221,7 +223,7 @@ async function runOrResumeCorpus(io: Workspace, config: CampaignConfig): Promise
   const earlier = before?.results ?? [];
   const corpus = config.corpus ?? (earlier.some(isSearchPending) ? before : null);
   if (corpus === null) return before;
-  const results = await runCorpus(io, corpus, config);
+  const results = await runCorpus(io, corpus, config, config.stages?.systems);
   const finished = earlier.filter((result) => !isSearchPending(result));
   return { ...corpus, results: mergeCorpusResults([...finished, ...results]) };
 }

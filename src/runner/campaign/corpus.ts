@@ -8,7 +8,7 @@ import { overallResult } from '../../lab/campaign/verdict.ts';
 import type { ReplayRequest, ReplayResult } from '../../lab/replay/replay.ts';
 import { replayExactly, needsSearch, searchNearby } from '../../lab/replay/replay.ts';
 import { defaultSearchMs } from '../../lab/replay/search.ts';
-import { HostError } from '../../lab/run/system.ts';
+import { defaultHost, HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { CorpusOutput } from '../../schemas/output.ts';
 import { CliError } from '../errors.ts';
@@ -24,6 +24,7 @@ import {
 import { withSystem } from '../../lab/replay/execute.ts';
 import { isFolder } from '../files.ts';
 import { checkScenarioNames, loadScenario } from '../load/load-file.ts';
+import { loadSystem } from '../load/load-system.ts';
 import { mergeDoubts } from '../../lab/run/doubts.ts';
 
 const SCENARIO_EXTENSION = /\.(json|ya?ml)$/;
@@ -158,27 +159,62 @@ export function mergeCorpusResults(all: readonly CorpusOutput[]): CorpusOutput[]
   }));
 }
 
+type Target = Pick<CorpusRequest, 'system' | 'host'>;
+
+interface CorpusEntry extends Target {
+  readonly file: string;
+  readonly scenario: Scenario;
+}
+
+/** Loads the scenarios. A saved failure of one of `stageSystems` runs on that system. */
+async function loadEntries(
+  io: Workspace,
+  folder: string,
+  own: Target,
+  stageSystems: readonly string[],
+): Promise<CorpusEntry[]> {
+  const targets = new Map<string, Target>();
+  const entries: CorpusEntry[] = [];
+  for (const file of listCorpusFiles(io, folder)) {
+    const scenario = await loadScenario(io, file);
+    const name = scenario.expected?.system ?? '';
+    if (stageSystems.includes(name) && !targets.has(name)) {
+      const system = await loadSystem(io, name);
+      targets.set(name, { system, host: defaultHost(system) });
+    }
+    const { system, host } = targets.get(name) ?? own;
+    checkScenarioNames(io, scenario, system);
+    entries.push({ file, scenario, system, host });
+  }
+  return entries;
+}
+
 /** Runs every scenario in a corpus and returns the results. Throws CliError or InputError. */
 export async function runCorpus(
   io: Workspace,
   { folder, recordsStatus, isExact }: Corpus,
   request: CorpusRequest,
+  stageSystems: readonly string[] = [],
 ): Promise<CorpusOutput[]> {
-  const { system, host } = request;
   // Read the status file first, so that a corrupt file is reported before any scenario runs.
   const before = await readStatus(io, folder);
-  const files = listCorpusFiles(io, folder);
-  const scenarios = await Promise.all(files.map((file) => loadScenario(io, file)));
-  for (const scenario of scenarios) checkScenarioNames(io, scenario, system);
-  const replays = await replayAll(scenarios, request, isExact === true);
-  const results = replays.map((result, index) => ({ scenario: files[index] ?? '', ...result }));
-  const context = { ...(await currentRevision(io, folder)), system: system.name, host };
-  const added = scenarios.flatMap((scenario, index) => {
-    const result = results[index];
-    return result === undefined ? [] : [toStatusLine(scenario, overallResult(result), context)];
-  });
+  const entries = await loadEntries(io, folder, request, stageSystems);
+  const done: (CorpusEntry & { readonly result: CorpusOutput })[] = [];
+  for (const [system, host] of new Map(entries.map((entry) => [entry.system, entry.host]))) {
+    const own = entries.filter((entry) => entry.system === system);
+    const scenarios = own.map(({ scenario }) => scenario);
+    const replays = await replayAll(scenarios, { ...request, system, host }, isExact === true);
+    for (const [index, entry] of own.entries()) {
+      const replay = replays[index];
+      if (replay) done.push({ ...entry, result: { scenario: entry.file, ...replay } });
+    }
+  }
+  const revision = await currentRevision(io, folder);
+  const added = done.map(({ scenario, result, system, host }) =>
+    toStatusLine(scenario, overallResult(result), { ...revision, system: system.name, host }),
+  );
   const lines = recordsStatus ? await addStatus(io, folder, added) : before;
-  return results.map((result) => {
+  return done.map(({ result, system }) => {
     const status = summarizeCorpusStatus(lines, result.scenario, system.name);
     return status === null ? result : { ...result, status };
   });
