@@ -26,7 +26,7 @@ describe.each(RELEASES)('files written by release %s', (release) => {
   it('watch, report and tables read a campaign with a finding', async () => {
     const campaign = unpackFixture('campaign');
     const { findings, verdicts } = parseCampaign(cli.read(`${campaign}/campaign.json`), 'campaign');
-    const violation = ['0.5.0', '0.6.0'].includes(release) ? 2 : 1;
+    const violation = RELEASES.indexOf(release) < RELEASES.indexOf('0.5.0') ? 1 : 2;
     expect(verdicts).toMatchObject({ linearizable: 10 - violation, violation, unknown: 0 });
     expect(findings.map(({ signature }) => signature)).toStrictEqual([FINDING]);
     expect((await run('watch', campaign)).stdout).toMatch(

@@ -65,6 +65,17 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
     }
   });
 
+  const clusterRun = join(cwd, 'cluster/runs/01-stale-read.run.json');
+  if (existsSync(clusterRun) && readFileSync(clusterRun, 'utf8').includes('"digests"')) {
+    it('explains a finding from its saved evidence, without further runs', async () => {
+      const command = 'replay cluster/findings/01-stale-read.json --system ./cluster-system.ts';
+      const { code, stdout, stderr } = await linlab(command.split(' '));
+      expect(code, stderr).toBe(1);
+      expect(stdout).toContain('cluster-server.mjs:57');
+      expect(stderr).not.toContain('looking for the cause');
+    });
+  }
+
   if (existsSync(join(cwd, 'killed-plan'))) {
     it('finishes the plan of a killed campaign', async () => {
       const { code, stdout, stderr } = await linlab([

@@ -7,7 +7,7 @@ ln -s "$checkout"/node_modules/{fast-check,porcupine-ts,zeromq} node_modules
 # The root of a checkout does not install the drivers.
 ln -s "$here"/../../../node_modules/{pg,ioredis} node_modules
 echo '{ "type": "module" }' >package.json
-cp "$here"/../0.{3,4,5,6}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
+cp "$here"/../0.{3,4,5,6,7}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
 cp "$checkout/examples/cluster.ts" cluster-system.ts
 cp "$checkout/examples/cluster-server.mjs" .
 cat >write-skew.edn <<'EDN'
@@ -47,6 +47,10 @@ node -e 'const scenario = require(process.argv[1]);
   fs.writeFileSync("lost-sector.json", JSON.stringify(scenario));' ./notes/findings/*.json
 node -e 'fs.writeFileSync("slow-poll.json", JSON.stringify({ ...require(process.argv[1]), pollMs: 400 }));' ./lease/findings/*.json
 linlab replay slow-poll.json --system ./lease-system.ts --update >/dev/null || [ $? -eq 1 ]
+mirrors='background one-shot sectors-min turn value-file'
+for name in $mirrors; do
+  linlab replay $name.yaml --system ./mirror-system.ts --exact --update --json >/dev/null || [ $? -eq 1 ]
+done
 # The stack traces in the nodes' logs have absolute paths.
 grep -rlF -e "$work" -e "$checkout" $journals | xargs sed -i "s|$work||g; s|$checkout|/project/node_modules/linlab|g"
 "$checkout/node_modules/.bin/tsx" "$here/services.ts"
@@ -59,8 +63,11 @@ for kind in object http cluster crash-point notes maelstrom; do
   [ $kind = notes ] || record linlab recheck $kind/runs/*.run.json --json
   record linlab report $kind $system
 done
-for kind in $journals; do
+for kind in cluster $journals; do
   record linlab replay $kind/findings/*.json --system ./$kind-system.ts --exact --expected --json
+done
+for name in $mirrors; do
+  record linlab replay $name.yaml --system ./mirror-system.ts --exact --expected --json
 done
 for kind in lease lock-exit; do
   record linlab recheck $kind/runs/*.run.json --json

@@ -1,0 +1,2 @@
+declare function printable(text: string): string;
+export { printable };

@@ -1,0 +1,2 @@
+type Scalar = string | number | boolean;
+export type { Scalar };
