@@ -53,6 +53,7 @@ const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
 };
 
 const COMMAND_TIMEOUT_MS = 600_000;
+const RUNS_IN_ROOT = /^npm (start|run)\b/;
 
 interface Step {
   readonly line: string;
@@ -125,8 +126,13 @@ function expectInOrder(output: string, fragments: readonly string[]): void {
 
 function start(project: Project, command: string) {
   const child = spawn('bash', ['-c', command], {
-    cwd: /^npm (start|run)\b/.test(command) ? ROOT : project.path('.'),
-    env: { ...project.environment(), npm_config_offline: 'true' },
+    cwd: RUNS_IN_ROOT.test(command) ? ROOT : project.path('.'),
+    env: {
+      ...project.environment(),
+      npm_config_offline: 'true',
+      // `npx` adds an entry to this cache for each checkout.
+      npm_config_cache: project.path('node_modules/.cache/npm'),
+    },
     stdio: ['ignore', 'pipe', 'pipe'],
     // A separate process group lets one signal reach everything that the command starts.
     detached: true,
@@ -144,10 +150,8 @@ function start(project: Project, command: string) {
   };
 }
 
-function testPage(steps: readonly Step[]): void {
-  const project = new Project('module');
+function testSteps(project: Project, steps: readonly Step[]): void {
   const servers: ReturnType<typeof start>[] = [];
-  beforeAll(() => installOffline(project));
   afterAll(() => {
     for (const server of servers) server.kill('SIGKILL');
   });
@@ -186,6 +190,22 @@ export function testDocumentedCommands(group: Group): void {
   for (const [page, steps] of readSessions()) {
     const [pageGroup, ...prerequisites] = PAGES[page] ?? ['lab'];
     if (pageGroup !== group || steps.length === 0) continue;
-    describe.skipIf(missing('bash', ...prerequisites))(page, () => testPage(steps));
+    describe.skipIf(missing('bash', ...prerequisites))(page, () => {
+      const project = new Project('module');
+      beforeAll(() => installOffline(project));
+      testSteps(project, steps);
+    });
   }
+}
+
+/**
+ * Follows the README in a project that the enclosing suite has prepared, with the real `npx`. The store
+ * has fixed ports, so only one test file of a tier may set `withStore`.
+ */
+export function testReadme(project: Project, { withStore }: { withStore: boolean }): void {
+  const markdown = withStore ? readPage('README.md') : (readParts().get('README.md') ?? '');
+  testSteps(
+    project,
+    stepsOf(markdown).filter(({ line }) => !RUNS_IN_ROOT.test(line)),
+  );
 }

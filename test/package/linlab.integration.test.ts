@@ -44,6 +44,11 @@ describe('the package', () => {
     expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(10_000_000);
   });
 
+  it("is built without writing declarations among the checker's sources", () => {
+    const files = filesIn(join(CHECKOUT, 'checker/src'));
+    expect(files.filter((file) => file.endsWith('.d.ts'))).toEqual([]);
+  });
+
   it('contains each module of linlab and the checker once', () => {
     // esbuild marks the code of each module with a comment.
     const modules = filesIn(installed('.'))

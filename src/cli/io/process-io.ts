@@ -13,7 +13,7 @@ export function processIo(name: string, onInterrupt?: (message?: string) => void
     streamStdin: () => process.stdin,
     env: process.env,
     cwd: process.cwd(),
-    command: import.meta.url.endsWith('.ts') ? `npm run -s ${name} --` : `npx ${name}`,
+    command: `npx ${name}`,
     listenForInterrupt(message) {
       const controller = new AbortController();
       const onSignal = (signal: NodeJS.Signals): void => {
