@@ -5,27 +5,8 @@
  */
 
 import fc from 'fast-check';
-import type {
-  CasRegisterInput,
-  CounterInput,
-  KvInput,
-  MultiRegisterInput,
-  Operation,
-  QueueInput,
-  RegisterInput,
-  SetAllInput,
-  SetInput,
-} from '../src/index.ts';
-import {
-  casInputs,
-  counterInputs,
-  kvInputs,
-  multiRegisterInputs,
-  queueInputs,
-  registerInputs,
-  setAllInputs,
-  setInputs,
-} from './inputs.ts';
+import type { CasRegisterInput, KvInput, Operation, RegisterInput } from '../src/index.ts';
+import { casInputs, kvInputs, registerInputs } from './inputs.ts';
 import type { RandomInt, InputGenerator, InputGenerators } from './inputs.ts';
 import type { Sequential } from './oracle.ts';
 
@@ -44,12 +25,6 @@ function arbitraryOf<S, I>({ few }: InputGenerators<S, I>): fc.Arbitrary<I> {
 export const registerInput: fc.Arbitrary<RegisterInput> = arbitraryOf(registerInputs);
 export const casInput: fc.Arbitrary<CasRegisterInput> = arbitraryOf(casInputs);
 export const kvInput: fc.Arbitrary<KvInput> = arbitraryOf(kvInputs);
-export const counterInput: fc.Arbitrary<CounterInput> = arbitraryOf(counterInputs);
-export const setInput: fc.Arbitrary<SetInput> = arbitraryOf(setInputs);
-export const setAllInput: fc.Arbitrary<SetAllInput> = arbitraryOf(setAllInputs);
-export const queueInput: fc.Arbitrary<QueueInput> = arbitraryOf(queueInputs);
-export const multiRegisterInput: fc.Arbitrary<MultiRegisterInput> =
-  arbitraryOf(multiRegisterInputs);
 
 /** The random parameters of one generated operation. */
 export interface Draft<S, I> {

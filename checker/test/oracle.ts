@@ -226,7 +226,7 @@ export const sequentialMultiRegister: Sequential<Cells, MultiRegisterInput, Mult
       );
     }
     const { keys = [] } = input;
-    if (keys.length === 0) return true;
+    if (input.kind === 'write' && keys.length === 0) return true;
     return seen !== null && keys.every((key) => (expected?.[key] ?? null) === (seen[key] ?? null));
   },
   key: recordKey,

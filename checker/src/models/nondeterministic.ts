@@ -42,7 +42,8 @@ type Equality<S> = (a: S, b: S) => boolean;
 
 /**
  * Converts a nondeterministic specification to a `Model` whose state is the set of possible states.
- * `isReadOnly` may return true only if no possible outcome changes any state.
+ * `isReadOnly` may return true only if no possible outcome changes any state. A read may still rule
+ * out some of the possible states.
  *
  * @example
  * ```ts

@@ -114,7 +114,10 @@ function computeTransition<S, I, O>(
   const before = item(search.states.states, state);
   const next = search.model.step(before, operation.input, outputOf(operation));
   if (next === ILLEGAL) return -1;
-  return hasFlag(search, localId, READ_ONLY)
-    ? state
-    : successorId(search.states, search.model, before, operation.input, outputOf(operation), next);
+  if (hasFlag(search, localId, READ_ONLY)) {
+    if (next === before || search.model.equal?.(before, next) !== false) return state;
+    search.hasNarrowingReads = true;
+  }
+  const output = outputOf(operation);
+  return successorId(search.states, search.model, before, operation.input, output, next);
 }

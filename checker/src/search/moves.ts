@@ -1,9 +1,9 @@
 /**
  * Computes the configuration that results from linearizing one more operation.
  *
- * Legal reads are linearized immediately and without branching, because moving such a read earlier
- * violates no ordering and changes no state. A pending operation is tried only if it changes the
- * state and a remaining operation could observe the change.
+ * Legal reads that leave the state unchanged are linearized immediately and without branching,
+ * because moving such a read earlier violates no ordering. A pending operation is tried only if it
+ * changes the state and a remaining operation could observe the change.
  */
 
 import type { Search } from './types.ts';
@@ -133,9 +133,9 @@ function simplifyState<S, I, O>(
 }
 
 /**
- * Linearizes every in-progress read that is legal in the current state, and repeats while that
- * makes more operations available. Skips operations before index `from`, which are known to be
- * illegal. Then prepares the frame for trying its first candidate.
+ * Linearizes every in-progress read that is legal and keeps the current state, and repeats while
+ * that makes more operations available. Skips operations before index `from`, which were already
+ * tried in this state. Then prepares the frame for trying its first candidate.
  */
 export function linearizeReads<S, I, O>(
   search: Search<S, I, O>,
@@ -156,7 +156,7 @@ export function linearizeReads<S, I, O>(
       const bit = at(bits, localId);
       const word = frame + BITS + (bit >>> 5);
       if (((at(stack, word) >>> (bit & 31)) & 1) === 1) continue;
-      if (transition(search, state, localId) < 0) continue;
+      if (transition(search, state, localId) !== state) continue;
       stack[word] = at(stack, word) | (1 << (bit & 31));
       trail[search.trailLength++] = localId;
     }

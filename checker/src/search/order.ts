@@ -14,8 +14,8 @@ import { CURSOR, hasFlag, isLinearized, isRemaining, RETURNS, STATE, transition 
 import { lookaheadEntryAt } from './lookahead.ts';
 
 /**
- * Returns the local ID of the next operation to try at `frame`, or -1 if none remains. Read-only
- * operations are never candidates, because the legal ones are already linearized.
+ * Returns the local ID of the next operation to try at `frame`, or -1 if none remains. A read is a
+ * candidate only if it may narrow the state, because the other legal ones are already linearized.
  */
 export function nextCandidate<S, I, O>(search: Search<S, I, O>, frame: number): number {
   switch (search.order) {
@@ -114,7 +114,8 @@ function isCandidate<S, I, O>(
   row: number,
   localId: number,
 ): boolean {
-  if (hasFlag(search, localId, READ_ONLY) || isLinearized(search, frame, localId)) return false;
+  if (hasFlag(search, localId, READ_ONLY) && !search.hasNarrowingReads) return false;
+  if (isLinearized(search, frame, localId)) return false;
   if (search.model.commutes !== undefined && !isInAmpleSet(search, frame, localId)) return false;
   return (
     search.labels === undefined ||

@@ -95,6 +95,7 @@ export function startSearch<S, I, O>(
     frameSize: width + METADATA_SIZE + (model.commutes === undefined ? 0 : width - BITS),
     labels: undefined,
     lookahead: undefined,
+    hasNarrowingReads: false,
     order: 'by-return',
     round: 0,
     explored: 0,

@@ -68,6 +68,11 @@ export interface Search<S, I, O> {
    */
   labels: Labels | undefined;
   lookahead: Lookahead | undefined;
+  /**
+   * Whether a read has changed the state. This happens if the state is a set of possible states, of
+   * which the read's result rules some out. The position of such a read matters like that of a write.
+   */
+  hasNarrowingReads: boolean;
   order: CandidateOrder;
   round: number;
   /** The number of configurations explored so far. */
