@@ -70,8 +70,8 @@ test.each([
   }
 });
 
-test.each(['unobserved-writes', 'idle-watch'])(
-  'a run with many indeterminate writes and watches gets a verdict: %s',
+test.each(['unobserved-writes', 'idle-watch', 'empty-commit'])(
+  'the checker accepts a run of the correct store that is hard to search: %s',
   (name) => {
     const file = join(import.meta.dirname, `testing/history/fixtures/${name}.json`);
     const scenario = parseScenario(readFileSync(file, 'utf8'), file);

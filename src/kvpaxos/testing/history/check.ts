@@ -31,14 +31,14 @@ export const CLIENT_ANOMALIES = {
 } as const;
 
 type Anomaly = keyof typeof CLIENT_ANOMALIES;
-const ANOMALIES = Object.keys(CLIENT_ANOMALIES) as readonly Anomaly[];
+export const ANOMALIES = Object.keys(CLIENT_ANOMALIES) as readonly Anomaly[];
 
 const STATES_MAX = 500_000;
 
 type History = RunOutcome['history'];
 
 /** Adds the constraints whose violation is one of `anomalies`. */
-function constrain(
+export function constrain(
   operation: ModelOperation,
   history: History,
   { clientOf, clocks }: RunContext,

@@ -64,6 +64,22 @@ function mayBeAbsent(input: ModelInput, output: unknown, key: string): boolean {
   return values[key] === null;
 }
 
+/**
+ * Returns the alternative sets of keys whose expiry, just before the operation, could explain its
+ * result. Each includes the `overdue` keys. The `optional` keys may also expire later.
+ */
+function explainingExpiries(
+  input: ModelInput,
+  output: unknown,
+  overdue: readonly string[],
+  optional: readonly string[],
+): (readonly string[])[] {
+  // One missing key is enough to fail a commit, and a result without values does not say which.
+  const needsOneKey = input.kind === 'commit' && output === false;
+  if (needsOneKey) return [overdue, ...optional.map((key) => [...overdue, key])];
+  return optional.length === 0 ? [overdue] : [overdue, [...overdue, ...optional]];
+}
+
 /** Returns the operation's writes, or `ILLEGAL` if it cannot return `output`. */
 function writesOf(
   cells: State['cells'],
@@ -168,16 +184,17 @@ class Specification {
         return window !== null && window.earliestMs <= toMs;
       };
       const read = keysRead(input, state.cells);
-      const absent = read.filter(
-        (key) =>
-          isOverdue(state.cells, key, input) || (mayExpire(key) && mayBeAbsent(input, output, key)),
+      const overdue = read.filter((key) => isOverdue(state.cells, key, input));
+      const optional = read.filter(
+        (key) => !overdue.includes(key) && mayExpire(key) && mayBeAbsent(input, output, key),
       );
+      const alternatives = explainingExpiries(input, output, overdue, optional);
       for (const watched of this.#watchedExpiries(state, mayExpire)) {
         const expired = this.#apply(state, deletionsOf(watched), null);
         if (expired !== null) reachable.set(expired.id, expired);
         const unread = watched.filter((key) => !read.includes(key));
-        for (const keys of absent.length === 0 ? [unread] : [unread, [...unread, ...absent]]) {
-          const next = this.#execute(state, keys, input, output);
+        for (const absent of alternatives) {
+          const next = this.#execute(state, [...unread, ...absent], input, output);
           if (next !== null) results.push(next);
         }
       }
@@ -198,8 +215,7 @@ class Specification {
         ? state.cells
         : new Map([...state.cells].filter(([key]) => !keys.includes(key)));
     const writes = writesOf(cells, input, output);
-    if (writes === ILLEGAL || keysRead(input, cells).some((key) => isOverdue(cells, key, input)))
-      return null;
+    if (writes === ILLEGAL) return null;
     const hasTtl = input.kind === 'commit' && typeof input.ttlMs === 'number';
     const window = hasTtl ? (input.window ?? ANY_TIME) : null;
     const next = this.#apply(state, [...deletionsOf(keys), ...writes], window);

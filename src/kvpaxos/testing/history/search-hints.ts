@@ -29,10 +29,12 @@ export function searchHints(
   const affects = (input: ModelInput, other: ModelInput): boolean =>
     (advancesWatch(input) && (advancesWatch(other) || other.received !== undefined)) ||
     changedKeys(input).some((key) => readsKey(other, key) || writtenKeys(other).includes(key));
+  /** The state has three parts: the keys, the cursors of the watches and the ranks of the clients. */
+  const changesState = (input: ModelInput): boolean =>
+    changedKeys(input).length > 0 || advancesWatch(input) || input.order !== undefined;
   return {
     isReadOnly: (input, output) =>
-      (output === UNKNOWN && writtenKeys(input).length === 0) ||
-      (changedKeys(input).length === 0 && !advancesWatch(input)),
+      output === UNKNOWN ? writtenKeys(input).length === 0 : !changesState(input),
     enables: (input, _output, other) => affects(input, other),
     commutes: (input, _output, other) =>
       (input.order === undefined || input.order.client !== other.order?.client) &&

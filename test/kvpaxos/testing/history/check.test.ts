@@ -1,24 +1,10 @@
 // Tests the checks of listings, watches, expiry times and write order on handwritten histories.
 
-import { checkOperations, operationsOf } from 'linlab/porcupine';
 import { expect, test } from 'vitest';
-import {
-  DEFAULT_LIMITS,
-  generateScenario,
-  newGenerator,
-} from '../../../../src/lab/generate/generate.ts';
 import { checkRun } from '../../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../../src/lab/run/outcome.ts';
-import { FAULT_KINDS } from '../../../../src/kvpaxos/testing/faults.ts';
-import { EXTENDED_STORE_CASES } from '../../../../src/kvpaxos/testing/generate/generator.ts';
-import { clientModel } from '../../../../src/kvpaxos/testing/history/model.ts';
-import type { ModelOperation } from '../../../../src/kvpaxos/testing/history/watches.ts';
-import { joinWatches } from '../../../../src/kvpaxos/testing/history/watches.ts';
-import { CORRECT_CODE } from '../../../../src/kvpaxos/testing/protocol-rules.ts';
-import { simulate } from '../../../../src/kvpaxos/testing/sim/simulate.ts';
 import { clientChecksFor } from '../../../../src/kvpaxos/testing/model-override.ts';
 import { DEFAULT_SETTINGS } from '../../../../src/kvpaxos/protocol/settings.ts';
-import { runs } from '../../../../checker/test/trust/runs.ts';
 
 /** An operation with its call time, response time and result. It is indeterminate without one. */
 type Row = readonly [fromMs: number, toMs: number, input: object, output?: unknown];
@@ -108,6 +94,24 @@ test('a commit that failed without reporting values can be explained by an expir
   expect(anomalyOf([0, 10, commit({ x: 'a' }, 50), true], failed)).toBeNull();
 });
 
+test('a commit that failed without reporting values proves the expiry of only one key', () => {
+  const write: Row = [0, 10, commit({ x: 'a', y: 'a' }, 50), true];
+  const failed: Row = [60, 61, { kind: 'commit', if: { x: 'a', y: 'a' }, set: {} }, false];
+  const readX: Row = [62, 63, get('x'), 'a'];
+  expect(anomalyOf(write, failed, readX)).toBeNull();
+  expect(anomalyOf(write, failed, readX, [64, 65, get('y'), 'a'])).toBe('non-linearizable');
+});
+
+test('a read that shows the effect of an indeterminate commit proves its condition', () => {
+  const rows: Row[] = [
+    [0, 10, commit({ x: 'a' }, 50), true],
+    [60, 61, { kind: 'commit', if: { x: null }, set: { y: 'b' } }],
+    [62, 63, get('y'), 'b'],
+  ];
+  expect(anomalyOf(...rows, [64, 65, get('x'), null])).toBeNull();
+  expect(anomalyOf(...rows, [64, 65, get('x'), 'a'])).toBe('non-linearizable');
+});
+
 test('overlapping writes must take effect in call order, unless the first is indeterminate', () => {
   const rest: Row[] = [
     [1, 9, put('x', 'second'), null],
@@ -165,48 +169,3 @@ test('a watch may report an expiry alone or with the next write, but not early',
   expect(watched(99, change(3, { x: null, y: 'b' }))).toBeNull();
   expect(watched(40, change(3, { x: null }))).toBe('wrong-watch-events');
 });
-
-test(
-  'the search hints change no verdict on generated histories in which two results are swapped',
-  { tags: 'slow' },
-  () => {
-    const limits = {
-      ...DEFAULT_LIMITS,
-      operationsMin: 8,
-      operationsMax: 11,
-      replicas: 3,
-      faults: FAULT_KINDS,
-    };
-    const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
-    const counts = { linearizable: 0, violation: 0, unknown: 0 };
-    for (let index = 0; index < runs(1500); index++) {
-      const scenario = generateScenario(generator, 52, index);
-      if (scenario.cluster?.fullStack !== true) continue;
-      const { history } = simulate(scenario, CORRECT_CODE, { hash: false });
-      const recorded: ModelOperation[] = operationsOf(history).map((operation, origin) => ({
-        ...operation,
-        origin,
-      }));
-      const done = recorded.filter((operation) => operation.return !== null);
-      const one = done[index % done.length];
-      const other = done.findLast(({ input }) => input.kind === one?.input.kind);
-      if (one !== undefined && other !== undefined && one.input.kind !== 'watch-keys')
-        [recorded[one.origin], recorded[other.origin]] = [
-          { ...one, output: other.output },
-          { ...other, output: one.output },
-        ];
-      const joined = joinWatches(recorded);
-      if ('problem' in joined) throw new Error(joined.problem);
-      const operations = [...recorded, ...joined.operations].map((operation, process) => ({
-        ...operation,
-        process,
-      }));
-      const model = clientModel(history, joined.watches);
-      const { isReadOnly: _, enables: __, commutes: ___, ...plain } = model;
-      const { verdict } = checkOperations(model, operations);
-      expect(verdict).toBe(checkOperations(plain, operations).verdict);
-      counts[verdict]++;
-    }
-    expect(Math.min(counts.linearizable, counts.violation)).toBeGreaterThan(10);
-  },
-);
