@@ -3,10 +3,15 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { isEmptyDirectory } from '../../kvpaxos/runtime/empty-directory.ts';
+import {
+  describeNames,
+  segmentIds,
+  snapshotIds,
+  storeFilesIn,
+} from '../../kvpaxos/runtime/files/names.ts';
 import { NODE_LAYER } from '../../kvpaxos/runtime/files/node-layer.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { makeFolder, displayPath } from '../../runner/files.ts';
@@ -25,9 +30,10 @@ interface BackupFlags extends ViewFlags {
   readonly replace?: boolean;
 }
 
-/** Throws CliError unless `dir` is empty, or contains a backup and `replace` is set. */
+/** Throws CliError unless `dir` is unused, or contains a backup and `replace` is set. */
 async function checkDestination(dir: string, displayDir: string, replace: boolean): Promise<void> {
-  if (isEmptyDirectory(dir)) return;
+  const names = storeFilesIn(dir);
+  if (names.length === 0) return;
   const { recoverFiles } = await import('../../kvpaxos/runtime/files/files.ts');
   const { BACKUP_REPLICA_ID } = await import('../../kvpaxos/runtime/files/owner.ts');
   const owner = await recoverFiles(dir).then(
@@ -39,7 +45,28 @@ async function checkDestination(dir: string, displayDir: string, replace: boolea
     owner === BACKUP_REPLICA_ID
       ? 'use --replace to overwrite the existing backup'
       : 'choose another directory';
-  throw new CliError('arguments', `${displayDir} is not empty: ${advice}`, displayDir);
+  const text = `${displayDir} already has kvpaxos files (${describeNames(names)}): ${advice}`;
+  throw new CliError('arguments', text, displayDir);
+}
+
+/** Returns a number that no segment or snapshot in `dir` has, so that two backups fit in it. */
+function unusedFileId(dir: string): number {
+  const names = storeFilesIn(dir);
+  return Math.max(0, ...segmentIds(names), ...snapshotIds(names)) + 1;
+}
+
+/**
+ * Makes the backup in `partialDir` that of `dir`, in one atomic step. An existing directory stays in
+ * place, because it may be a mount point or contain other files.
+ */
+async function publish(partialDir: string, dir: string): Promise<void> {
+  if (existsSync(dir)) {
+    const { moveFiles } = await import('../../kvpaxos/runtime/files/files.ts');
+    await moveFiles(partialDir, dir);
+    return;
+  }
+  renameSync(partialDir, dir);
+  await NODE_LAYER.syncDirectory(dirname(dir));
 }
 
 async function backup(context: StoreContext, dirArg: string, flags: BackupFlags): Promise<void> {
@@ -49,10 +76,10 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
   await checkDestination(dir, displayDir, flags.replace === true);
   const { openView } = await import('../../kvpaxos/runtime/client/view.ts');
   const { writeBackup } = await import('../../kvpaxos/runtime/backup.ts');
-  // Write to a temporary directory and rename it, so that `dir` never contains a partial backup.
-  // The random suffix keeps the temporary names distinct from the user's own directories.
-  const suffix = randomBytes(6).toString('hex');
-  const partialDir = `${dir}.part-${suffix}`;
+  // Write to a temporary directory on the same file system, so that `dir` is never a partial backup.
+  // The random suffix keeps the temporary name distinct from the user's own directories.
+  const suffix = `.part-${randomBytes(6).toString('hex')}`;
+  const partialDir = existsSync(dir) ? join(dir, `backup${suffix}`) : dir + suffix;
   await withCluster(context, flags, async (connection, timeoutMs) => {
     const view = await openView(connection, flags.read, { range: {}, withValues: true }, timeoutMs);
     if (view.isDisputed === true) {
@@ -64,17 +91,16 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
     const { cluster } = connection.hello;
     const onPage = ({ done }: { readonly done: number }): void =>
       progress.update(() => `${formatPercent(done)} read`);
-    const keys = await writeBackup(partialDir, view, { cluster, onPage }).finally(progress.end);
+    const options = { cluster, fileId: unusedFileId(dir), onPage };
+    const keys = await writeBackup(partialDir, view, options).finally(progress.end);
     const { verdict, keys: verifiedKeys } = await verifyDirectory(partialDir);
     if (verdict !== 'whole' || verifiedKeys !== keys) {
       const text = `the new backup for ${displayDir} failed read-back verification. Check the disk for errors`;
       throw new CliError('disk', text, displayDir, EXIT.internal);
     }
-    const oldDir = `${dir}.old-${suffix}`;
-    if (!isEmptyDirectory(dir)) renameSync(dir, oldDir);
-    renameSync(partialDir, dir);
-    await NODE_LAYER.syncDirectory(dirname(dir));
-    rmSync(oldDir, { recursive: true, force: true });
+    // A backup can take long, and the destination may have received data in the meantime.
+    await checkDestination(dir, displayDir, flags.replace === true);
+    await publish(partialDir, dir);
     if (flags.json === true) {
       const { slot, replica } = view;
       const output = {

@@ -12,7 +12,7 @@ import { print, printJson, printStderr } from '../io/io.ts';
 import { pluralize } from '../../base/numbers.ts';
 import type { StoreContext } from './context.ts';
 import type { ConfigFlags } from './serve.ts';
-import { configFlag, loadConfig, requireEmptyDirectory } from './serve.ts';
+import { configFlag, loadConfig, requireUnusedDirectory } from './serve.ts';
 import { ReplayError } from '../../kvpaxos/replica/replay-guard.ts';
 import type { SalvageResult } from '../../kvpaxos/replica/salvage.ts';
 import { LIVE_SETTINGS } from '../../kvpaxos/runtime/config.ts';
@@ -36,7 +36,7 @@ async function restore({ io }: StoreContext, dirArg: string, flags: ConfigFlags)
     const text = `${displayDir} belongs to cluster ${config.cluster}, the same name as in --config. Give the new cluster a different name, so that replicas of the old cluster cannot connect to it`;
     throw new CliError('arguments', text, '--config');
   }
-  requireEmptyDirectory(io, config.dir, 'set dir in the configuration to an empty directory');
+  requireUnusedDirectory(io, config.dir, 'set dir in the configuration to an empty directory');
   const firstSlot = slotAt(Date.now() * SLOTS_PER_MS);
   const settings = { ...LIVE_SETTINGS, ...config.settings };
   let state: SalvageResult | null;

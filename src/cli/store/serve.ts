@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { Option } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import type { ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
-import { isEmptyDirectory } from '../../kvpaxos/runtime/empty-directory.ts';
+import { describeNames, storeFilesIn } from '../../kvpaxos/runtime/files/names.ts';
 import type { BoundEndpoints } from '../../kvpaxos/runtime/replica-server.ts';
 import type { ReplicaStatus } from '../../kvpaxos/runtime/status.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
@@ -46,24 +46,23 @@ export async function loadConfig(io: Io, file: string): Promise<ReplicaConfig> {
   return { ...config, dir };
 }
 
-/** Throws CliError if `dir` is not empty. `advice` is the remedy to include in the message. */
-export function requireEmptyDirectory(io: Io, dir: string, advice: string): void {
-  if (isEmptyDirectory(dir)) return;
+/** Throws CliError if `dir` has any of the store's files. The message ends with `advice`. */
+export function requireUnusedDirectory(io: Io, dir: string, advice: string): void {
+  const names = storeFilesIn(dir);
+  if (names.length === 0) return;
   const displayDir = displayPath(io, dir);
-  const text = `${displayDir} is not empty, and reinitializing a replica would erase its Paxos promises; ${advice}`;
+  const text = `${displayDir} already has kvpaxos files (${describeNames(names)}), and reinitializing a replica would erase its Paxos promises; ${advice}`;
   throw new CliError('arguments', text, displayDir);
 }
 
-/**
- * Initializes the data directory of an initial voter of a new cluster. The directory must be empty.
- */
+/** Initializes the unused data directory of an initial voter of a new cluster. */
 async function initReplica(io: Io, config: ReplicaConfig): Promise<void> {
   const id = String(config.replica);
   if (!config.voters.includes(config.replica)) {
     const text = `replica ${id} is not one of the initial voters. Start it with kvpaxos serve, without --bootstrap, then run kvpaxos member add ${id}`;
     throw new CliError('arguments', text, '--config');
   }
-  requireEmptyDirectory(io, config.dir, 'run kvpaxos serve without --bootstrap');
+  requireUnusedDirectory(io, config.dir, 'run kvpaxos serve without --bootstrap');
   const { formatReplica } = await import('../../kvpaxos/runtime/bootstrap.ts');
   await formatReplica(config);
 }
@@ -91,13 +90,13 @@ async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Prom
     log(`settings.${name} has no effect: it applies only with reads: lease`, 'warn');
   }
   if (flags.bootstrap === true) await initReplica(io, config);
-  else if (isEmptyDirectory(config.dir)) {
+  else if (storeFilesIn(config.dir).length === 0) {
     const { formatLearner } = await import('../../kvpaxos/runtime/bootstrap.ts');
     await formatLearner(config);
     const id = String(config.replica);
     const displayDir = displayPath(io, config.dir);
     log(
-      `${displayDir} is empty, so replica ${id} starts as a non-voting member. A former voter regains its vote after catching up. To add a new voter, run kvpaxos member add ${id}`,
+      `${displayDir} has no replica data, so replica ${id} starts as a non-voting member. A former voter regains its vote after catching up. To add a new voter, run kvpaxos member add ${id}`,
       'info',
     );
   }

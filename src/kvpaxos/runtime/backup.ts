@@ -16,6 +16,8 @@ const SEGMENT_BYTES = 1 << 12;
 
 export interface BackupOptions {
   readonly cluster: string;
+  /** The number in the names of the backup's segment and snapshot. */
+  readonly fileId: number;
   readonly onPage: (page: Page) => void;
 }
 
@@ -23,7 +25,7 @@ export interface BackupOptions {
 export async function writeBackup(
   dir: string,
   view: StateView,
-  { cluster, onPage }: BackupOptions,
+  { cluster, fileId, onPage }: BackupOptions,
 ): Promise<number> {
   const store = newKvStore();
   const chunks: SnapshotChunk[] = [];
@@ -40,6 +42,7 @@ export async function writeBackup(
   const owner = { cluster, replica: BACKUP_REPLICA_ID };
   const contents = { records: [], snapshot: { header, chunks } };
   // Earlier versions can restore this format, which makes a backup the way to undo an upgrade.
-  await formatFiles(dir, contents, { owner, format: COMMIT_FORMAT, segmentBytes: SEGMENT_BYTES });
+  const format = COMMIT_FORMAT;
+  await formatFiles(dir, contents, { owner, format, fileId, segmentBytes: SEGMENT_BYTES });
   return store.values.size;
 }

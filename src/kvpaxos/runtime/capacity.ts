@@ -9,9 +9,10 @@ import type { LocalSettings } from '../protocol/cluster-settings.ts';
 import { storeBytes, UNIT_BYTES } from '../replica/quota.ts';
 import type { Capacity, Replica } from '../replica/replica.ts';
 import { isOutOfDescriptors } from './descriptors.ts';
+import { isStoreFile } from './files/names.ts';
 import type { Logger } from './logger.ts';
 
-/** The sizes of the data directory and of the free space on its file system, in bytes. */
+/** The sizes of the store's files and of the free space on their file system, in bytes. */
 interface DiskUsage {
   readonly usedBytes: number;
   readonly freeBytes: number;
@@ -72,7 +73,7 @@ async function measureDisk(dir: string): Promise<DiskUsage | null> {
   );
   if (names === null) return null;
   let usedBytes = 0;
-  for (const name of names) {
+  for (const name of names.filter(isStoreFile)) {
     // The replica may delete a file at any time.
     usedBytes += await stat(join(dir, name)).then(
       ({ blocks }) => blocks * 512,

@@ -3,9 +3,10 @@ import type { Logger } from './logger.ts';
 /** Options for `startReplica`. */
 export interface StartOptions {
   /**
-   * Initializes an empty data directory for an initial voter of a new cluster. Set this only on the
-   * first start: a replica that has lost its data must not resume voting as if it still had it. A
-   * cluster with a single voter bootstraps automatically. Default: `false`.
+   * Initializes the data directory for an initial voter of a new cluster. The directory must have no
+   * kvpaxos files. Set this only on the first start: a replica that has lost its data must not resume
+   * voting as if it still had it. A cluster with a single voter bootstraps automatically. Default:
+   * `false`.
    */
   readonly bootstrap?: boolean;
   /** Receives the replica's log messages. By default, they are discarded. */

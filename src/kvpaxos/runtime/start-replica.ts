@@ -5,7 +5,7 @@ import { assertZeromqWorks } from '../../platform/host.ts';
 import { CORRECT_RULES } from '../paxos/rules.ts';
 import { formatLearner, formatReplica } from './bootstrap.ts';
 import type { ReplicaConfig } from './config.ts';
-import { isEmptyDirectory } from './empty-directory.ts';
+import { describeNames, storeFilesIn } from './files/names.ts';
 import { ReplicaServer } from './replica-server.ts';
 import { checkKeyPair } from './keys.ts';
 import { describeStopReason } from './serve.ts';
@@ -48,11 +48,12 @@ export interface RunningReplica {
 async function prepareDirectory(config: ReplicaConfig, shouldBootstrap: boolean): Promise<void> {
   const { dir, replica, voters } = config;
   const isSoleVoter = voters.length === 1 && voters[0] === replica;
-  if (isEmptyDirectory(dir)) {
+  const names = storeFilesIn(dir);
+  if (names.length === 0) {
     await (shouldBootstrap || isSoleVoter ? formatReplica(config) : formatLearner(config));
   } else if (shouldBootstrap) {
     throw new Error(
-      `${dir} is not empty, and bootstrapping again would discard the replica's Paxos promises; omit \`bootstrap\` to start from the existing data`,
+      `${dir} already has kvpaxos files (${describeNames(names)}), and bootstrapping again would discard the replica's Paxos promises; omit \`bootstrap\` to start from the existing data`,
     );
   }
 }

@@ -1,6 +1,6 @@
-// Tests that `kvpaxos backup` changes nothing outside its destination directory.
+// Tests that `kvpaxos backup` changes no file but those of the backup.
 
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { RunningReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
@@ -38,6 +38,29 @@ it.each(['part', 'old'])('backup DIR keeps an existing directory named DIR.%s', 
     expect(readdirSync(parent).sort()).toEqual(['monday', `monday.${suffix}`]);
   }
   expect(readFileSync(join(sibling, 'notes.txt'), 'utf8')).toBe('keep');
+});
+
+it('backup writes into an existing directory, and --replace keeps its other files', async () => {
+  const volume = join(cli.directory, 'volume');
+  mkdirSync(join(volume, 'lost+found'), { recursive: true });
+  writeFileSync(join(volume, 'notes.txt'), 'keep');
+  const { ino } = statSync(volume);
+  expect(await cli.run('backup', volume)).toMatchObject({ code: 0 });
+  const count = readdirSync(volume).length;
+  expect((await cli.run('backup', volume)).stderr).toContain('use --replace');
+  await cli.run('put', 'later', 'value');
+  expect(await cli.run('backup', volume, '--replace')).toMatchObject({ code: 0 });
+  expect((await cli.run('verify', volume)).stdout).toContain('is intact: 1 key');
+  expect(readdirSync(volume)).toEqual(expect.arrayContaining(['lost+found', 'notes.txt']));
+  expect(readdirSync(volume)).toHaveLength(count);
+  // A mount point cannot be renamed, so the directory must still be the same one.
+  expect(statSync(volume).ino).toBe(ino);
+});
+
+it("backup --replace refuses a replica's data directory", async () => {
+  const { code, stderr } = await cli.run('backup', 'r0', '--replace');
+  expect(code).toBe(254);
+  expect(stderr).toContain('choose another directory');
 });
 
 it('a failed backup removes its temporary directory', async () => {

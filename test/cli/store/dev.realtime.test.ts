@@ -259,7 +259,7 @@ describe('kvpaxos multi-key commands', () => {
     });
     expect(await cli.run('backup', 'monday')).toMatchObject({ code: 254 });
     expect(await cli.run('backup', 'monday', '--replace')).toMatchObject({ code: 0 });
-    expect(await cli.run('backup', 'data', '--replace')).toMatchObject({ code: 254 });
+    expect(await cli.run('backup', 'data/r0', '--replace')).toMatchObject({ code: 254 });
     expect((await cli.run('verify', 'monday')).stdout).toMatch(
       /^monday is intact: \d+ keys, a backup of cluster [0-9a-f]{16}\n$/,
     );
@@ -285,13 +285,13 @@ describe('kvpaxos multi-key commands', () => {
     const exported = await cli.run('export', 'any/', '--endpoints', replica.client);
     expect(exported.stdout.trimEnd().split('\n').sort()).toStrictEqual(lines);
     await replica.stop();
-    const file = join(cli.directory, 'monday/snapshot-00000001');
+    const file = join(cli.directory, 'monday/snapshot-00000002');
     const bytes = readFileSync(file);
     writeFileSync(file, bytes.fill(7, 20));
     expect(await cli.run('verify', 'monday', '--details')).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(
-        /^monday is DAMAGED: it contains no intact state.*\n {2}snapshot 1 /,
+        /^monday is DAMAGED: it contains no intact state.*\n {2}snapshot 2 /,
       ) as string,
     });
   });

@@ -87,7 +87,7 @@ describe('data directories', () => {
     });
     const secondBootstrap = await cli.run('serve', '--bootstrap', '--config', file);
     expect(secondBootstrap.code).toBe(254);
-    expect(secondBootstrap.stderr).toContain('once is not empty');
+    expect(secondBootstrap.stderr).toContain('once already has kvpaxos files');
     expect(secondBootstrap.stderr).toContain('run kvpaxos serve without --bootstrap');
   });
 
@@ -110,9 +110,9 @@ describe('data directories', () => {
     expect(stderr).toContain("use this replica's own directory");
   });
 
-  it('serve and inspect reject a directory that contains only unrelated files', async () => {
+  it("serve and inspect reject a directory that contains only a part of the store's files", async () => {
     mkdirSync(join(cli.directory, 'other'));
-    writeTestFile('other/notes.txt', 'hello');
+    writeTestFile('other/snapshot-00000001', 'hello');
     const file = writeTestFile('other.yaml', formatConfig({ ...CONFIG, dir: 'other' }));
     const { code, stdout } = await cli.run('serve', '--config', file, '--json');
     expect(code).toBe(254);

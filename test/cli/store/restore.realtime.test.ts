@@ -43,7 +43,7 @@ it('restore creates a new cluster from the data directory of one surviving repli
   expect(await cli.run('restore', survivor, '--config', file)).toMatchObject({
     code: 254,
     stderr: expect.stringMatching(
-      /is not empty, .*; set dir in the configuration to an empty directory/,
+      /already has kvpaxos files .*; set dir in the configuration to an empty directory/,
     ) as string,
   });
 

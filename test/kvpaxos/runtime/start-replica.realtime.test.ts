@@ -143,7 +143,7 @@ it('a replica with an empty directory starts as a learner if the cluster has oth
 it('startReplica rejects bootstrap on a directory that already has data', async () => {
   await (await start(config, { bootstrap: true })).stop();
   await expect(start(config, { bootstrap: true })).rejects.toThrow(
-    /is not empty, .* omit `bootstrap`/,
+    /already has kvpaxos files .* omit `bootstrap`/,
   );
 });
 

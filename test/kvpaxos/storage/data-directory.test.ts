@@ -5,10 +5,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { slotAt } from '../../../src/kvpaxos/protocol/ids.ts';
-import { formatFiles, inspectFiles, openFiles } from '../../../src/kvpaxos/runtime/files/files.ts';
+import {
+  formatFiles,
+  inspectFiles,
+  moveFiles,
+  openFiles,
+  recoverFiles,
+} from '../../../src/kvpaxos/runtime/files/files.ts';
 import { NODE_LAYER } from '../../../src/kvpaxos/runtime/files/node-layer.ts';
 import type { InitialDiskContents } from '../../../src/kvpaxos/storage/disk.ts';
 import { acceptance, IDENTITY, promise, snapshotOf } from './arbitrary.ts';
+import { withFaultInjection } from './faulty-layer.ts';
 
 const INITIAL_CONTENTS: InitialDiskContents = { records: [IDENTITY], snapshot: snapshotOf(1, 1) };
 
@@ -36,6 +43,37 @@ describe('data directory', () => {
       path,
     });
   });
+
+  test('a directory that has only a snapshot can be neither formatted nor opened', async () => {
+    const path = await makeTemporaryDirectory();
+    await writeFile(join(path, 'snapshot-00000001'), 'the last copy');
+    await expect(formatFiles(path, INITIAL_CONTENTS)).rejects.toMatchObject({ code: 'formatted' });
+    await expect(openFiles(path, ignore)).rejects.toThrow(/only a part .*snapshot-00000001/);
+  });
+
+  test(
+    'moveFiles leaves the old or the new data intact, wherever it is killed',
+    { tags: 'slow' },
+    async () => {
+      const newContents = { records: [IDENTITY], snapshot: snapshotOf(2, 1) };
+      const slots = new Set<number | undefined>();
+      for (let at = 1, isDone = false; !isDone; at++) {
+        const source = await makeTemporaryDirectory();
+        const path = await makeTemporaryDirectory();
+        await formatFiles(path, INITIAL_CONTENTS, SMALL_SEGMENTS);
+        await formatFiles(source, newContents, { ...SMALL_SEGMENTS, fileId: 2 });
+        const layer = withFaultInjection(NODE_LAYER, { kind: 'kill', at });
+        isDone = await moveFiles(source, path, { layer }).then(
+          () => true,
+          () => false,
+        );
+        const { contents, findings } = await recoverFiles(path, SMALL_SEGMENTS);
+        expect(findings).toEqual([]);
+        slots.add(contents.snapshot?.header.slot);
+      }
+      expect([...slots]).toEqual([1, 2]);
+    },
+  );
 
   test('each kind of evidence about the state survives reopening, until it is cleared', async () => {
     const path = await makeTemporaryDirectory();

@@ -1,4 +1,4 @@
-// Names, reads and creates the files in a replica's data directory. Each change to the directory is
+// Reads and creates the files in a replica's data directory. Each change to the directory is
 // atomic: a file is written and synced before the manifest lists it, and is deleted only after the
 // manifest stops listing it.
 
@@ -18,22 +18,16 @@ import { encodeSegmentHeader, HEADER_COPIES, readSegmentHeader } from '../../sto
 import { snapshotFrames } from '../../storage/snapshot-file.ts';
 import { encodeWrite } from '../../storage/write.ts';
 import type { FileLayer, OpenFile, FileContents } from './layer.ts';
-
-export const MANIFEST = 'manifest';
-/**
- * Temporary file used to replace the manifest. If it exists without a manifest, formatting has not
- * finished.
- */
-export const NEW_MANIFEST = 'manifest.new';
-export const SPARE_FILE = 'segment.spare';
-export const SPARSE_FILE = 'segment.hole';
-
-const SEGMENT = /^segment-(\d{8})$/;
-const SNAPSHOT = /^snapshot-(\d{8})$/;
-
-const padId = (id: number): string => String(id).padStart(8, '0');
-export const segmentName = (id: number): string => `segment-${padId(id)}`;
-export const snapshotName = (id: number): string => `snapshot-${padId(id)}`;
+import {
+  MANIFEST,
+  NEW_MANIFEST,
+  segmentIds,
+  segmentName,
+  snapshotIds,
+  snapshotName,
+  SPARE_FILE,
+  SPARSE_FILE,
+} from './names.ts';
 
 /** A data directory and the file system interface used to access it. */
 export interface Directory {
@@ -44,17 +38,6 @@ export interface Directory {
    */
   readonly segmentBytes: number;
 }
-
-/** Extracts the numeric IDs from the file names that match `pattern`. */
-function idsOf(names: readonly string[], pattern: RegExp): number[] {
-  return names.flatMap((name) => {
-    const digits = pattern.exec(name)?.[1];
-    return digits === undefined ? [] : [Number(digits)];
-  });
-}
-
-export const segmentIds = (names: readonly string[]): number[] => idsOf(names, SEGMENT);
-export const snapshotIds = (names: readonly string[]): number[] => idsOf(names, SNAPSHOT);
 
 /**
  * Pads a truncated segment to its original size and marks the missing sectors as unreadable.

@@ -24,16 +24,14 @@ import type { Directory, Segment, SpareFile } from './directory.ts';
 import {
   encodeSegmentStart,
   isSparseSegment,
-  MANIFEST,
   newSparseSpare,
   newSegment,
   newSpare,
   requiredSectors,
-  segmentName,
-  snapshotName,
   writeManifest,
   writeSnapshot,
 } from './directory.ts';
+import { MANIFEST, segmentName, snapshotName } from './names.ts';
 import { toFilesError } from './error.ts';
 import type { LogWrite } from './write-group.ts';
 import { WriteGroup, splitIntoWriteGroups } from './write-group.ts';

@@ -17,18 +17,10 @@ import type { SegmentStart, Directory, Segment } from './directory.ts';
 import {
   encodeSegmentStart,
   reopenSegment,
-  SPARSE_FILE,
-  MANIFEST,
   newSegment,
   newSpare,
-  NEW_MANIFEST,
   readImage,
   requiredSectors,
-  segmentIds,
-  segmentName,
-  SPARE_FILE,
-  snapshotIds,
-  snapshotName,
   writeManifest,
   writeSnapshot,
 } from './directory.ts';
@@ -38,6 +30,20 @@ import { FileDisk } from './file-disk.ts';
 import type { FileLayer } from './layer.ts';
 import type { ReleaseLock } from './lock.ts';
 import { lockDirectory } from './lock.ts';
+import {
+  describeNames,
+  DOUBTFUL_SUFFIX,
+  isDataFile,
+  isStoreFile,
+  MANIFEST,
+  NEW_MANIFEST,
+  segmentIds,
+  segmentName,
+  snapshotIds,
+  snapshotName,
+  SPARE_FILE,
+  SPARSE_FILE,
+} from './names.ts';
 import { NODE_LAYER } from './node-layer.ts';
 import { checkDirectoryOwner } from './owner.ts';
 import { AcceptanceIndex } from './acceptance-index.ts';
@@ -130,21 +136,25 @@ async function createFirstSegment(
 
 function rejectIfFormatted({ path }: Directory, names: readonly string[]): void {
   const isUnfinished = names.includes(NEW_MANIFEST) && !names.includes(MANIFEST);
-  const hasData = names.includes(MANIFEST) || segmentIds(names).length > 0;
-  if (!hasData || isUnfinished) return;
-  const advice = 'to format it, delete it first, which destroys that data permanently';
+  if (isUnfinished || !names.some(isDataFile)) return;
+  const advice = 'to format it, delete its data files first, which destroys that data permanently';
   throw new FilesError('formatted', path, `already contains replica data; ${advice}`);
+}
+
+interface FormatOptions extends FilesOptions {
+  /** The number in the names of the first segment and snapshot. Default: 1. */
+  readonly fileId?: number;
 }
 
 /** Creates a data directory with the given initial contents. Throws `FilesError`. */
 export async function formatFiles(
   path: string,
   first: InitialDiskContents,
-  options: FilesOptions = {},
+  options: FormatOptions = {},
 ): Promise<void> {
   const directory = directoryOf(path, options);
   const { layer } = directory;
-  const { format = NEWEST_FORMAT, owner = null } = options;
+  const { format = NEWEST_FORMAT, owner = null, fileId: id = 1 } = options;
   await layer.makeDirectory(path).catch((error: unknown) => {
     throw toFilesError(path, 'creating the directory', error);
   });
@@ -155,18 +165,18 @@ export async function formatFiles(
     await layer.syncDirectory(path);
     const { records, snapshot } = first;
     const [identity] = records;
-    const segmentStart = { id: 1, base: 0, isFirst: true, records, format };
+    const segmentStart = { id, base: 0, isFirst: true, records, format };
     const segment = await createFirstSegment(directory, segmentStart);
     await segment.file.close();
-    if (snapshot !== null) await writeSnapshot(directory, 1, snapshot, format);
+    if (snapshot !== null) await writeSnapshot(directory, id, snapshot, format);
     await writeManifest(directory, {
       owner,
       peerRevisions: new Map(),
       chosen: null,
       generation: 1,
-      first: 1,
-      last: 1,
-      snapshots: snapshot === null ? [] : [{ id: 1, slot: snapshot.header.slot }],
+      first: id,
+      last: id,
+      snapshots: snapshot === null ? [] : [{ id, slot: snapshot.header.slot }],
       compactedTo: identity?.kind === 'identity' ? identity.base : slotAt(0),
       isDoubtful: false,
     });
@@ -174,15 +184,44 @@ export async function formatFiles(
   });
 }
 
+/**
+ * Moves the data files of `source` to `path` on the same file system, and deletes the data files that
+ * were there. The switch is atomic if their segments and snapshots have different numbers. Throws
+ * `FilesError`.
+ */
+export async function moveFiles(
+  source: string,
+  path: string,
+  options: FilesOptions = {},
+): Promise<void> {
+  const directory = directoryOf(path, options);
+  const { layer } = directory;
+  await withLock(directory, options, 'moving files into the directory', async (release) => {
+    const oldNames = (await layer.list(path)) ?? [];
+    const names = await listDataFiles(directoryOf(source, options));
+    await layer.rename(join(source, MANIFEST), join(path, NEW_MANIFEST));
+    await layer.syncDirectory(path);
+    for (const name of names)
+      if (name !== MANIFEST) await layer.rename(join(source, name), join(path, name));
+    await layer.syncDirectory(path);
+    await layer.rename(join(path, NEW_MANIFEST), join(path, MANIFEST));
+    await layer.syncDirectory(path);
+    for (const name of oldNames)
+      if (isDataFile(name) && !names.includes(name)) await layer.remove(join(path, name));
+    await release();
+  });
+}
+
 async function listDataFiles({ path, layer }: Directory): Promise<readonly string[]> {
-  const names = await layer.list(path);
-  const isUnfinished = names?.includes(NEW_MANIFEST) === true;
-  const hasManifest = names?.includes(MANIFEST) === true;
+  const names = ((await layer.list(path)) ?? []).filter(isStoreFile);
   // Segments without a manifest mean that the manifest was lost, unless formatting never finished.
-  const hasUsedSegments = names !== null && segmentIds(names).length > 0 && !isUnfinished;
-  if (names !== null && (hasManifest || hasUsedSegments)) return names;
-  const advice = 'check the path, or format the directory';
-  throw new FilesError('not-formatted', path, `contains no replica data; ${advice}`);
+  const hasUsedSegments = segmentIds(names).length > 0 && !names.includes(NEW_MANIFEST);
+  if (names.includes(MANIFEST) || hasUsedSegments) return names;
+  const text =
+    names.length === 0
+      ? 'contains no replica data; check the path, or format the directory'
+      : `contains only a part of a replica's files (${describeNames(names)}); move them away to start again without data`;
+  throw new FilesError('not-formatted', path, text);
 }
 
 /**
@@ -203,7 +242,7 @@ async function removeUnlistedFiles(
   const snapshotFiles = snapshotIds(names).map(snapshotName);
   for (const id of segments) {
     const from = join(path, segmentName(id));
-    if (hasNewDamage) await layer.rename(from, `${from}.doubtful`);
+    if (hasNewDamage) await layer.rename(from, from + DOUBTFUL_SUFFIX);
     else await layer.remove(from);
   }
   for (const name of snapshotFiles)

@@ -7,11 +7,10 @@ import * as fs from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join, resolve as resolvePath } from 'node:path';
 import { hasProc, isWindows } from '../../../platform/host.ts';
+import { HOLDER_SOCKET } from './names.ts';
 
 /** The longest path that fits in a Unix socket address on macOS. Linux allows 107 bytes. */
 const PATH_BYTES_MAX = 103;
-
-const SOCKET_NAME = /^holder-[0-9a-f]{8}\.socket$/;
 
 /**
  * Calls `use` with a path that fits in a socket address. A long path is shortened through
@@ -66,7 +65,7 @@ export async function openHolderSocket(directory: string): Promise<HolderSocket>
 
 /** Whether a process is listening on the named socket. */
 export async function isListening(directory: string, name: string): Promise<boolean> {
-  if (!SOCKET_NAME.test(name)) return false;
+  if (!HOLDER_SOCKET.test(name)) return false;
   return withShortPath(
     directory,
     name,
@@ -89,5 +88,5 @@ export async function isListening(directory: string, name: string): Promise<bool
 
 /** Deletes the socket file left by a dead lock holder. */
 export function removeSocket(directory: string, name: string): void {
-  if (SOCKET_NAME.test(name)) fs.rmSync(join(directory, name), { force: true });
+  if (HOLDER_SOCKET.test(name)) fs.rmSync(join(directory, name), { force: true });
 }

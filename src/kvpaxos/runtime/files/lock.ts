@@ -13,11 +13,10 @@ import { processExists } from '../../../platform/host.ts';
 import { CORRECT_DIRECTORY_RULES } from '../../protocol/directory-rules.ts';
 import { FilesError } from './error.ts';
 import { isListening, openHolderSocket, removeSocket } from './holder-socket.ts';
+import { LOCK_FILE } from './names.ts';
 
 /** Releases the directory lock. */
 export type ReleaseLock = () => Promise<void>;
-
-export const LOCK_FILE = 'lock';
 
 /** Returns a process's start time as given in `/proc`, or an empty string if it is unavailable. */
 function readStartTime(pid: number): string {

@@ -13,7 +13,7 @@ import {
   useFormat,
 } from '../../storage/simulated.ts';
 import { formatFiles, openFiles } from '../files/files.ts';
-import { isEmptyDirectory } from '../empty-directory.ts';
+import { storeFilesIn } from '../files/names.ts';
 import { LIVE_SETTINGS } from '../config.ts';
 
 interface OpenDisk {
@@ -60,6 +60,6 @@ export async function openDisk(
   const contents = initialContents(replica, size);
   if (dir === null) return openMemory(contents, report);
   const directory = join(dir, `n${String(replica)}`);
-  if (isEmptyDirectory(directory)) await formatFiles(directory, contents, SMALL_SEGMENTS);
+  if (storeFilesIn(directory).length === 0) await formatFiles(directory, contents, SMALL_SEGMENTS);
   return openFiles(directory, report, SMALL_SEGMENTS);
 }

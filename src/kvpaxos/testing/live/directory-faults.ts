@@ -5,7 +5,7 @@ import { copyFile, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises
 import { join } from 'node:path';
 import type { DirectoryOwner } from '../faults.ts';
 import { describeWrongDirectory, LOCK_STOLEN_DETAIL } from '../faults.ts';
-import { LOCK_FILE } from '../../runtime/files/lock.ts';
+import { LOCK_FILE } from '../../runtime/files/names.ts';
 import { formatReplica } from '../../runtime/bootstrap.ts';
 import type { ReplicaConfig } from '../../runtime/config.ts';
 import type { LabCluster } from './lab-cluster.ts';
