@@ -10,6 +10,7 @@ import type { Workspace } from '../../runner/workspace.ts';
 export type OutputStream = NodeJS.WritableStream & {
   readonly isTTY?: boolean;
   readonly columns?: number;
+  readonly fd?: number;
 };
 
 type Color = 'bold' | 'green' | 'red' | 'yellow';

@@ -14,7 +14,7 @@ import {
 } from '../../kvpaxos/runtime/files/names.ts';
 import { NODE_LAYER } from '../../kvpaxos/runtime/files/node-layer.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
-import { makeFolder, displayPath } from '../../runner/files.ts';
+import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { print, printJson } from '../io/io.ts';
@@ -23,6 +23,7 @@ import type { StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
 import type { ViewFlags } from './keys.ts';
 import { describeView, viewFlag } from './keys.ts';
+import { makePrivateDirectory } from './private-files.ts';
 import { createProgressLine } from './progress.ts';
 import { verifyDirectory } from './verify.ts';
 
@@ -87,7 +88,7 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
       throw new CliError('arguments', text, displayDir);
     }
     const progress = await createProgressLine(io);
-    makeFolder(io, partialDir);
+    makePrivateDirectory(io, partialDir);
     const { cluster } = connection.hello;
     const onPage = ({ done }: { readonly done: number }): void =>
       progress.update(() => `${formatPercent(done)} read`);

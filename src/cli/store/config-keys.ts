@@ -2,15 +2,13 @@
 
 import { isSeq, parseDocument } from 'yaml';
 import type { ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
+import { PRIVATE_FILE } from '../../kvpaxos/runtime/files/modes.ts';
 import type { KeyPair } from '../../kvpaxos/runtime/keys.ts';
 import { newKeyPair, formatKeyedEndpoint } from '../../kvpaxos/runtime/keys.ts';
 import type { ClientRole } from '../../kvpaxos/runtime/roles.ts';
 import { KEY_LISTS } from '../../kvpaxos/runtime/roles.ts';
 import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
-
-/** The file mode for secrets, which other users of this machine must not read. */
-export const OWNER_ONLY = 0o600;
 
 export interface Member {
   readonly file: string;
@@ -43,7 +41,7 @@ export function addKeysToConfigs(
     }
     if (isSeq(document.getIn(['keys', list]))) document.addIn(['keys', list], client.public);
     else document.setIn(['keys', list], [...(config.keys?.[list] ?? []), client.public]);
-    writeText(io, file, document.toString({ lineWidth: 0 }), OWNER_ONLY);
+    writeText(io, file, document.toString({ lineWidth: 0 }), PRIVATE_FILE);
   }
   const replicas = members[0]?.config.replicas ?? [];
   return replicas.map(({ id, client: endpoint, key }) =>

@@ -1,12 +1,13 @@
 // `kvpaxos dev` runs a local cluster, with one process and one data directory per replica. The data
 // persists across restarts.
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import type { ReplicaAddress, ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
+import { PRIVATE_FILE } from '../../kvpaxos/runtime/files/modes.ts';
 import type { Level } from '../../kvpaxos/runtime/logger.ts';
 import { claimPorts } from '../../platform/ports.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
@@ -18,6 +19,7 @@ import { print, printJson, printStderr } from '../io/io.ts';
 import type { StoreContext } from './context.ts';
 import { DEV_PORT, devEndpoint, PEER_PORT_OFFSET } from './context.ts';
 import { logLevelFlag } from './log.ts';
+import { makePrivateDirectory } from './private-files.ts';
 import { ReplicaProcess } from './replica-process.ts';
 
 interface DevFlags {
@@ -45,19 +47,19 @@ async function newAddresses(count: number, port: number): Promise<ReplicaAddress
 }
 
 /** Creates the configuration files and data directories of a new cluster. */
-async function createCluster(dir: string, count: number, port: number): Promise<void> {
+async function createCluster(io: Io, dir: string, count: number, port: number): Promise<void> {
   const { formatConfig } = await import('../../kvpaxos/schemas/config.ts');
   const { formatReplica } = await import('../../kvpaxos/runtime/bootstrap.ts');
   const replicas = await newAddresses(count, port);
   const cluster = randomBytes(8).toString('hex');
   const voters = replicas.map(({ id }) => id);
-  mkdirSync(dir, { recursive: true });
+  makePrivateDirectory(io, dir);
   for (const { id } of replicas) {
     const config: ReplicaConfig = { cluster, replica: id, dir: `r${String(id)}`, voters, replicas };
     await formatReplica({ ...config, dir: join(dir, config.dir) });
     // Write the configuration last, so that an interrupted setup is not mistaken for a complete
     // cluster.
-    writeFileSync(configFile(dir, id), formatConfig(config));
+    writeFileSync(configFile(dir, id), formatConfig(config), { mode: PRIVATE_FILE });
   }
 }
 
@@ -77,7 +79,7 @@ async function openCluster(io: Io, dir: string, flags: DevFlags): Promise<Replic
   const displayDir = displayPath(io, dir);
   const lastId = (flags.replicas ?? DEFAULT_REPLICAS) - 1;
   if (!existsSync(configFile(dir, 0))) {
-    await createCluster(dir, lastId + 1, flags.port ?? DEV_PORT);
+    await createCluster(io, dir, lastId + 1, flags.port ?? DEV_PORT);
   } else if (flags.port !== undefined) {
     const text = `the cluster in ${displayDir} already has its ports assigned. Omit --port, or use another --dir`;
     throw new CliError('arguments', text, '--port');

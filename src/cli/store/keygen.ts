@@ -5,6 +5,7 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import { CliError } from '../../runner/errors.ts';
+import { PRIVATE_FILE } from '../../kvpaxos/runtime/files/modes.ts';
 import { newKeyPair } from '../../kvpaxos/runtime/keys.ts';
 import type { ClientRole } from '../../kvpaxos/runtime/roles.ts';
 import { CLIENT_ROLES } from '../../kvpaxos/runtime/roles.ts';
@@ -69,7 +70,7 @@ async function keygen({ io }: StoreContext, files: readonly string[], flags: Key
     throw new CliError('arguments', text, '--role');
   }
   const pair = newKeyPair();
-  const { OWNER_ONLY, addKeysToConfigs } = await import('./config-keys.ts');
+  const { addKeysToConfigs } = await import('./config-keys.ts');
   const endpoints =
     members.length === 0 ? [] : addKeysToConfigs(io, members, pair, role ?? 'admin');
   const lines = [
@@ -78,7 +79,7 @@ async function keygen({ io }: StoreContext, files: readonly string[], flags: Key
     ...(endpoints.length === 0 ? [] : [`endpoints: ${endpoints.join(',')}`]),
   ];
   const { out } = flags;
-  if (out !== undefined) writeText(io, out, `${lines.join('\n')}\n`, OWNER_ONLY);
+  if (out !== undefined) writeText(io, out, `${lines.join('\n')}\n`, PRIVATE_FILE);
   if (flags.json === true) {
     const secret = out === undefined ? { secret: pair.secret } : {};
     printJson(io, { format: 'kvpaxos/key-pair@1', public: pair.public, ...secret, endpoints });

@@ -13,6 +13,7 @@ import { sanitizeOutput, printJson, printStderr } from '../io/io.ts';
 import { pluralize, formatPercent } from '../../base/numbers.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
+import { protectNewOutputFile } from './private-files.ts';
 import { createProgressLine } from './progress.ts';
 
 export interface ViewFlags extends ConnectionFlags {
@@ -106,6 +107,7 @@ async function exportAll(
   flags: RangeFlags,
 ): Promise<void> {
   const { io } = context;
+  protectNewOutputFile(io);
   const request = { range: rangeOf(prefix, flags), withValues: true };
   await withView(context, flags, request, async (view) => {
     const progress = await createProgressLine(io);

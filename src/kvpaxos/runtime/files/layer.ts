@@ -34,10 +34,11 @@ export interface FileContents {
 export interface FileLayer {
   /** Returns the file names in a directory, or null if the directory does not exist. */
   list(directory: string): Promise<readonly string[] | null>;
+  /** Creates a directory and its missing parents, which only their owner can access. */
   makeDirectory(directory: string): Promise<void>;
   /** Makes file creations, renames and deletions in the directory durable. */
   syncDirectory(directory: string): Promise<void>;
-  /** Creates an empty file, replacing any existing file at `path`. */
+  /** Creates an empty file that only its owner can access, or truncates an existing one. */
   create(path: string): Promise<OpenFile>;
   /** Opens an existing file for writing. */
   open(path: string): Promise<OpenFile>;

@@ -13,6 +13,7 @@ import { processExists } from '../../../platform/host.ts';
 import { CORRECT_DIRECTORY_RULES } from '../../protocol/directory-rules.ts';
 import { FilesError } from './error.ts';
 import { isListening, openHolderSocket, removeSocket } from './holder-socket.ts';
+import { PRIVATE_FILE } from './modes.ts';
 import { LOCK_FILE } from './names.ts';
 
 /** Releases the directory lock. */
@@ -158,7 +159,7 @@ export async function lockDirectory(
   const socket = await openHolderSocket(directory);
   const fields = [process.pid, readStartTime(process.pid), bootId(), hostname(), socket.name ?? ''];
   try {
-    fs.writeFileSync(tempPath, `${fields.join(' ')}\n`);
+    fs.writeFileSync(tempPath, `${fields.join(' ')}\n`, { mode: PRIVATE_FILE });
     while (!tryLink(tempPath, path)) {
       const text = readText(path);
       if (text === null) continue;

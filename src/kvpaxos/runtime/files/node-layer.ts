@@ -8,6 +8,7 @@ import { isLinux, isWindows } from '../../../platform/host.ts';
 import { isOutOfDescriptors } from '../descriptors.ts';
 import type { FileLayer, OpenFile, FileContents } from './layer.ts';
 import { withSyncedWrites } from './layer.ts';
+import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './modes.ts';
 import { readWholeFile } from './read-whole.ts';
 
 type Callback<Result> = (error: NodeJS.ErrnoException | null, result: Result) => void;
@@ -59,7 +60,7 @@ const DESCRIPTOR_RETRY_MS = 10;
 async function openFd(path: string, flags: string | number): Promise<number> {
   for (;;) {
     try {
-      return await fromCallback<number>((done) => fs.open(path, flags, done));
+      return await fromCallback<number>((done) => fs.open(path, flags, PRIVATE_FILE, done));
     } catch (error) {
       if (!isOutOfDescriptors(error)) throw error;
       await setTimeout(DESCRIPTOR_RETRY_MS);
@@ -115,7 +116,7 @@ export const NODE_LAYER: FileLayer = {
     }
   },
   async makeDirectory(directory) {
-    const first = await fs.promises.mkdir(directory, { recursive: true });
+    const first = await fs.promises.mkdir(directory, { recursive: true, mode: PRIVATE_DIRECTORY });
     if (first === undefined) return;
     // Sync the parent of each new directory to make its entry durable.
     for (
