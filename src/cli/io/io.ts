@@ -31,6 +31,13 @@ export interface Io extends Workspace {
    * the abort; the default message says that the current case will finish first.
    */
   readonly listenForInterrupt: (message?: string) => AbortSignal;
+  /**
+   * From now on, a failed write to stdout or stderr loses its text instead of ending the process. A
+   * server calls this, because its output is only a log.
+   */
+  readonly ignoreOutputErrors?: () => void;
+  /** From now on, the process outlives its terminal. `nohup` cannot do this, as Node.js undoes it. */
+  readonly ignoreHangup?: () => void;
 }
 
 function isSet(value: string | undefined): boolean {

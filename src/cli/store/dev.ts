@@ -172,6 +172,7 @@ async function waitForShutdown(
 }
 
 async function runDevCluster({ io, setExitCode }: StoreContext, flags: DevFlags): Promise<void> {
+  io.ignoreOutputErrors?.();
   const dir = resolve(io.cwd, flags.dir);
   const configs = await openCluster(io, dir, flags);
   const signal = io.listenForInterrupt();

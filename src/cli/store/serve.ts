@@ -81,6 +81,8 @@ function printListening(
 }
 
 async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Promise<void> {
+  io.ignoreOutputErrors?.();
+  io.ignoreHangup?.();
   const config = await loadConfig(io, flags.config);
   const live = await import('../../kvpaxos/runtime/serve.ts');
   const { CORRECT_RULES } = await import('../../kvpaxos/paxos/rules.ts');
