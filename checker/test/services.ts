@@ -98,11 +98,8 @@ export const PERMITS = 3;
 export const sequentialSemaphore: Sequential<number, SemaphoreInput, MutexOutput> = {
   initial: 0,
   apply(permitsInUse, { kind, permits = 1 }) {
-    if (kind === 'acquire')
-      return permitsInUse + permits > PERMITS
-        ? [permitsInUse, false]
-        : [permitsInUse + permits, true];
-    return permitsInUse < permits ? [permitsInUse, false] : [permitsInUse - permits, true];
+    const next = kind === 'acquire' ? permitsInUse + permits : permitsInUse - permits;
+    return next < 0 || next > PERMITS ? [permitsInUse, false] : [next, true];
   },
   accepts: acceptsNullAsSuccess,
 };

@@ -58,6 +58,7 @@ export function bank(options: { readonly initial?: Balances } = {}): BankModel {
     isReadOnly: (input, output) => input.kind !== 'transfer' || output === false,
     enables(input, output, other, otherOutput) {
       if (input.kind !== 'transfer' || output === false) return false;
+      if (isReversed(input)) return true;
       if (other.kind !== 'transfer')
         return readsAccount(other, input.from) || readsAccount(other, input.to);
       return other.from !== null && other.from === (otherOutput === false ? input.from : input.to);
@@ -101,6 +102,9 @@ function adjustBalance(state: BankState, account: string | null, amount: number)
   return next;
 }
 
+/** A negative amount debits `to` and credits `from`, so the search hints assume nothing about it. */
+const isReversed = (input: BankInput): boolean => input.kind === 'transfer' && input.amount < 0;
+
 function readsAccount(input: BankInput, account: string | null): boolean {
   if (account === null) return false;
   if (input.kind === 'transfer') return input.from === account;
@@ -115,6 +119,7 @@ function canAffect(
   otherOutput: OutputOrUnknown,
 ): boolean {
   if (input.kind !== 'transfer' || output === false) return false;
+  if (isReversed(input) || isReversed(other)) return true;
   const isSuccess = (result: OutputOrUnknown): boolean => result !== UNKNOWN && result !== false;
   // If both transfers succeeded, the account had funds for both debits in either order, so only a
   // credit can matter.

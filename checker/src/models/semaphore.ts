@@ -14,6 +14,10 @@ export interface SemaphoreInput {
 /** The type of the model that `semaphore` creates. Its state is the number of free permits. */
 export type SemaphoreModel = Model<number, SemaphoreInput, MutexOutput>;
 
+/** A negative number of permits reverses the request. */
+const takes = ({ kind, permits = 1 }: SemaphoreInput): boolean =>
+  (kind === 'acquire') === permits >= 0;
+
 /**
  * Creates a model of a semaphore with `permits` permits, all initially free. An output of false
  * means that the request was rejected, because too few permits were free (`acquire`) or held
@@ -32,13 +36,13 @@ export function semaphore({ permits: capacity }: { readonly permits: number }): 
     isReadOnly: ({ permits }, output) => output === false || permits === 0,
     // A successful acquire enables a successful release or a rejected acquire. A successful release
     // enables a successful acquire or a rejected release.
-    enables: ({ kind }, output, other, otherOutput) =>
-      output !== false && (kind === other.kind) === (otherOutput === false),
-    commutes: ({ kind }, output, other, otherOutput) =>
+    enables: (input, output, other, otherOutput) =>
+      output !== false && (takes(input) === takes(other)) === (otherOutput === false),
+    commutes: (input, output, other, otherOutput) =>
       output !== UNKNOWN &&
       otherOutput !== UNKNOWN &&
       (output === false) === (otherOutput === false) &&
-      (output === false || kind === other.kind),
+      (output === false || takes(input) === takes(other)),
     describeOperation({ kind, permits = 1 }, output) {
       const result = output === false ? ' -> refused' : output === UNKNOWN ? ' -> ?' : '';
       return `${kind} ${permits}${result}`;

@@ -101,6 +101,12 @@ const DEGENERATE_INPUTS: Readonly<Record<string, readonly object[]>> = {
   bank: [
     { kind: 'transfer', from: 'a', to: 'b', amount: 0 },
     { kind: 'transfer', from: null, to: null, amount: 1 },
+    { kind: 'transfer', from: 'a', to: 'b', amount: -2 },
+    { kind: 'transfer', from: 'b', to: null, amount: -3 },
+  ],
+  semaphore: [
+    { kind: 'acquire', permits: -1 },
+    { kind: 'release', permits: -1 },
   ],
 };
 
