@@ -1,6 +1,7 @@
 // Selects an extended model for histories with operations that the porcupine-ts key-value model
 // does not support.
 
+import { asChecker } from '../../lab/run/checker-errors.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { AnyModel } from '../../lab/run/operations.ts';
 import type { RunContext } from './history/check.ts';
@@ -24,5 +25,8 @@ export function clientChecksFor(
   history: History,
   context: RunContext = {},
 ): Pick<RunOutcome, 'model' | 'witness' | 'complaint' | 'undecided'> {
-  return { ...modelOverrideFor(history), ...checkClientGuarantees(history, context) };
+  return asChecker(() => ({
+    ...modelOverrideFor(history),
+    ...checkClientGuarantees(history, context),
+  }));
 }

@@ -7,6 +7,7 @@ import { generateCase, scenarioFrom } from '../generate/generate.ts';
 import type { RunCheckResult, Verdict } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import { checkVerdict } from '../run/check-run.ts';
+import { isCheckerError } from '../run/checker-errors.ts';
 import type { RunningSystem } from '../run/system.ts';
 import { HostError, reachesOutside } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
@@ -39,7 +40,7 @@ import { waitHintFor } from './wait-hint.ts';
 import type { Observation } from '../plan/observation.ts';
 import { missedPoint, observeFiles, observe } from '../plan/observation.ts';
 
-/** A case that did not complete because the host failed, as opposed to the system under test. */
+/** A case that did not complete because the host or the checker failed, as opposed to the system under test. */
 export interface BrokenCase {
   readonly case: number;
   readonly code: string;
@@ -289,27 +290,16 @@ function sumOfBrokenCase(scenario: Scenario, index: number, error: HostError): C
   };
 }
 
-/** An exception in the checker says nothing about the system, so the case gets no verdict. */
-function checkCase(...args: Parameters<typeof checkVerdict>): RunCheckResult {
-  try {
-    return checkVerdict(...args);
-  } catch (error) {
-    const explanation = `the checker threw an exception: ${String(error)}`;
-    return {
-      verdict: 'unknown',
-      anomaly: null,
-      signature: null,
-      explanation,
-      core: [],
-      witness: null,
-    };
-  }
+/** Returns the error that leaves one case without a verdict. Throws any other, which ends the campaign. */
+function asHostError(error: unknown): HostError {
+  if (error instanceof HostError) return error;
+  if (!isCheckerError(error)) throw error;
+  return new HostError('checker', `the checker threw an exception: ${error.message}`, error);
 }
 
 /**
- * Executes the cases with the given indices and checks them against `guarantees`. A host error is
- * recorded as a broken case, and an exception in the checker as a case without a verdict. Any other
- * error rejects the promise.
+ * Executes the cases with the given indices and checks them against `guarantees`. A host error or an
+ * exception in the checker is recorded as a broken case. Any other error rejects the promise.
  *
  * `plans` specifies how to generate each case, or is null to generate it from its index alone.
  * `statesMax` is the checker's state budget per case. If `shouldStop` returns true after a case,
@@ -347,7 +337,7 @@ export async function executeBatch(
           missedPoint: missedPoint(scenario, outcome),
           observation: (assigned.isProbe ? observe : observeFiles)(scenario, outcome),
         };
-      const judgement = checkCase(outcome, guarantees, sessionMapping(scenario), statesMax);
+      const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
       const judged = { outcome, judgement };
       artifacts = outcome.artifacts ?? artifacts;
       const candidate = asExample(index, { ...judged, scenario });
@@ -363,8 +353,7 @@ export async function executeBatch(
         undecided.push({ case: index, judgement, judged });
       }
     } catch (error) {
-      if (!(error instanceof HostError)) throw error;
-      sum = mergeSum(sum, sumOfBrokenCase(scenario, index, error));
+      sum = mergeSum(sum, sumOfBrokenCase(scenario, index, asHostError(error)));
     }
     if (shouldStop()) break;
   }

@@ -22,6 +22,7 @@ import {
 } from '../scenario/guarantee.ts';
 import type { GuaranteeResult, SessionMapping } from './guarantees.ts';
 import { checkGuarantees, GUARANTEE_STATES_MAX } from './guarantees.ts';
+import { asChecker } from './checker-errors.ts';
 import { describeModelError } from './model-error.ts';
 import type { AnyModel, Operation as OperationInput } from './operations.ts';
 import { NO_REPLICA } from './observations.ts';
@@ -413,7 +414,7 @@ export function checkVerdict(
   sessionOf: SessionMapping = (process) => process,
   statesMax: number | null = null,
 ): RunCheckResult {
-  return checkOutcome(outcome, guarantees, sessionOf, statesMax, false);
+  return asChecker(() => checkOutcome(outcome, guarantees, sessionOf, statesMax, false));
 }
 
 const defaultGuarantees = ({ eventual }: CheckableOutcome): readonly Guarantee[] =>

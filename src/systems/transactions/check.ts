@@ -13,6 +13,7 @@ import {
   operationsOf,
 } from 'linlab/porcupine';
 import { ISOLATION_PREFIX, formatStep } from '../../lab/narrative/transactions.ts';
+import { asChecker } from '../../lab/run/checker-errors.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { ClientEvent } from '../shared/clients.ts';
@@ -48,7 +49,9 @@ export function findAnomalies(
       : transaction;
   };
   try {
-    const { anomalies, cause } = checkTransactions(toListEvents(events, format.isolation), format);
+    const { anomalies, cause } = asChecker(() =>
+      checkTransactions(toListEvents(events, format.isolation), format),
+    );
     if (cause !== undefined) format.onUndecided?.();
     return anomalies.map((each) =>
       describeRows({ ...each, transactions: each.transactions.map(restoreSteps) }),

@@ -1,9 +1,12 @@
 // Tests that an exception costs only the step that threw it, and is reported.
 
+// @module-tag slow
+
 import { join } from 'node:path';
 import type { CampaignRequest, Finding, RunOutcome, SystemUnderTest } from 'linlab';
 import { runCampaign, testSystem } from 'linlab';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { clientChecksFor } from '../../../src/kvpaxos/testing/model-override.ts';
 import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
 import { campaignVerdict } from '../../../src/lab/campaign/verdict.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
@@ -39,6 +42,8 @@ const withMalformedHistory = (outcome: RunOutcome): RunOutcome => ({
   history: outcome.history.filter(({ type }) => type !== 'invoke'),
 });
 
+const UNREADABLE_HISTORY = new Proxy([], { get: boom });
+
 /** Makes every run differ from all others, so that the failure is shrunk by repeated runs. */
 function flaky(system: SystemUnderTest): SystemUnderTest {
   let runs = 0;
@@ -72,7 +77,7 @@ async function findingOf(
 describe.each([
   ['a deterministic failure', (system: SystemUnderTest) => system],
   ['a flaky failure', flaky],
-])('%s', { tags: 'slow' }, (_, vary) => {
+])('%s', (_, vary) => {
   it('has no `errors` if nothing throws', async () => {
     expect(await findingOf(vary(forgetfulSystem()))).not.toHaveProperty('errors');
   });
@@ -162,16 +167,23 @@ it.each(['zeromq', 'live'] as const)(
   },
 );
 
-it('a case in which the checker throws has no verdict, and the campaign continues', async () => {
+it.each<[string, (outcome: RunOutcome) => RunOutcome]>([
+  ['after the run', withMalformedHistory],
+  ['within the run', (outcome) => ({ ...outcome, ...clientChecksFor(UNREADABLE_HISTORY) })],
+])('a case whose check throws %s has no verdict, and the campaign continues', async (_, spoil) => {
   captureWarnings();
   const system = intercept(mapSystem(), async (scenario, execute) => {
     const outcome = await execute(scenario);
-    return scenario.provenance?.case === 1 ? withMalformedHistory(outcome) : outcome;
+    return scenario.provenance?.case === 1 ? spoil(outcome) : outcome;
   });
   const result = await runCampaign(requestFor(system, { casesMax: 4, allowInconclusive: true }));
   expect(result.verdicts).toMatchObject({ linearizable: 3, unknown: 1 });
-  expect(result.unknowns[0]?.record.judgement.explanation).toContain('the checker threw');
+  expect(result.broken).toMatchObject([{ case: 1, code: 'checker' }]);
   expect(campaignVerdict(result)).toBe('unknown');
+});
+
+it('an exception of the system in a generated case ends the campaign', async () => {
+  await expect(runCampaign(requestFor(throwingIf(() => true)))).rejects.toThrow('boom');
 });
 
 it('ErrorLog counts equal messages, and lists a limited number for each stage', async () => {
@@ -198,12 +210,12 @@ describe('the exceptions of a finding', () => {
     expect(warnings).toEqual([expect.stringMatching(LINE)]);
   });
 
-  it('are in the error of testSystem', { tags: 'slow' }, async () => {
+  it('are in the error of testSystem', async () => {
     const options = { seed: 1, out: join(cli.folder, 'out') };
     await expect(testSystem(throwsInShortRuns, options)).rejects.toThrow(LINE);
   });
 
-  it('are printed by linlab shrink', { tags: 'slow' }, async () => {
+  it('are printed by linlab shrink', async () => {
     const { original } = await findingOf(forgetfulSystem(), { shrink: false });
     const file = cli.write('failure.json', formatScenario(original));
     const system = join(import.meta.dirname, '../../cli/fixtures/throws-in-short-runs.ts');
