@@ -190,9 +190,9 @@ export async function shrinkCommand(
     printStderr(io, `${system.name} is not deterministic: ${finding.parting}`);
   if (finding.rate === null && !finding.shrunkToTheEnd && finding.shrinkRuns > 0 && !signal.aborted)
     printStderr(io, describeRunLimit(finding.shrinkRuns, out));
+  if (flags.json === true) for (const line of describeErrors(finding)) printStderr(io, line);
   if (flags.json === true) printJson(io, output);
   else printShrunk(io, finding, output, flags);
-  for (const line of describeErrors(finding)) printStderr(io, line);
   if (signal.aborted) printStderr(io, 'interrupted: the scenario may not be minimal');
   setExitCode(signal.aborted ? EXIT.interrupted : EXIT.violation);
 }
