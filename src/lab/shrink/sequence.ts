@@ -12,6 +12,7 @@ import {
   simplifyCluster,
   simplifyCrashes,
 } from './cluster.ts';
+import { replaceOperationsWithDelays } from './delays.ts';
 import { focusOnViolation } from './focus.ts';
 import { searchNearby } from './nearby.ts';
 import { removeByOdds } from './odds.ts';
@@ -131,6 +132,7 @@ const PASSES: readonly Step[] = [
   [replaceTimesWithTriggers, ifWorthwhile],
   [removeAndAdjustTriggers, ifWorthwhile],
   [simplifyValues, inVirtualTime],
+  [replaceOperationsWithDelays, ifCheap],
 ];
 
 async function runSteps(state: ShrinkState, steps: readonly Step[]): Promise<void> {
