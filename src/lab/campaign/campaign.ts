@@ -337,6 +337,7 @@ const SIMULATED_BATCH_SIZE = 8;
 async function examineFailingCase(
   request: CampaignRequest,
   hosts: StartedHosts,
+  generator: Generator,
   tally: Tally,
   failing: FailingCase,
   generatedCase: GeneratedCase,
@@ -361,6 +362,10 @@ async function examineFailingCase(
     firstCase: index,
     scenario,
     drawn: generatedCase,
+    otherCase(nth) {
+      const { interpret, draft } = generateCase(generator, seed, index + 1 + nth);
+      return interpret(draft);
+    },
     findingsMax: (findingsMax ?? Infinity) - tally.findings.size,
     known: tally.findings,
     hostErrors: tally.sum.broken,
@@ -435,6 +440,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
         const { findings, others } = await examineFailingCase(
           request,
           hosts,
+          generator,
           tally,
           failing,
           generatedCase,

@@ -6,6 +6,7 @@ import type { RunRecord } from '../run/record.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { OtherCase } from '../shrink/restarts.ts';
 import type { CheckedRun } from './batch.ts';
 import type { StartedHosts } from './hosts.ts';
 
@@ -95,6 +96,8 @@ export interface Examination extends Omit<StartedHosts, 'stop'> {
   readonly statesMax: number | null;
   /** Null for a saved scenario. */
   readonly drawn: GeneratedCase | null;
+  /** Supplies further cases of the campaign, from which shrinking may start again. */
+  readonly otherCase?: OtherCase;
   /** The failing run, or null if a custom backend did not keep it. */
   readonly judged: CheckedRun | null;
   /** The maximum number of new findings to produce. */

@@ -340,13 +340,14 @@ async function reduceFlaky(
 /** Shrinks a failure, and accepts each candidate after one failing run. */
 async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<ShrinkResult> {
   const { system, running, scenario, signature, guarantees, statesMax, acceptsSignature } = failure;
-  const { drawn, judged, budget } = failure;
+  const { drawn, judged, budget, otherCase } = failure;
   return shrink({
     ...(await loadShrinkOptions(system)),
     ...{ scenario, signature, guarantees, statesMax, willDo: acceptsSignature },
     ...(drawn && { drawn }),
     ...(judged && { failed: judged }),
     ...(budget && { runsMax: budget.runsMax }),
+    otherCase,
     shouldStop: newStopCheck(failure),
     onError: (error) => failure.errors.add('shrinking', error),
     // A slow failure may not recur, so the run that accepts a candidate must be fit for the report.

@@ -10,6 +10,8 @@ import { withGuesses } from './guesses.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import { weightOf } from './parts.ts';
 import { hasManyOperations } from './passes.ts';
+import type { OtherCase } from './restarts.ts';
+import { restartFromOtherCases } from './restarts.ts';
 import { runSequence } from './sequence.ts';
 import { simplifyServerFaults } from './simplify.ts';
 import type { Execute, FailedRun, ShrinkState } from './state.ts';
@@ -86,6 +88,12 @@ export interface ShrinkRequest {
   readonly shrinking?: ShrinkHooks;
 }
 
+/** The options that only the examination of a failure sets. */
+interface ExaminationOptions extends Partial<Pick<ShrinkState, 'onError'>> {
+  /** Supplies the cases from which cheap shrinking may start again. Default: none. */
+  readonly otherCase?: OtherCase | undefined;
+}
+
 /** The result of `shrink`: the smallest failing scenario found and the number of runs used. */
 export interface ShrinkResult {
   readonly scenario: Scenario;
@@ -122,9 +130,7 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
  * Shrinks a failing scenario deterministically. The order of the candidates does not depend on the
  * budget, and the result is the smallest that failed, so a larger budget never gives a larger result.
  */
-export async function shrink(
-  request: ShrinkRequest & Partial<Pick<ShrinkState, 'onError'>>,
-): Promise<ShrinkResult> {
+export async function shrink(request: ShrinkRequest & ExaminationOptions): Promise<ShrinkResult> {
   const { scenario, signature, statesMax, execute, drawn, failed, willDo, operations } = request;
   const { guarantees = scenario.guarantees ?? LINEARIZABLE, runsMax = SHRINK_RUNS_MAX } = request;
   const target = { signature, guarantees, statesMax };
@@ -142,6 +148,7 @@ export async function shrink(
   if (drawn && !state.isThrifty && !hasManyOperations(scenario))
     await runPass(state, () => shrinkDraft(state, drawn));
   await (state.isThrifty ? withGuesses(state, () => runSequence(state)) : runSequence(state));
+  if (request.otherCase && !state.isThrifty) await restartFromOtherCases(state, request.otherCase);
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
   const hasRun = !state.isThrifty || (await currentRun(state)) !== null;
