@@ -34,7 +34,7 @@ describe('linlab demo', () => {
     expect(stdout).toContain('✓ unmodified kvpaxos passed, and the mutant was caught');
     expect(stdout).toMatch(/✓ kvpaxos:deployed on sim: .*\n✓ kvpaxos:deployed on live: /);
     expect(existsSync(join(cli.folder, 'reports/demo/deployed/sim.json'))).toBe(true);
-    expect(stdout).toContain('✗ violation: ');
+    expect(stdout).toContain('✗ violation: stale-read (2 operations, 1 fault;');
     expect(stdout).toContain('reports/demo/report.html');
     expect(existsSync(join(cli.folder, 'reports/demo/report.html'))).toBe(true);
     expect(existsSync(join(cli.folder, 'reports/demo/sound/campaign.json'))).toBe(true);
