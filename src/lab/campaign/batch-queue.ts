@@ -3,8 +3,9 @@
 
 import type { Plan } from '../generate/generate.ts';
 import type { Backend } from './backend.ts';
-import type { BatchResult } from './batch.ts';
+import type { BatchResult, CaseStatistics } from './batch.ts';
 import { endOfEpoch } from './epoch.ts';
+import { findPlateauEnd, mergeFirstSeen } from './plateau.ts';
 import type { Tally } from './tally.ts';
 
 /**
@@ -122,6 +123,30 @@ export function newBatchQueue(request: DispatchLimits, backend: Backend, tally: 
     return pendingBatches[0] ?? null;
   };
   return { first, dequeue: () => void pendingBatches.shift(), end: () => void (isEnded = true) };
+}
+
+/**
+ * Waits for a batch's result. The campaign must stop after exactly `plateauCases` cases without new
+ * coverage. If that point falls inside the batch, reruns the batch up to that point and returns the
+ * shorter result.
+ */
+export async function truncateAtPlateau(
+  { plateauCases }: { readonly plateauCases: number | null },
+  backend: Backend,
+  before: CaseStatistics,
+  { cases, plans, result }: PendingBatch,
+): Promise<BatchResult | null> {
+  const fullResult = await result;
+  if (fullResult === null || plateauCases === null) return fullResult;
+  const firstSeen = mergeFirstSeen(before.firstSeen, fullResult.sum.firstSeen);
+  const count = before.cases + fullResult.sum.cases;
+  const end = findPlateauEnd(firstSeen, plateauCases, count) ?? Infinity;
+  const retainedCases = cases.filter((index) => index <= end);
+  if (retainedCases.length === cases.length) return fullResult;
+  const rerun = await backend.run(retainedCases, plans?.slice(0, retainedCases.length) ?? null);
+  // A failure that did not recur must not be lost.
+  const failures = fullResult.failing.filter(({ case: index }) => index <= end);
+  return failures.length > (rerun?.failing.length ?? 0) ? fullResult : rerun;
 }
 
 /** The longest delay that `setTimeout` supports. */

@@ -29,7 +29,12 @@ import {
 import type { ExaminationResult, Finding, OtherFailure } from './finding.ts';
 import { examineFailure, isReported } from './finding.ts';
 import type { BatchQueue, Shard, PendingBatch } from './batch-queue.ts';
-import { shouldStopCampaign, newBatchQueue, withdrawAtEnd } from './batch-queue.ts';
+import {
+  shouldStopCampaign,
+  newBatchQueue,
+  truncateAtPlateau,
+  withdrawAtEnd,
+} from './batch-queue.ts';
 import { addEvidence, emptyEvidence } from './evidence.ts';
 import type { StartedHosts } from './hosts.ts';
 import { startHosts } from './hosts.ts';
@@ -37,7 +42,6 @@ import type { Assessment } from './inconclusive.ts';
 import { assessEvidence } from './inconclusive.ts';
 import {
   newCoverageProbability,
-  mergeFirstSeen,
   hasPlateaued,
   lastNewCoverageCase,
   findPlateauEnd,
@@ -181,30 +185,6 @@ const YIELD_INTERVAL_MS = 40;
 
 async function yieldToEventLoop(): Promise<void> {
   await new Promise((resume) => setImmediate(resume));
-}
-
-/**
- * Waits for a batch's result. The campaign must stop after exactly `plateauCases` cases without new
- * coverage. If that point falls inside the batch, reruns the batch up to that point and returns the
- * shorter result.
- */
-async function truncateAtPlateau(
-  { plateauCases }: CampaignRequest,
-  backend: Backend,
-  before: CaseStatistics,
-  { cases, plans, result }: PendingBatch,
-): Promise<BatchResult | null> {
-  const fullResult = await result;
-  if (fullResult === null || plateauCases === null) return fullResult;
-  const firstSeen = mergeFirstSeen(before.firstSeen, fullResult.sum.firstSeen);
-  const count = before.cases + fullResult.sum.cases;
-  const end = findPlateauEnd(firstSeen, plateauCases, count) ?? Infinity;
-  const retainedCases = cases.filter((index) => index <= end);
-  if (retainedCases.length === cases.length) return fullResult;
-  const rerun = await backend.run(retainedCases, plans?.slice(0, retainedCases.length) ?? null);
-  // A failure that did not recur must not be lost.
-  const failures = fullResult.failing.filter(({ case: index }) => index <= end);
-  return failures.length > (rerun?.failing.length ?? 0) ? fullResult : rerun;
 }
 
 const hasEnoughFindings = ({ findingsMax }: CampaignRequest, { findings }: Tally): boolean =>
