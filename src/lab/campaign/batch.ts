@@ -7,7 +7,7 @@ import { generateCase, scenarioFrom } from '../generate/generate.ts';
 import type { RunCheckResult, Verdict } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import { checkVerdict } from '../run/check-run.ts';
-import { isCheckerError } from '../run/checker-errors.ts';
+import { describeCheckerError } from '../run/checker-errors.ts';
 import type { RunningSystem } from '../run/system.ts';
 import { HostError, reachesOutside } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
@@ -293,8 +293,9 @@ function sumOfBrokenCase(scenario: Scenario, index: number, error: HostError): C
 /** Returns the error that leaves one case without a verdict. Throws any other, which ends the campaign. */
 function asHostError(error: unknown): HostError {
   if (error instanceof HostError) return error;
-  if (!isCheckerError(error)) throw error;
-  return new HostError('checker', `the checker threw an exception: ${error.message}`, error);
+  const message = describeCheckerError(error);
+  if (message === null) throw error;
+  return new HostError('checker', message, error);
 }
 
 /**

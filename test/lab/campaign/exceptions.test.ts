@@ -7,6 +7,7 @@ import type { CampaignRequest, Finding, RunOutcome, SystemUnderTest } from 'linl
 import { runCampaign, testSystem } from 'linlab';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { clientChecksFor } from '../../../src/kvpaxos/testing/model-override.ts';
+import { kvpaxos } from '../../../src/kvpaxos/testing/system.ts';
 import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
 import { campaignVerdict } from '../../../src/lab/campaign/verdict.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
@@ -184,6 +185,28 @@ it.each<[string, (outcome: RunOutcome) => RunOutcome]>([
 
 it('an exception of the system in a generated case ends the campaign', async () => {
   await expect(runCampaign(requestFor(throwingIf(() => true)))).rejects.toThrow('boom');
+});
+
+describe('a campaign on kvpaxos with a mistake in its client sessions', () => {
+  const campaignWith = (whenSilent: () => never) => {
+    const variant = { name: 'mistaken', description: '', expected: 'violation' } as const;
+    const system = kvpaxos({ ...variant, sessionRules: { whenSilent } });
+    const limits = { casesMax: 4, replicas: 3, shrink: false, allowInconclusive: true };
+    return runCampaign(requestFor(system, { ...limits, findingsMax: null }));
+  };
+
+  it('has a finding if a session throws', async () => {
+    const { findings, broken } = await campaignWith(boom);
+    expect(findings[0]?.record.judgement.explanation).toContain('threw an exception: boom');
+    expect(broken).toEqual([]);
+  });
+
+  it('ends with a result if the mistake makes the simulator throw', async () => {
+    captureWarnings();
+    const { cases, broken } = await campaignWith(() => undefined as never);
+    expect(cases).toBe(4);
+    expect(broken[0]?.message).toContain('the simulator threw an exception');
+  });
 });
 
 it('ErrorLog counts equal messages, and lists a limited number for each stage', async () => {

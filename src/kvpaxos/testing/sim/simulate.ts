@@ -1,6 +1,7 @@
 // The deterministic simulator. It performs each scheduled action as a synchronous function call in
 // this thread and never waits for real time to pass.
 
+import { asChecker } from '../../../lab/run/checker-errors.ts';
 import { AssertionError } from '../../../base/assert.ts';
 import type { Session } from '../../client/session.ts';
 import { newSession, stepSession } from '../../client/session.ts';
@@ -142,8 +143,8 @@ function thrown(error: unknown): ActionResult {
 }
 
 /**
- * Performs one action on an in-process actor. An exception from a replica or the client library
- * is returned as a `thrown` result.
+ * Performs one action on an in-process actor. An exception from a replica or a client is returned
+ * as a `thrown` result.
  */
 export function performAction(
   actors: Actors,
@@ -158,12 +159,11 @@ export function performAction(
       if (action.addsStrayKey === true) addStrayKey(replicaOf(actors, action).store);
       return { kind: 'digest', digest: replicaDigest(replicaOf(actors, action)) };
     case 'client':
-      if (action.libraryFormat === null)
-        return {
-          kind: 'client',
-          effects: stepSession(sessionOf(actors, action, plan), action.input),
-        };
       try {
+        if (action.libraryFormat === null) {
+          const session = sessionOf(actors, action, plan);
+          return { kind: 'client', effects: stepSession(session, action.input) };
+        }
         const library = libraryOf(actors, action, plan, action.libraryFormat);
         return { kind: 'client', effects: library.step(action) };
       } catch (error) {
@@ -259,13 +259,16 @@ export function runWorld(
 ): RunOutcome {
   const audits: Audit[] = [];
   let divergence: DivergenceAudit | undefined;
-  for (let action = nextAction(world); action !== null; action = nextAction(world)) {
-    const result = perform(action);
-    applyResult(world, action, result);
-    // The other audits assume that a replica has no reason to doubt its state.
-    if (world.invariants.injectedDigest !== 0)
-      (divergence ??= new DivergenceAudit(world, actors.replicas)).checkStep(action, result);
-    else if (code.hasForerunners === true) audit(world, actors, audits, action, result);
-  }
-  return outcomeOf(world);
+  // A mistake in the store can also break the code that encodes its messages or audits its state.
+  return asChecker(() => {
+    for (let action = nextAction(world); action !== null; action = nextAction(world)) {
+      const result = perform(action);
+      applyResult(world, action, result);
+      // The other audits assume that a replica has no reason to doubt its state.
+      if (world.invariants.injectedDigest !== 0)
+        (divergence ??= new DivergenceAudit(world, actors.replicas)).checkStep(action, result);
+      else if (code.hasForerunners === true) audit(world, actors, audits, action, result);
+    }
+    return outcomeOf(world);
+  }, 'the simulator');
 }
