@@ -2,9 +2,8 @@
 // after a brief wait is only a guess, because the system might have caught up later.
 
 import type { Scenario } from '../scenario/scenario.ts';
-import { weightOf } from './parts.ts';
 import type { ShrinkState } from './state.ts';
-import { runOnce } from './state.ts';
+import { compareSizes, runOnce } from './state.ts';
 
 /**
  * Finds the smallest guess that also fails with the full wait, and returns whether none was wrong. It
@@ -15,8 +14,8 @@ async function confirmSmallest(state: ShrinkState, guesses: readonly Scenario[])
   const others = guesses.filter((guess) => JSON.stringify(guess) !== currentKey).reverse();
   const preferred = others.length < guesses.length ? [state.current, ...others] : others;
   let areRight = true;
-  for (const guess of preferred.sort((left, right) => weightOf(left) - weightOf(right))) {
-    if (guess !== state.current && weightOf(guess) >= weightOf(state.smallest)) break;
+  for (const guess of preferred.sort((left, right) => compareSizes(state, left, right))) {
+    if (guess !== state.current && compareSizes(state, guess, state.smallest) >= 0) break;
     const fails = await runOnce(state, guess);
     state.resultCache.set(JSON.stringify(guess), fails);
     areRight &&= fails;

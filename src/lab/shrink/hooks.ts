@@ -43,6 +43,11 @@ export interface ShrinkHooks {
    * as a replacement only if it adds no unusual feature to the failing scenario.
    */
   readonly rareIn?: (scenario: Scenario) => readonly string[];
+  /**
+   * Returns whether the host adds operations that the scenario does not list. Such a scenario is
+   * larger than it looks. Default: never.
+   */
+  readonly hasUnlistedLoad?: (scenario: Scenario) => boolean;
   /** Whether the system ignores the number of replicas in a scenario. Default: `false`. */
   readonly hasFixedSize?: boolean;
   readonly faults: FaultDescriptors;

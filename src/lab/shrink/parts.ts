@@ -2,6 +2,7 @@
 
 import type { Fault } from '../faults/fault.ts';
 import type { ClientPlan, Override, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import type { ShrinkHooks } from './hooks.ts';
 
 export type Part =
   | { readonly kind: 'operation'; readonly client: number; readonly planned: PlannedOperation }
@@ -65,6 +66,13 @@ export function hasRandomDelivery(scenario: Scenario): boolean {
   return scenario.noise !== null || scenario.faults.some(isRandomLinkFault);
 }
 
+/** A load that the host adds counts as this many operations. */
+const UNLISTED_LOAD_PARTS = 5;
+
+/** Counts the parts that a reader must understand, including those that the scenario does not list. */
+export const countAllParts = (scenario: Scenario, hooks: ShrinkHooks): number =>
+  countParts(scenario) + (hooks.hasUnlistedLoad?.(scenario) ? UNLISTED_LOAD_PARTS : 0);
+
 /** Orders scenarios by size. Random delivery counts as the overrides that may replace it. */
-export const weightOf = (scenario: Scenario): number =>
-  countParts(scenario) + (hasRandomDelivery(scenario) ? OVERRIDES_MAX : 0);
+export const weightOf = (scenario: Scenario, hooks: ShrinkHooks): number =>
+  countAllParts(scenario, hooks) + (hasRandomDelivery(scenario) ? OVERRIDES_MAX : 0);

@@ -2,10 +2,10 @@
 // depends on an accident of its case, such as a cluster setting or the order of its faults.
 
 import type { Scenario } from '../scenario/scenario.ts';
-import { countParts, weightOf } from './parts.ts';
+import { countAllParts } from './parts.ts';
 import { runSequence } from './sequence.ts';
 import type { ShrinkState } from './state.ts';
-import { reproducesFailure, runPass, withinRuns } from './state.ts';
+import { compareSizes, reproducesFailure, runPass, withinRuns } from './state.ts';
 
 /** A scenario with at most this many parts is not worth a restart. */
 const SMALL_PARTS = 4;
@@ -26,7 +26,7 @@ const WINNER_RUNS = 1000;
 export type OtherCase = (nth: number) => Scenario;
 
 const isDone = (state: ShrinkState): boolean =>
-  countParts(state.smallest) <= SMALL_PARTS || state.isOutOfTime();
+  countAllParts(state.smallest, state.shrinking) <= SMALL_PARTS || state.isOutOfTime();
 
 async function shrinkFrom(state: ShrinkState, start: Scenario, runs: number): Promise<Scenario> {
   state.current = start;
@@ -42,7 +42,7 @@ async function runTrials(state: ShrinkState, otherCase: OtherCase): Promise<Scen
     if (scenario !== null && (await reproducesFailure(state, scenario)))
       results.push(await shrinkFrom(state, scenario, TRIALS.runs));
   }
-  return results.sort((left, right) => weightOf(left) - weightOf(right));
+  return results.sort((left, right) => compareSizes(state, left, right));
 }
 
 /**
@@ -58,7 +58,7 @@ export async function restartFromOtherCases(
   const trials = await runTrials(fork, otherCase);
   for (const trial of trials.slice(0, FINALS.cases))
     if (!isDone(fork)) await shrinkFrom(fork, trial, FINALS.runs);
-  if (weightOf(fork.smallest) < weightOf(state.smallest)) {
+  if (compareSizes(state, fork.smallest, state.smallest) < 0) {
     fork.current = fork.smallest;
     fork.runsMax = fork.runs + WINNER_RUNS;
     await runSequence(fork);

@@ -8,14 +8,20 @@ import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { withGuesses } from './guesses.ts';
 import type { ShrinkHooks } from './hooks.ts';
-import { weightOf } from './parts.ts';
 import { hasManyOperations } from './passes.ts';
 import type { OtherCase } from './restarts.ts';
 import { restartFromOtherCases } from './restarts.ts';
 import { runSequence } from './sequence.ts';
 import { simplifyServerFaults } from './simplify.ts';
 import type { Execute, FailedRun, ShrinkState } from './state.ts';
-import { currentRun, isBudgetExhausted, newShrinkState, runPass, tryCandidate } from './state.ts';
+import {
+  compareSizes,
+  currentRun,
+  isBudgetExhausted,
+  newShrinkState,
+  runPass,
+  tryCandidate,
+} from './state.ts';
 import { replaceExpiredWaits } from './triggers.ts';
 
 /**
@@ -152,7 +158,7 @@ export async function shrink(request: ShrinkRequest & ExaminationOptions): Promi
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
   const hasRun = !state.isThrifty || (await currentRun(state)) !== null;
-  state.current = hasRun && weightOf(current) <= weightOf(smallest) ? current : smallest;
+  state.current = hasRun && compareSizes(state, current, smallest) <= 0 ? current : smallest;
   await runPass(state, replaceExpiredWaits);
   const result = state.current;
   const { provenance } = scenario;

@@ -136,6 +136,10 @@ export function newShrinkState(
   };
 }
 
+/** Returns a negative number if `left` is the smaller scenario, and 0 if they are equally large. */
+export const compareSizes = ({ shrinking }: ShrinkState, left: Scenario, right: Scenario): number =>
+  weightOf(left, shrinking) - weightOf(right, shrinking);
+
 export const isBudgetExhausted = (state: ShrinkState): boolean =>
   state.runs >= state.runsMax || state.isOutOfTime();
 
@@ -172,7 +176,7 @@ async function runForSignature(
       state.lastFailedRun = { outcome, judgement };
       state.failedRuns.set(scenario, state.lastFailedRun);
       if (isGuess) guesses.push(scenario);
-      else if (weightOf(scenario) <= weightOf(state.smallest)) state.smallest = scenario;
+      else if (compareSizes(state, scenario, state.smallest) <= 0) state.smallest = scenario;
       const conflict = reduceToConflict(scenario, outcome, judgement);
       if (conflict !== null) state.conflicts.push(conflict);
     } else if (

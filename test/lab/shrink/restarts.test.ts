@@ -5,6 +5,7 @@ import { expect, it, vi } from 'vitest';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { DEFAULT_SHRINK_HOOKS } from '../../../src/lab/shrink/hooks.ts';
 import { countParts } from '../../../src/lab/shrink/parts.ts';
 import { shrink } from '../../../src/lab/shrink/shrink.ts';
 import { scenario } from '../../systems/process/store.ts';
@@ -51,6 +52,13 @@ it('keeps the first result if no other is smaller, after a limited number of cas
 it('restarts even if the first case has used up the budget', async () => {
   const result = await shrinkWith(6, { otherCase: casesOf(caseNeeding(2)), runsMax: 1 });
   expect([countParts(result.scenario), result.finished]).toEqual([2, true]);
+});
+
+it('prefers listed operations to a load that the host adds', async () => {
+  const hasUnlistedLoad = ({ name }: Scenario) => name === '1';
+  const shrinking = { ...DEFAULT_SHRINK_HOOKS, hasUnlistedLoad };
+  const result = await shrinkWith(1, { shrinking, otherCase: casesOf(caseNeeding(3)) });
+  expect(countParts(result.scenario)).toBe(3);
 });
 
 it('neither adopts nor reports a case with another signature', async () => {

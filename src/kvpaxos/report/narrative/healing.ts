@@ -1,6 +1,7 @@
 // Adds the start of the liveness check to a narrative. Without this event, the reader could not see
 // why faults end early, a quorum is isolated, or clients switch to another key.
 
+import { pluralize } from '../../../base/numbers.ts';
 import type { RunRecord } from '../../../lab/run/record.ts';
 import type { RunEvent } from '../../../lab/narrative/events.ts';
 
@@ -19,14 +20,21 @@ export function withHealing(
   const atMs = healedMsOf({ history });
   const failedAfterHealing =
     failures.length > 0 && failures.every((failure) => failure.atMs > atMs);
-  if (scenario.progressWithinMs === null || history.length === 0 || !failedAfterHealing)
-    return [...events];
+  const writers = scenario.operatorProgress?.writers ?? 0;
+  const hasClients = history.length > 0 || writers > 0;
+  if (scenario.progressWithinMs === null || !hasClients || !failedAfterHealing) return [...events];
   const healingText =
     scenario.progressBy === 'quorum' && scenario.operatorProgress === undefined
       ? 'a quorum is healed and isolated from the other replicas'
       : 'all faults are healed';
   const operatorText = scenario.operatorProgress === undefined ? '' : ' the operator resumes,';
-  const text = `the last operation has ended: ${healingText},${operatorText} and clients continue with another key`;
+  const clientsText =
+    writers === 0
+      ? 'clients continue with another key'
+      : `a client keeps up to ${pluralize(writers, 'write')} to another key in flight`;
+  const start =
+    history.length === 0 ? 'the scenario has no operation' : 'the last operation has ended';
+  const text = `${start}: ${healingText},${operatorText} and ${clientsText}`;
   const last = events.findLastIndex(({ kind }) => kind === 'end');
   const insertIndex = events.findIndex(
     (event, index) => index > last && !(event.kind === 'other' && event.isDetail),

@@ -22,6 +22,7 @@ function rareFeaturesOf({ cluster, faults }: Scenario): string[] {
 
 export const KVPAXOS_SHRINK_HOOKS: ShrinkHooks = {
   rareIn: rareFeaturesOf,
+  hasUnlistedLoad: ({ operatorProgress }) => (operatorProgress?.writers ?? 0) > 0,
   faults: STORE_FAULTS,
   simpler: simplerKvOperations,
   renamed: shortenNames,
