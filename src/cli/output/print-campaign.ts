@@ -240,9 +240,9 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
       `  ${shardLabel}: run linlab merge on all shards to check whether the campaign is conclusive`,
     );
   }
-  printEvidence(io, finished.output);
   for (const [label, text] of describeScope(finished.output))
     say(io, `  ${label.toLowerCase()}: ${text}`);
+  printEvidence(io, finished.output);
   for (const line of describeHostErrors(finished.broken)) say(io, `  ${line}`, 'unknown');
   printUnknowns(io, finished);
   const others = describeOtherFailures(io, finished.output.others ?? [], folder.systemGiven);

@@ -1,4 +1,4 @@
-// Renders what a campaign exercised: its evidence, its gaps and its further stages.
+// Renders the evidence, the gaps and the further stages of a campaign.
 
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';

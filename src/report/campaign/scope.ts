@@ -1,4 +1,4 @@
-// Says what a campaign ran and what it left out, so that a reader can judge its pass.
+// Describes the processes, the seed and the untested code of a pass, so that a reader can judge it.
 
 import { pluralize } from '../../base/numbers.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';

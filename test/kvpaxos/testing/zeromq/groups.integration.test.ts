@@ -44,7 +44,8 @@ it('scenarios that are submitted together share one group and match the simulato
   const acquire = vi.spyOn(ProcessPool.prototype, 'acquire');
   const options = { ...SEARCH, trace: true, deviations: true };
   const outcomes = await Promise.all(SCENARIOS.map((each) => host.execute(each, options)));
-  expect(outcomes).toEqual(SCENARIOS.map((each) => simulate(each, CORRECT_STORE.code, options)));
+  const simulated = SCENARIOS.map((each) => simulate(each, CORRECT_STORE.code, options));
+  expect(outcomes).toEqual(simulated.map((each) => ({ ...each, zeromq: expect.any(Object) })));
   expect(acquire).toHaveBeenCalledOnce();
 });
 
