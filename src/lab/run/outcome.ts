@@ -232,7 +232,7 @@ export interface RunOutcome extends RunLog, Observations {
   readonly ineffectiveFaults?: readonly IneffectiveFault[];
   /** The system calls and timers of servers. Default: none. */
   readonly activity?: Activity;
-  /** Present on the `zeromq` host. */
+  /** Present on the `zeromq` host if `RunOptions.hash` is false, as it is in the cases of a campaign. */
   readonly zeromq?: ZeromqUse;
   /** An error that the adapter threw outside any operation. It makes a campaign inconclusive. */
   readonly uncaughtError?: string;

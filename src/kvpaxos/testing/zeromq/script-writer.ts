@@ -165,5 +165,6 @@ export function writeScripts(
     for (const { id, incarnation } of world.nodes) writer.compareState(id, incarnation);
   writer.endStage(null);
   const { zeromq, stages, steps } = writer;
-  return { outcome: { ...outcome, zeromq }, stages, steps };
+  // The outcome of a replay must equal that of the simulator.
+  return { outcome: options.hash === false ? { ...outcome, zeromq } : outcome, stages, steps };
 }
