@@ -99,6 +99,8 @@ export interface CampaignTotals extends Omit<CampaignSummary, 'findings' | 'unkn
 export interface StageSummary extends CampaignTotals {
   /** The command that runs the stage's cases again. */
   readonly rerun: string;
+  /** The faults that this machine could not inject. */
+  readonly leftOut?: readonly { readonly fault: string }[] | undefined;
   /** The error that stopped the stage. */
   readonly error?: string | undefined;
   readonly unknowns?:

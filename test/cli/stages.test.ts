@@ -124,6 +124,16 @@ describe('a campaign whose own cases pass', () => {
     expect(stage).toMatch(/<failure|<skipped/);
   });
 
+  it('passes if only a stage that accepts missing evidence lacks it', () => {
+    const campaign = campaignWith({ vacuous: ['no fault'], allowInconclusive: true });
+    expect(campaignVerdict(campaign)).toBe('linearizable');
+  });
+
+  it('is rerun as a whole if its own cases are inconclusive too', () => {
+    const campaign = { ...campaignWith({ vacuous: ['no fault'] }), vacuous: ['no fault'] };
+    expect(rerunCommandOf(campaign, 'rerun all')).toBe('rerun all');
+  });
+
   it('accepts missing evidence with --allow-inconclusive, but not a stage that stopped', () => {
     const verdictWith = (changes: Partial<StageOutput>) =>
       campaignVerdict({ ...campaignWith(changes), allowInconclusive: true });

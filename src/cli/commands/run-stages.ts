@@ -20,6 +20,7 @@ import { displayPath } from '../../runner/files.ts';
 import { loadSystem } from '../../runner/load/load-system.ts';
 import type { StageOutput } from '../../schemas/output.ts';
 import type { Io } from '../io/io.ts';
+import { printStderr } from '../io/io.ts';
 import type { RunFlags } from './run-options.ts';
 import { newCampaignOptions, resumedCampaignOptions } from './run-options.ts';
 
@@ -52,14 +53,21 @@ export function limitsOf({ config, result, seconds }: Budget, stage: Stage): Lim
 
 /** Keeps the faults of `--faults` that the stage's system tolerates and this machine can inject. */
 async function selectFaults(
+  io: Io,
   system: SystemUnderTest,
   host: HostName,
   named: readonly string[],
-): Promise<string[]> {
+): Promise<Pick<RunFlags, 'faults' | 'allowInconclusive'>> {
   const tolerated = faultsOn(system, host).filter((kind) => named.includes(kind));
   const impossible = (await system.impossible?.(tolerated, host)) ?? [];
-  const faults = tolerated.filter((kind) => !impossible.some(({ fault }) => fault === kind));
-  return faults.length === 0 ? ['none'] : faults;
+  const faults: string[] = tolerated.filter(
+    (kind) => !impossible.some(({ fault }) => fault === kind),
+  );
+  const omitted = named.filter((name) => name !== 'none' && !faults.includes(name));
+  if (omitted.length > 0)
+    printStderr(io, `skipped fault: ${system.name} on ${host} runs without ${omitted.join(', ')}`);
+  // No number of cases could give this stage the evidence of a fault.
+  return faults.length === 0 ? { faults: ['none'], allowInconclusive: true } : { faults };
 }
 
 /** Returns the flags that apply to a stage, except for its limits and faults. */
@@ -98,13 +106,10 @@ async function configure(
   if (await canResume(io, config, out))
     return { ...(await resumedCampaignOptions(io, out, flags)), parent };
   const system = await loadSystem(io, stage.system);
-  const faults = config.faultsNamed && (await selectFaults(system, stage.host, config.faultsNamed));
+  const faults =
+    config.faultsNamed && (await selectFaults(io, system, stage.host, config.faultsNamed));
   const limits = limitsOf(campaign, stage);
-  const options = await newCampaignOptions(io, system, {
-    ...flags,
-    ...limits,
-    ...(faults && { faults }),
-  });
+  const options = await newCampaignOptions(io, system, { ...flags, ...limits, ...faults });
   // Probing the machine for possible faults has used some of the time.
   const { time = SECONDS_MIN } = limitsOf(campaign, stage);
   return { ...options, secondsMax: options.secondsMax && time, id: config.id, out, parent };
@@ -146,7 +151,8 @@ async function runStage(
     const stageIo = { ...io, listenForInterrupt: (): AbortSignal => config.signal };
     const options = await configure(stageIo, campaign, stage, flagsOf(config, stage, flags));
     for (const finding of options.resumed?.before.findings ?? []) adoptFinding(io, folder, finding);
-    const { output, closeResult } = await performCampaign(io, options, view);
+    const examineSeconds = config.secondsMax;
+    const { output, closeResult } = await performCampaign(io, { ...options, examineSeconds }, view);
     const rerun = options.rerunCommand(output.cases);
     return { ...output, rerun, ...(closeResult.problem && { error: closeResult.problem.message }) };
   } catch (error) {

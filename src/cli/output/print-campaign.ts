@@ -224,7 +224,8 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   say(io, `  ${pluralize(cases, 'case')} (${rate}), ${totals}`);
   for (const [label, text] of describeMeasurements(finished.output.measurements))
     say(io, `  ${label.toLowerCase()}: ${text}`);
-  if (result.ended !== null) say(io, `  ended: ${describeStopReason(result.ended, cases)}`);
+  const ending = result.ended && `ended: ${describeStopReason(result.ended, cases)}`;
+  if (ending !== null && deployed.length === 0) say(io, `  ${ending}`);
   const hasFaults = Object.values(finished.output.evidence?.faults ?? {}).some(
     (count) => count > 0,
   );
@@ -256,6 +257,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
     campaignVerdict({ ...finished.output, allowInconclusive: true })
   )
     print(io, '  to accept this result, add --allow-inconclusive');
+  if (ending !== null && deployed.length > 0) say(io, ending);
   const rerun = rerunCommandOf(finished.output, rerunCommand);
   print(io, `\nreport: ${closeResult.report ?? 'could not be written'}\nrerun:  ${rerun}`);
   if (finished.output.measurements !== undefined)

@@ -140,6 +140,12 @@ export interface CampaignRequest extends FailureListener {
   readonly onState: (state: CampaignState) => void;
 }
 
+/** The options that only a stage of a larger campaign has. */
+export interface StageOptions {
+  /** The time limit from which shrinking and the evidence get theirs. Default: `secondsMax`. */
+  readonly examineSeconds?: number | null | undefined;
+}
+
 /** The reason why a campaign ended. */
 export type StopReason =
   | { readonly kind: 'cases' | 'time' | 'findings' | 'interrupt' }
@@ -315,7 +321,7 @@ const SIMULATED_BATCH_SIZE = 8;
 
 /** Turns a failing case into findings, unless the campaign has reached `findingsMax`. */
 async function examineFailingCase(
-  request: CampaignRequest,
+  request: CampaignRequest & StageOptions,
   hosts: StartedHosts,
   generator: Generator,
   tally: Tally,
@@ -338,7 +344,7 @@ async function examineFailingCase(
     judged,
     signal,
     shrink,
-    secondsMax: request.secondsMax,
+    secondsMax: request.examineSeconds ?? request.secondsMax,
     firstCase: index,
     scenario,
     drawn: generatedCase,
@@ -400,7 +406,9 @@ function backendFor(
 }
 
 /** Runs a campaign to completion. Rejects only if the system cannot be started. */
-export async function runCampaign(request: CampaignRequest): Promise<CampaignResult> {
+export async function runCampaign(
+  request: CampaignRequest & StageOptions,
+): Promise<CampaignResult> {
   const { system, host, replicas, seed, limits } = request;
   const generator = newGenerator({
     ...limits,

@@ -67,7 +67,9 @@ export function campaignVerdict(
     missingShards = [],
   } = campaign;
   const { deployed = [], allowInconclusive } = campaign;
-  const stages = deployed.map((stage) => campaignVerdict({ ...stage, allowInconclusive }));
+  const stages = deployed.map((stage) =>
+    campaignVerdict(allowInconclusive === true ? { ...stage, allowInconclusive } : stage),
+  );
   const count = (verdict: 'violation' | 'unknown'): number =>
     verdicts[verdict] +
     corpusResultsWith(verdict, campaign).length +

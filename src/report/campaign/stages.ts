@@ -1,6 +1,7 @@
 // Describes a campaign that has further stages, in words that every output shares.
 
 import { pluralize } from '../../base/numbers.ts';
+import { joinWithAnd } from '../../lab/faults/describe.ts';
 import { describeEvidence } from '../../lab/campaign/evidence.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { campaignVerdict, describePartialPass } from '../../lab/campaign/verdict.ts';
@@ -62,9 +63,16 @@ export const sourceOf = (
   { host }: Pick<CampaignFinding, 'host'>,
 ): CampaignTotals => campaign.deployed?.find((stage) => stage.host === host) ?? campaign;
 
-/** The length of a stage depends on the time that was left, so only its own command repeats its cases. */
-export const rerunCommandOf = ({ deployed = [] }: CampaignTotals, command: string): string =>
-  deployed.find((stage) => campaignVerdict(stage) !== 'linearizable')?.rerun ?? command;
+/**
+ * Returns the command of the stage that kept the campaign from passing, or else `command`. The length of
+ * a stage depends on the time that was left, so only its own command repeats its cases.
+ */
+export function rerunCommandOf(campaign: CampaignTotals, command: string): string {
+  const verdict = campaignVerdict(campaign);
+  const ownVerdict = campaignVerdict({ ...campaign, findings: [], deployed: [] });
+  if (verdict === ownVerdict) return command;
+  return campaign.deployed?.find((stage) => campaignVerdict(stage) === verdict)?.rerun ?? command;
+}
 
 export const describePassedCases = (stage: CampaignTotals): string =>
   `${stageName(stage)}: ${countPassedCases(stage).toLocaleString('en')} of ${pluralize(stage.cases, 'case')} passed`;
@@ -83,20 +91,24 @@ export function describeStage(stage: StageSummary): string {
 export function stageNotes(stage: StageSummary): string[] {
   const { evidence, verdicts, error, others = [], unknowns = [], broken = [] } = stage;
   const partial = describePartialPass(stage);
+  const skipped = (stage.leftOut ?? []).map(({ fault }) => fault);
+  const saved = (path: string): string =>
+    `replay ${path} with --system ${stage.system} --host ${stage.host}`;
   const gapLabel = stage.allowInconclusive === true ? 'inconclusive (allowed)' : 'inconclusive';
   return [
     ...(error?.split('\n') ?? []),
     ...(evidence && verdicts.violation === 0 ? [`evidence: ${describeEvidence(evidence)}`] : []),
     // The evidence includes the share of a plan.
     ...(partial === null || evidence?.plan ? [] : [partial]),
+    ...(skipped.length === 0 ? [] : [`this machine cannot inject ${joinWithAnd(skipped)}`]),
     ...describeGaps(stage).map((gap) => `${gapLabel}: ${gap}`),
     ...others.map(
-      ({ signature, scenario }) => `also found, but not shrunk: ${signature} (${scenario})`,
+      ({ signature, scenario }) => `also found, but not shrunk: ${signature}; ${saved(scenario)}`,
     ),
-    ...unknowns.map(({ why, scenario }) => `no verdict: ${why} (${scenario})`),
+    ...unknowns.map(({ why, scenario }) => `no verdict: ${why}; ${saved(scenario)}`),
     ...broken.map(
       ({ cases, message, scenario }) =>
-        `no verdict for ${pluralize(cases, 'case')}: ${message.split('\n')[0] ?? ''} (${scenario})`,
+        `no verdict for ${pluralize(cases, 'case')}: ${message.split('\n')[0] ?? ''}; ${saved(scenario)}`,
     ),
   ];
 }

@@ -3,7 +3,12 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { Backend } from '../../lab/campaign/backend.ts';
-import type { CampaignRequest, CampaignResult, StopReason } from '../../lab/campaign/campaign.ts';
+import type {
+  CampaignRequest,
+  CampaignResult,
+  StageOptions,
+  StopReason,
+} from '../../lab/campaign/campaign.ts';
 import { runCampaign } from '../../lab/campaign/campaign.ts';
 import type { Example } from '../../lab/campaign/example.ts';
 import { betterExample } from '../../lab/campaign/example.ts';
@@ -54,6 +59,7 @@ import { summarizeVerdict } from '../../builtin/reports.ts';
 export interface CampaignConfig
   extends
     ChosenFaults,
+    StageOptions,
     Pick<
       CampaignRequest,
       | 'system'
@@ -333,6 +339,7 @@ async function runCases(
       ...settings,
       system: makeInterruptible(system),
       secondsMax: secondsMax === null ? null : secondsMax * ownShare - spentMs / 1000,
+      examineSeconds: config.examineSeconds,
       limits: limitsOf(config),
       backend,
       before: resumed?.before ?? null,
