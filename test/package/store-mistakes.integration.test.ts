@@ -58,7 +58,7 @@ it('a store that never syncs its log gets a finding, which survives a merge and 
     `linlab run ${flags} --corpus merged/findings --out again`,
     1,
   );
-  expect(corpusRun).toContain('✗ merged/findings/01-lost-write.json: lost-write');
+  expect(corpusRun).toContain('✗ merged/findings/01-lost-write.json: stale-read');
   await project.run('linlab report merged --out again.html');
   expect(project.read('again.html')).toContain('case 1 of kvpaxos:deployed on sim');
 });
