@@ -32,7 +32,7 @@ it('a store that drops the frames of its peers gets no pass, but a result and a 
   expect(output).toMatch(
     /^\? kvpaxos:deployed on sim stopped without a verdict: .*served no read/m,
   );
-  expect(output).not.toContain('✓');
+  expect(output).not.toMatch(/✓|not run:/);
   expect(project.read('mute/report.html')).toContain('served no read');
   expect(project.read('mute/junit.xml')).toContain('<failure type="error"');
   await project.run('linlab watch mute', 2);

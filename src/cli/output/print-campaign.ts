@@ -225,7 +225,10 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   for (const [label, text] of describeMeasurements(finished.output.measurements))
     say(io, `  ${label.toLowerCase()}: ${text}`);
   const ending = result.ended && `ended: ${describeStopReason(result.ended, cases)}`;
-  if (ending !== null && deployed.length === 0) say(io, `  ${ending}`);
+  // Any stage can end the campaign early, whereas the other reasons describe the first stage.
+  const isEndingLast =
+    deployed.length > 0 && ['interrupt', 'findings'].includes(result.ended?.kind ?? '');
+  if (ending !== null && !isEndingLast) say(io, `  ${ending}`);
   const hasFaults = Object.values(finished.output.evidence?.faults ?? {}).some(
     (count) => count > 0,
   );
@@ -257,7 +260,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
     campaignVerdict({ ...finished.output, allowInconclusive: true })
   )
     print(io, '  to accept this result, add --allow-inconclusive');
-  if (ending !== null && deployed.length > 0) say(io, ending);
+  if (ending !== null && isEndingLast) say(io, ending);
   const rerun = rerunCommandOf(finished.output, rerunCommand);
   print(io, `\nreport: ${closeResult.report ?? 'could not be written'}\nrerun:  ${rerun}`);
   if (finished.output.measurements !== undefined)

@@ -360,7 +360,9 @@ export function campaignOutput(
   const others = otherFailureOutputs(io, folder.path, result.others);
   const broken = hostErrorOutputs(io, folder.path, groupHostErrors(result));
   const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
-  const mayPass = folder.parent === undefined && findings.length + result.verdicts.violation === 0;
+  const hasStopped = deployed?.some(({ error }) => error !== undefined) === true;
+  const hasFailed = findings.length + result.verdicts.violation > 0;
+  const mayPass = folder.parent === undefined && !hasFailed && !hasStopped;
   const untested = mayPass ? listUntested([result, ...(deployed ?? [])]) : [];
   return {
     format: 'linlab/campaign@1',
