@@ -25,7 +25,7 @@ h1{font-size:clamp(21px,2.6vw,30px);line-height:1.25;margin:.35em 0 .2em;text-wr
 h2{font-size:13px;font-weight:650;color:var(--dim);margin:26px 0 8px;text-transform:uppercase;letter-spacing:.06em}
 h3{font-size:15px;margin:0 0 8px;overflow-wrap:anywhere}
 p{margin:.35em 0}
-.stage+.stage{margin-top:18px}
+.campaign-stage+.campaign-stage{margin-top:18px}
 a{color:var(--accent)}
 code,pre,.number{font-family:ui-monospace,"SF Mono",Menlo,"DejaVu Sans Mono",monospace;font-size:.9em}
 p,dd,li,code{overflow-wrap:anywhere}td code{overflow-wrap:break-word}

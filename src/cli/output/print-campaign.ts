@@ -191,6 +191,13 @@ function printEvidence(io: Io, output: CampaignOutput): void {
   for (const gap of describeGaps(output)) say(io, `  ${label}: ${gap}`, 'unknown');
 }
 
+function printStages(io: Io, { deployed = [] }: CampaignOutput): void {
+  for (const stage of deployed) {
+    say(io, describeStage(stage));
+    for (const note of stageNotes(stage)) say(io, `  ${note}`);
+  }
+}
+
 /**
  * Prints a campaign's verdict, findings and statistics, followed by the report path and the rerun
  * command.
@@ -251,10 +258,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   printUnknowns(io, finished);
   const others = describeOtherFailures(io, finished.output.others ?? [], folder.systemGiven);
   others.forEach((line, position) => print(io, `${position === 0 ? '\n' : ''}  ${line}`));
-  for (const stage of deployed) {
-    say(io, describeStage(stage));
-    for (const note of stageNotes(stage)) say(io, `  ${note}`);
-  }
+  printStages(io, finished.output);
   if (
     campaignVerdict(finished.output) !==
     campaignVerdict({ ...finished.output, allowInconclusive: true })

@@ -35,7 +35,7 @@ function renderEvidence(campaign: CampaignSummary): Markup {
 }
 
 const stageBlock = (title: string, body: Markup): Markup =>
-  html`<div class="stage">
+  html`<div class="campaign-stage">
     <h3>${escapeInvisible(title)}</h3>
     ${body}
   </div>`;
