@@ -1,5 +1,6 @@
 // Connects run records to the report plugin of the system that produced them.
 
+import { SHOWN_STEPS_MAX } from '../lab/campaign/example.ts';
 import { namingOf } from '../lab/faults/describe.ts';
 import * as summary from '../lab/narrative/summary.ts';
 import { TRANSACTION_WORDING } from '../lab/narrative/transactions.ts';
@@ -12,7 +13,7 @@ import { formatBareScreen, formatScreen } from '../report/outputs/screen.ts';
 import type { ReportedRun, ReportPlugin } from '../report/plugin.ts';
 import type { CampaignSummary, FindingReport, RunReportOptions } from '../report/report.ts';
 import { STORE_REPORT_PLUGIN } from '../kvpaxos/report/plugin.ts';
-import { replayForReport } from '../kvpaxos/report/replay.ts';
+import { replayForReport, withReplayedTrace } from '../kvpaxos/report/replay.ts';
 
 export { explainBrokenRule, formatBrokenRule } from '../kvpaxos/report/explanation/broken-rule.ts';
 
@@ -25,6 +26,12 @@ export function withPlugin(record: RunRecord): ReportedRun {
   const plugin = isStoreRun(record) ? STORE_REPORT_PLUGIN : DEFAULT_PLUGIN;
   return { ...record, plugin: { ...plugin, naming: namingOf(record.nodeNames) } };
 }
+
+/** Adds the trace to a short passing run of kvpaxos, whose campaigns record none. */
+export const withExampleTrace = (record: RunRecord, system: SystemUnderTest): RunRecord =>
+  isStoreRun(record) && record.steps <= SHOWN_STEPS_MAX
+    ? withReplayedTrace(record, system)
+    : record;
 
 /** Returns the parts of a report that require executing the run again. */
 export function replayDetails(

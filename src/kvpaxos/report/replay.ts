@@ -99,6 +99,15 @@ function runOnUnmodifiedStore({ system, scenario }: RunRecord): { sound?: RunRec
   };
 }
 
+/** Adds the trace to a run of a deterministic host, if the simulator repeats its history. */
+export function withReplayedTrace(record: RunRecord, loaded: SystemUnderTest): RunRecord {
+  const code = codeOf(record, loaded);
+  if (code === null || record.host === 'live' || record.trace !== null) return record;
+  const { history, trace } = simulate(record.scenario, code, { trace: true, hash: false });
+  const { faultPeriods: _faultPeriods, ...rest } = record;
+  return trace !== null && isDeepStrictEqual(history, record.history) ? { ...rest, trace } : record;
+}
+
 export function replayForReport(
   record: RunRecord,
   loaded: SystemUnderTest | undefined = findSystem(record.system),

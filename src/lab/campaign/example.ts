@@ -19,14 +19,18 @@ const EVENTS_MAX = 1000;
 const TRACED_CASES = 4;
 const TRACED_OPERATIONS_MAX = 200;
 
-/** Returns whether a case should record its messages. In real time, that would change the run. */
+/**
+ * Returns whether a case of simulated servers should record its messages. In real time, that would change
+ * the run. If runs are cheap, a few early traces make V8 run all later cases more slowly.
+ */
 export function needsTrace({ settings }: Generator, index: number, { clients }: Scenario): boolean {
-  if (index >= TRACED_CASES || settings.hasSockets === true) return false;
+  const hasSimulatedServers = settings.asked?.isRealTime === true && settings.hasSockets !== true;
+  if (index >= TRACED_CASES || !hasSimulatedServers) return false;
   return clients.flatMap(({ operations }) => operations).length <= TRACED_OPERATIONS_MAX;
 }
 
 /** A page with more messages than this would be slow to open and hard to read. */
-const SHOWN_STEPS_MAX = 10_000;
+export const SHOWN_STEPS_MAX = 10_000;
 
 /** Returns the run as an example, or null if it is late, long or not a pass with results. */
 export function asExample(index: number, run: Example): Example | null {

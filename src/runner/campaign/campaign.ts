@@ -22,6 +22,7 @@ import { CliError } from '../errors.ts';
 import { makeInterruptible } from '../event-loop-yield.ts';
 import { quoteArgument } from '../replay-command.ts';
 import type { Workspace } from '../workspace.ts';
+import { warnOfOmission } from '../workspace.ts';
 import type { HostErrorGroup } from './host-errors.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { recordOf } from '../../lab/run/record.ts';
@@ -54,7 +55,7 @@ import { addUnshrunk } from './unshrunk.ts';
 import type { ProgressView } from './views.ts';
 import { viewsOf } from './views.ts';
 import { campaignStatus } from './status.ts';
-import { summarizeVerdict } from '../../builtin/reports.ts';
+import { summarizeVerdict, withExampleTrace } from '../../builtin/reports.ts';
 
 export interface CampaignConfig
   extends
@@ -361,6 +362,14 @@ async function runCases(
   }
 }
 
+function traceExample(io: Workspace, folder: CampaignFolder, { system }: CampaignConfig): void {
+  try {
+    folder.example &&= withExampleTrace(folder.example, system);
+  } catch (error) {
+    warnOfOmission(io, 'the messages of the passing case', error);
+  }
+}
+
 /** Runs a campaign and writes all results to its output directory. */
 export async function performCampaign(
   io: Workspace,
@@ -379,6 +388,7 @@ export async function performCampaign(
     view.end();
   }
   const { result, folder, checkpointer, live } = execution;
+  if (result.verdicts.violation === 0) traceExample(io, folder, config);
   const broken = groupHostErrors(result);
   const marks = system.marks ?? [];
   const summary = campaignOutput(io, folder, result, config.allowInconclusive);
