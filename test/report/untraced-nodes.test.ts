@@ -10,7 +10,7 @@ import { renderRunReport } from '../../src/builtin/reports.ts';
 import { buildRunView } from './with-plugin.ts';
 import { formatRun } from '../../src/schemas/run.ts';
 import { parseRun } from '../../src/builtin/formats.ts';
-import { get, put, scenario } from '../systems/process/store.ts';
+import { get, put, scenario } from '../systems/server/store.ts';
 
 const CRASH = { kind: 'crash', target: 0, atMs: 60_000, forMs: 10 } as const;
 const crashScenario = {

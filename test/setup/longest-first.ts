@@ -6,7 +6,7 @@ const SLOW_DIRECTORIES = [
   'cli/queue',
   'report',
   'systems/maelstrom',
-  'systems/process',
+  'systems/real',
   'race/services',
   'package',
   'docs',

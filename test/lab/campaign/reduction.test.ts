@@ -9,7 +9,7 @@ import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { crashAt, readAfter, scriptedOutcome } from '../shrink/scripted-system.ts';
-import { clientStep, scenario } from '../../systems/process/store.ts';
+import { clientStep, scenario } from '../../systems/server/store.ts';
 import { examineFailure } from '../../../src/lab/campaign/finding.ts';
 import type { Finding } from '../../../src/lab/campaign/finding.ts';
 

@@ -17,7 +17,7 @@ import type { AnyModel } from '../../../src/lab/run/operations.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { performCampaign } from '../../../src/runner/campaign/campaign.ts';
-import { scenario } from '../../systems/process/store.ts';
+import { scenario } from '../../systems/server/store.ts';
 import { readAfter, scriptedOutcome } from '../shrink/scripted-system.ts';
 import { mapSystem, requestFor } from './map-system.ts';
 import { checkInterruptibly } from '../../../src/lab/run/interruptible-check.ts';

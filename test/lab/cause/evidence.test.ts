@@ -12,7 +12,7 @@ import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
 import type { RecordedStep } from '../../../src/lab/run/recording.ts';
 import { CLIENTS } from '../../../src/lab/run/recording.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { scenario } from '../../systems/process/store.ts';
+import { scenario } from '../../systems/server/store.ts';
 import { crashAt, scriptedOutcome } from '../shrink/scripted-system.ts';
 
 const message = (atMs: number, text: string, rest: Partial<RecordedStep> = {}): RecordedStep => ({

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { timeLeaderChanges } from '../../../src/lab/cause/leaders.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
-import { scenario } from '../../systems/process/store.ts';
+import { scenario } from '../../systems/server/store.ts';
 
 const POLLED = [
   { atMs: 0, replica: 0 },

@@ -17,8 +17,8 @@ import { condense } from '../../../src/lab/shrink/condense.ts';
 import { DEFAULT_SHRINK_HOOKS } from '../../../src/lab/shrink/hooks.ts';
 import { sizeOf } from '../../../src/lab/shrink/parts.ts';
 import { timelineOf } from '../../../src/lab/shrink/timeline.ts';
-import { fragile } from '../../systems/process/fragile.ts';
-import { get, put, scenario } from '../../systems/process/store.ts';
+import { fragile } from '../../systems/server/fragile.ts';
+import { get, put, scenario } from '../../systems/server/store.ts';
 
 const WRITES = Array.from({ length: 120 }, (_, nth) => ({
   ...put(`${String(nth)}.`, `k${String(nth)}`),

@@ -10,7 +10,7 @@ import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { countParts, sizeOf } from '../../../src/lab/shrink/parts.ts';
 import type { ShrinkRequest } from '../../../src/lab/shrink/shrink.ts';
 import { shrink } from '../../../src/lab/shrink/shrink.ts';
-import { scenario as scenarioOf } from '../../systems/process/store.ts';
+import { scenario as scenarioOf } from '../../systems/server/store.ts';
 import { crashAt, readAfter, scriptedOutcome } from './scripted-system.ts';
 
 /** Twenty reads, 100 ms apart. The eleventh shows the failure. */

@@ -11,7 +11,7 @@ import { spanOf } from '../../../src/lab/scenario/span.ts';
 import { shrinkFlaky } from '../../../src/lab/shrink/flaky.ts';
 import { withRecordedOrder } from '../../../src/lab/shrink/order.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
-import { get, put, scenario } from '../../systems/process/store.ts';
+import { get, put, scenario } from '../../systems/server/store.ts';
 
 const PAUSE = { kind: 'pause', target: 0, atMs: 1, forMs: 30 } as const;
 const ORIGINAL = {

@@ -8,7 +8,7 @@ import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { DEFAULT_SHRINK_HOOKS } from '../../../src/lab/shrink/hooks.ts';
 import { countParts } from '../../../src/lab/shrink/parts.ts';
 import { shrink } from '../../../src/lab/shrink/shrink.ts';
-import { scenario } from '../../systems/process/store.ts';
+import { scenario } from '../../systems/server/store.ts';
 import { mapSystem, requestFor } from '../campaign/map-system.ts';
 import { readAfter, scriptedOutcome } from './scripted-system.ts';
 

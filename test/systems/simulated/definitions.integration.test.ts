@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { SystemUnderTest } from '../../../src/index.ts';
 import { httpSystem, runCampaign } from '../../../src/index.ts';
-import { appState, appSystem } from '../process/app.ts';
+import { appState, appSystem } from '../server/app.ts';
 
 const STORE = new URL('../../../examples/store-server.mjs', import.meta.url);
 
@@ -42,7 +42,7 @@ it.each([
   const system = appSystem('', {
     command: undefined as never,
     node: {
-      entry: new URL('../process/fixtures/app.mjs', import.meta.url),
+      entry: new URL('../server/fixtures/app.mjs', import.meta.url),
       args: ({ port, dir, roles }) => [port, dir, roles['db']?.[0]?.url ?? '', bug],
     },
     roles: { db: { node: { entry: STORE, args: ({ port, dir }) => [port, dir, '--synced'] } } },

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCampaign, testSystem } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
-import { around, AT, fragile, runOn } from '../process/fragile.ts';
+import { around, AT, fragile, runOn } from '../server/fragile.ts';
 
 type Options = NonNullable<Parameters<typeof fragile>[1]>;
 
@@ -77,7 +77,7 @@ describe('an exit', () => {
   });
 
   it('of a role needs a declaration in that role', async () => {
-    const entry = new URL('../process/fixtures/fragile.mjs', import.meta.url);
+    const entry = new URL('../server/fixtures/fragile.mjs', import.meta.url);
     const node: Options['node'] = { entry, args: ({ port, dir }) => [port, dir, 'lock'] };
     const faults = [{ ...CRASH, target: 1 }];
     const system = fragile('safe', { exitsOnPurpose: true, roles: { db: { node } } });

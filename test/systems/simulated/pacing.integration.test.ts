@@ -7,7 +7,7 @@ import { defineSystem, fc, fresh } from '../../../src/index.ts';
 import { withRecordedOrder } from '../../../src/lab/shrink/order.ts';
 import { isPaced } from '../../../src/lab/scenario/span.ts';
 import { MS_MAX } from '../../../src/lab/scenario/schema-parts.ts';
-import { around, runOn } from '../process/fragile.ts';
+import { around, runOn } from '../server/fragile.ts';
 
 const key = fc.string();
 
@@ -20,7 +20,7 @@ async function run(faults: object[], ...clients: object[]) {
     operations: { get: { key }, put: { key, value: fresh() } },
     nodes: 3,
     node: {
-      entry: new URL('../process/fixtures/fragile.mjs', import.meta.url),
+      entry: new URL('../server/fixtures/fragile.mjs', import.meta.url),
       args: ({ port, dir }) => [port, dir, 'safe'],
     },
     leader: () => leader,

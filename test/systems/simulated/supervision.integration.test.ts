@@ -7,7 +7,7 @@ import { runCampaign, testSystem } from '../../../src/index.ts';
 import { describeExits, reachOf } from '../../../src/lab/campaign/reach.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { narrateRun } from '../../../src/builtin/reports.ts';
-import { around, AT, fragile, runOn, TOTAL_LOSS } from '../process/fragile.ts';
+import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';
 
 const PAUSE: Fault = { kind: 'pause', ...AT };
 
