@@ -36,12 +36,16 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
 
   it('resumes after the coordinator is killed with batches in flight', async () => {
     const argv = [...MUTANT_CAMPAIGN, '--backend', redis.url, '--out', 'cut'];
-    startWorker();
+    const worker = startWorker();
     const child = spawnLinlab(cli.folder, ...argv);
     const progress = join(cli.folder, 'cut/progress.json');
+    // Otherwise the second batch would end while the first one's failure is shrunk.
+    await until(() => child.stderr().includes('case 0 failed') || !child.isRunning());
+    worker.kill('SIGSTOP');
     await until(() => existsSync(progress) || !child.isRunning());
     child.kill('SIGKILL');
     await child.ended;
+    worker.kill('SIGCONT');
     expect(existsSync(join(cli.folder, 'cut/campaign.json'))).toBe(false);
     const resumeResult = await cli.run('run', '--resume', 'cut', '--backend', redis.url, '--json');
     expect(normalizedOutputOf(resumeResult)).toEqual(baseline);
