@@ -10,20 +10,38 @@ const EXPLANATION_MS = 20_000;
 /** Creating a context costs more than most explanations. */
 let context: object | undefined;
 
-/** Like `checkRun`, but Ctrl-C or a time limit ends the explanation. The verdict and the signature stay. */
-export function checkInterruptibly(...args: Parameters<typeof checkRun>): RunCheckResult {
-  const verdict = checkVerdict(...args);
-  if (!isUnexplained(verdict)) return verdict;
+/**
+ * `breakOnSigint` replaces the process's handler for a moment, which can lose a Ctrl-C or end the process.
+ * An explanation therefore gets this long without it, unless its model has been slower before.
+ */
+const PROMPT_MS = 500;
+
+const slowModels = new WeakSet<object>();
+
+/** Returns null at the time limit. Only `node:vm` can stop synchronous code. */
+function explainWithin(
+  args: Parameters<typeof checkRun>,
+  limits: { readonly timeout: number; readonly breakOnSigint?: true },
+): RunCheckResult | null {
   try {
-    // Only `node:vm` can stop synchronous code.
-    const limits = { timeout: EXPLANATION_MS, breakOnSigint: true };
     context = Object.assign(context ?? createContext(), { explain: () => checkRun(...args) });
     return runInContext('explain()', context, limits) as RunCheckResult;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return verdict;
+    if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
     if (code !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
     if (!process.emit('SIGINT', 'SIGINT')) process.kill(process.pid, 'SIGINT');
-    return verdict;
+    return null;
   }
+}
+
+/** Like `checkRun`, but Ctrl-C or a time limit ends the explanation. The verdict and the signature stay. */
+export function checkInterruptibly(...args: Parameters<typeof checkRun>): RunCheckResult {
+  const verdict = checkVerdict(...args);
+  const [{ model }] = args;
+  if (!isUnexplained(verdict) || model === undefined) return verdict;
+  const prompt = slowModels.has(model) ? null : explainWithin(args, { timeout: PROMPT_MS });
+  if (prompt !== null) return prompt;
+  slowModels.add(model);
+  return explainWithin(args, { timeout: EXPLANATION_MS, breakOnSigint: true }) ?? verdict;
 }

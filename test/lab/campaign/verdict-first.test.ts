@@ -217,6 +217,15 @@ it(
   },
 );
 
+it('a Ctrl-C just before a quick explanation reaches its listener', async () => {
+  const listener = vi.fn();
+  process.on('SIGINT', listener);
+  onTestFinished(() => void process.off('SIGINT', listener));
+  process.kill(process.pid, 'SIGINT');
+  checkInterruptibly({ ...scriptedOutcome(READS, true), model: rejectingModel() });
+  await vi.waitFor(() => expect(listener).toHaveBeenCalledOnce());
+});
+
 it('testSystem saves a failure before it explains it', { tags: 'slow' }, async () => {
   const out = mkdtempSync(join(tmpdir(), 'linlab-unshrunk-'));
   onTestFinished(() => rmSync(out, { recursive: true }));
