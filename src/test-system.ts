@@ -11,9 +11,11 @@ import { resolveOptions } from './lab/campaign/options.ts';
 import { campaignVerdict, describePartialPass, doubtsOf } from './lab/campaign/verdict.ts';
 import { replayScenario } from './lab/replay/replay.ts';
 import { closeFolder } from './runner/campaign/close-folder.ts';
-import { addFinding, campaignOutput, openFolder } from './runner/campaign/folder.ts';
+import { addFinding, addUnknown, campaignOutput, openFolder } from './runner/campaign/folder.ts';
 import type { UnshrunkFiles } from './runner/campaign/unshrunk.ts';
-import { addUnshrunk } from './runner/campaign/unshrunk.ts';
+import { attend, SILENCE_MS_MAX } from './runner/attend.ts';
+import { withAttention } from './lab/run/watch.ts';
+import { addUnshrunk, removeUnshrunk } from './runner/campaign/unshrunk.ts';
 import { groupHostErrors } from './runner/campaign/host-errors.ts';
 import { fileNameFor } from './runner/files.ts';
 import type { CampaignResult, Progress } from './lab/campaign/campaign.ts';
@@ -42,7 +44,7 @@ export interface TestOptions {
   readonly cases?: number | undefined;
   /** The name that `race` has for `cases`. Default: none. */
   readonly runs?: number | undefined;
-  /** The time after which no further case starts. Shrinking may take longer. Default: no limit. */
+  /** The time after which no further case starts. It also sets the deadline, which ends everything. Default: no limit. */
   readonly seconds?: number | undefined;
   /** For simulated servers: stops when every planned case has run, or at another limit. Default: none. */
   readonly until?: 'plan' | undefined;
@@ -60,7 +62,7 @@ export interface TestOptions {
   readonly shrink?: boolean | undefined;
   /** Accepts a campaign with too little evidence, but never a case without a verdict. Default: `false`. */
   readonly allowInconclusive?: boolean | undefined;
-  /** The directory for the files of a failure. A pass writes nothing. Default: `reports/NAME-SEED`. */
+  /** The directory for the files of a failure or of a case without a verdict. A pass writes nothing. Default: `reports/NAME-SEED`. */
   readonly out?: string | undefined;
   /**
    * Runs this scenario file instead of generated cases. If its failure does not recur, linlab tries the
@@ -68,7 +70,7 @@ export interface TestOptions {
    * another limit for those schedules. Default: none.
    */
   readonly replay?: string | undefined;
-  /** Stops the campaign after the current case. The promise then rejects. Default: none. */
+  /** Stops the campaign within a few seconds. The promise then rejects. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -179,20 +181,25 @@ const workspace = (): Workspace => ({
   readStdin: () => Promise.resolve(new Uint8Array()),
 });
 
-const PROGRESS_SECONDS = 15;
+const printLine = ({ name }: SystemUnderTest, line: string): void =>
+  void process.stderr.write(`testSystem: ${name}: ${line}\n`);
 
-/** A plan can take minutes, and test runners show nothing until a test ends. */
-function progressPrinter({ name }: SystemUnderTest, isSlow: boolean): (progress: Progress) => void {
-  let dueSeconds = PROGRESS_SECONDS;
-  return ({ phase, cases, seconds, hint }) => {
-    if (hint !== undefined) process.stderr.write(`testSystem: ${name}: ${hint}\n`);
-    if (!isSlow) return;
-    // Shrinking reports nothing until it ends, and the test may time out before then.
-    if (seconds < dueSeconds && phase !== 'shrinking') return;
-    dueSeconds = seconds + PROGRESS_SECONDS;
-    process.stderr.write(
-      `testSystem: ${name}: ${phase}, ${pluralize(cases, 'case')} in ${formatDuration(1000 * Math.round(seconds))}\n`,
-    );
+/** A campaign can take minutes, and test runners show nothing until a test ends. */
+function progressPrinter(system: SystemUnderTest, isSlow: boolean): (progress: Progress) => void {
+  let printedAt = performance.now();
+  let previous: Progress | null = null;
+  return (progress) => {
+    const { phase, cases, seconds, hint, waiting } = progress;
+    if (hint !== undefined) printLine(system, hint);
+    // The test may time out before shrinking ends.
+    const startsShrinking = isSlow && phase === 'shrinking' && previous?.phase !== phase;
+    const startsWaiting = waiting !== undefined && previous?.waiting === undefined;
+    previous = progress;
+    const isDue = performance.now() - printedAt >= SILENCE_MS_MAX;
+    if (!isDue && !startsShrinking && !startsWaiting) return;
+    printedAt = performance.now();
+    const elapsed = `${pluralize(cases, 'case')} in ${formatDuration(1000 * Math.round(seconds))}`;
+    printLine(system, `${phase}, ${elapsed}${waiting === undefined ? '' : `; ${waiting}`}`);
   };
 }
 
@@ -213,6 +220,7 @@ async function saveFailure(
   });
   folder.unshrunk = unshrunk;
   for (const finding of result.findings) addFinding(io, folder, finding);
+  for (const unknown of result.unknowns) addUnknown(io, folder, unknown);
   const campaign = campaignOutput(io, folder, result);
   const { faults, strategies, guarantees, host } = options;
   const rerunCommand = `await testSystem(system, ${inspect(JSON.parse(JSON.stringify({ seed, cases, host, faults, strategies, guarantees })), { breakLength: Infinity })})`;
@@ -223,7 +231,8 @@ async function saveFailure(
     others,
     rerunCommand,
   });
-  const scenario = (campaign.findings[0] ?? campaign.others?.[0])?.scenario;
+  const scenario = (campaign.findings[0] ?? campaign.others?.[0] ?? campaign.unknowns?.at(-1))
+    ?.scenario;
   return {
     scenario: scenario === undefined ? null : resolve(scenario),
     report: report && resolve(report),
@@ -271,30 +280,49 @@ async function violationError(
   return new ViolationError(lines.join('\n'), finding?.record ?? null, scenario, report);
 }
 
+/** A case without a verdict may be a stall that the deadline has ended, so its files are kept too. */
+async function saveUnknowns(
+  result: CampaignResult,
+  options: TestOptions,
+  destination: UnshrunkFiles,
+  print: (line: string) => void,
+): Promise<void> {
+  try {
+    const { scenario, report } = await saveFailure(result, options, destination);
+    print(`a case without a verdict is saved in ${String(scenario)}; report: ${String(report)}`);
+  } catch (error) {
+    print(`the cases without a verdict could not be saved: ${String(error)}`);
+  }
+}
+
 async function replay(system: SystemUnderTest, file: string, options: TestOptions): Promise<void> {
   const { host = defaultHost(system), guarantees, signal, cases, seconds } = options;
   const io = workspace();
   const scenario = await loadScenario(io, file);
   checkScenarioNames(io, scenario, system);
+  const print = (line: string): void => printLine(system, line);
+  const attendance = { activity: 'replaying', print, interrupt: signal };
   const {
     verdict,
     record,
     nearby,
     broken,
     doubts = [],
-  } = await replayScenario({
-    system,
-    host,
-    scenario,
-    guarantees,
-    signal,
-    times: host === 'live' ? REAL_TIME_REPLAYS : 1,
-    needsCause: true,
-    explained: await loadExplainedRun(io, file),
-    runsMax: cases,
-    msMax: 1000 * (seconds ?? Infinity),
-    isBrief: cases === undefined && seconds === undefined,
-  });
+  } = await attend(attendance, async (attention) =>
+    replayScenario({
+      system: withAttention(system, attention),
+      host,
+      scenario,
+      guarantees,
+      signal,
+      times: host === 'live' ? REAL_TIME_REPLAYS : 1,
+      needsCause: true,
+      explained: await loadExplainedRun(io, file),
+      runsMax: cases,
+      msMax: 1000 * (seconds ?? Infinity),
+      isBrief: cases === undefined && seconds === undefined,
+    }),
+  );
   const { anomaly, explanation } = record.judgement;
   if (verdict === 'violation') {
     const lines = [
@@ -338,33 +366,40 @@ export async function testSystem(
 
 async function runTest(system: SystemUnderTest, options: TestOptions): Promise<void> {
   const { cases, seconds, seed, host, faults, strategies, guarantees, shrink, signal } = options;
-  const request = await resolveOptions(
-    {
-      system: withDefaultWorkload(system),
-      host,
-      seed,
-      casesMax: cases,
-      secondsMax: seconds,
-      untilPlan: options.until === 'plan',
-      findingsMax: 1,
-      limits: {
-        ...(faults && { faults: faults.filter((kind: string) => kind !== 'none') }),
-        ...(strategies && { strategies }),
+  const print = (line: string): void => printLine(system, line);
+  const request = await attend({ activity: 'starting', print }, () =>
+    resolveOptions(
+      {
+        system: withDefaultWorkload(system),
+        host,
+        seed,
+        casesMax: cases,
+        secondsMax: seconds,
+        untilPlan: options.until === 'plan',
+        findingsMax: 1,
+        limits: {
+          ...(faults && { faults: faults.filter((kind: string) => kind !== 'none') }),
+          ...(strategies && { strategies }),
+        },
+        guarantees,
+        shrink,
+        signal,
       },
-      guarantees,
-      shrink,
-      signal,
-    },
-    {
-      lenient: ['strategies'],
-      knownFaults: KNOWN_FAULTS,
-      reject: (_option, why) => new TypeError(`testSystem: ${why}`),
-      warn: (option, why, value) =>
-        warnIgnoredOption('testSystem', value === undefined ? option : `${option}: ${value}`, why),
-    },
+      {
+        lenient: ['strategies'],
+        knownFaults: KNOWN_FAULTS,
+        reject: (_option, why) => new TypeError(`testSystem: ${why}`),
+        warn: (option, why, value) =>
+          warnIgnoredOption(
+            'testSystem',
+            value === undefined ? option : `${option}: ${value}`,
+            why,
+          ),
+      },
+    ),
   );
   const isSlow = hasPlan(request.system, request.host, request.limits.faults);
-  const destination = {
+  const destination: UnshrunkFiles = {
     path: options.out ?? `reports/${fileNameFor(system.name)}-${String(request.seed)}`,
   };
   const result = await runCampaign({
@@ -373,11 +408,18 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
     // The test runner may end the process before shrinking does.
     onFailure(index, _explanation, _run, scenario) {
       const saved = scenario ? `; ${addUnshrunk(workspace(), destination, scenario)}` : '';
-      process.stderr.write(`testSystem: ${system.name}: case ${String(index)} failed${saved}\n`);
+      print(`case ${String(index)} failed${saved}`);
     },
+    onSuspicion(index, explanation, scenario) {
+      const saved = addUnshrunk(workspace(), destination, scenario);
+      print(`case ${String(index)}: ${explanation}; ${saved}`);
+    },
+    onCleared: (index) => print(`case ${String(index)} has recovered, and was only slow`),
   });
   const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
   if (verdict === 'violation') throw await violationError(result, options, destination);
+  if (result.unknowns.length > 0) await saveUnknowns(result, options, destination, print);
+  else removeUnshrunk(workspace(), destination);
   signal?.throwIfAborted();
   warnOfDoubts(`testSystem: ${system.name}`, doubtsOf(result));
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));
@@ -387,6 +429,5 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
       `testSystem: ${system.name}: ${partial}. ${result.evidence?.plan ? "Use `until: 'plan'` in place of other limits" : 'Run more cases'}`,
       'LinlabWarning',
     );
-  for (const gap of result.evidence?.plan?.gaps.slice(0, 3) ?? [])
-    process.stderr.write(`testSystem: ${system.name}: not tested: ${gap}\n`);
+  for (const gap of result.evidence?.plan?.gaps.slice(0, 3) ?? []) print(`not tested: ${gap}`);
 }

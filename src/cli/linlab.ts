@@ -14,7 +14,7 @@ import { recordUncaughtError } from '../runner/load/uncaught.ts';
  */
 const EXIT_GRACE_MS = 250;
 
-const io = processIo('linlab', (message = 'finishing the current case') =>
+const io = processIo('linlab', (message = 'stopping') =>
   process.stderr.write(`\n${message}; press Ctrl-C again to exit immediately\n`),
 );
 

@@ -1,7 +1,7 @@
 // Yields to the event loop between simulated runs. The simulator never waits for I/O, so without
 // these pauses the process could not handle Ctrl-C.
 
-import type { HostName, RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
+import type { RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
 import { withStart } from '../lab/run/system.ts';
 
 /**
@@ -27,8 +27,8 @@ export function withEventLoopYields(running: RunningSystem): RunningSystem {
 
 /** Wraps a system so that its runs on the `sim` host periodically yield to the event loop. */
 export function makeInterruptible(system: SystemUnderTest): SystemUnderTest {
-  const start = async (host: HostName): Promise<RunningSystem> => {
-    const running = await system.start(host);
+  const start: SystemUnderTest['start'] = async (host, attention) => {
+    const running = await system.start(host, attention);
     return host === 'sim' ? withEventLoopYields(running) : running;
   };
   return withStart(system, start);

@@ -2,7 +2,10 @@
 
 import { resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
-import type { ReplayResult } from '../../lab/replay/replay.ts';
+import { withAttention } from '../../lab/run/watch.ts';
+import { attend } from '../../runner/attend.ts';
+import { attendanceOf } from '../output/progress.ts';
+import type { ReplayRequest, ReplayResult } from '../../lab/replay/replay.ts';
 import { replayScenario } from '../../lab/replay/replay.ts';
 import { isSavedFailure } from '../../lab/replay/search.ts';
 import { mayStrikeElsewhere } from '../../lab/replay/substitutes.ts';
@@ -341,7 +344,7 @@ export async function replayCommand(
     signal,
   };
   await checkFlags(replay);
-  const result = await replayScenario({
+  const request: ReplayRequest = {
     system: makeInterruptible(system),
     scenario,
     host: replay.host,
@@ -365,7 +368,10 @@ export async function replayCommand(
           `${unapplied.join('; ') || 'the saved schedule passes'}; searching nearby schedules (--exact skips this)`,
         );
     },
-  });
+  };
+  const result = await attend(attendanceOf(io, 'replaying', flags, signal), (attention) =>
+    replayScenario({ ...request, system: withAttention(request.system, attention) }),
+  );
   if (flags.report !== undefined)
     await writeReport(
       io,

@@ -184,7 +184,10 @@ async function runStages(
     folder.deployed = [...finished];
     const { ended } = output;
     if (ended?.kind === 'interrupt' || ended?.kind === 'findings') return ended;
-    if (endsCampaign(output)) break;
+    // Such a stage may have run until its deadline, and the campaign cannot pass anyway.
+    const isLate =
+      output.verdicts.unknown > 0 && campaign.seconds() > (config.secondsMax ?? Infinity);
+    if (isLate || endsCampaign(output)) break;
   }
   return null;
 }

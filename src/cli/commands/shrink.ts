@@ -15,6 +15,9 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import { RUNS_TO_ACCEPT_MIN } from '../../lab/shrink/sequential-test.ts';
+import { withAttention } from '../../lab/run/watch.ts';
+import { attend } from '../../runner/attend.ts';
+import { attendanceOf } from '../output/progress.ts';
 import { CliError } from '../../runner/errors.ts';
 import { makeInterruptible } from '../../runner/event-loop-yield.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
@@ -167,19 +170,23 @@ export async function shrinkCommand(
   if (flags.out !== undefined) await checkOutputPath(io, flags.out);
   const signal = io.listenForInterrupt();
   const { times, budget, out = siblingPath(file, 'shrunk') } = flags;
-  const { findings, others } = await examineSavedFailure({
-    system: makeInterruptible(system),
-    host,
-    scenario: withGuarantees(system, original, flags.guarantee),
-    signal,
-    guarantees: flags.guarantee ?? guaranteesFor(original, system),
-    budget,
-    repeats: {
-      ...(budget ?? DEFAULT_BUDGET),
-      times: times ?? DEFAULT_REPEAT_RUNS,
-      isForced: host !== 'sim' || times !== undefined,
-    },
-  });
+  const { findings, others } = await attend(
+    attendanceOf(io, 'shrinking', flags, signal),
+    (attention) =>
+      examineSavedFailure({
+        system: withAttention(makeInterruptible(system), attention),
+        host,
+        scenario: withGuarantees(system, original, flags.guarantee),
+        signal,
+        guarantees: flags.guarantee ?? guaranteesFor(original, system),
+        budget,
+        repeats: {
+          ...(budget ?? DEFAULT_BUDGET),
+          times: times ?? DEFAULT_REPEAT_RUNS,
+          isForced: host !== 'sim' || times !== undefined,
+        },
+      }),
+  );
   const [finding] = findings;
   if (finding === undefined)
     throw signal.aborted

@@ -48,7 +48,7 @@ export async function workerCommand(
   flags: WorkerFlags,
 ): Promise<void> {
   const address = parseRedisAddress(flags.backend);
-  const signal = io.listenForInterrupt();
+  const signal = io.listenForInterrupt('finishing the current case');
   const tally = newTally(io);
   await runQueueWorker({
     address,

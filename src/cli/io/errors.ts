@@ -44,6 +44,7 @@ function usageFailure({ message }: CommanderError): Failure {
 const HOST_USAGE_ERROR_CODES = ['bundle', 'unsupported'];
 
 function hostFailure({ code, message }: HostError): Failure {
+  if (code === 'interrupted') return failure(code, message, null, EXIT.interrupted);
   const isUsageError = HOST_USAGE_ERROR_CODES.includes(code);
   return failure(code, message, null, isUsageError ? EXIT.refused : EXIT.internal);
 }

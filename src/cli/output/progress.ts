@@ -10,6 +10,8 @@ import {
 } from '../../base/numbers.ts';
 import type { Progress } from '../../lab/campaign/campaign.ts';
 import { secondsLeft } from '../../lab/campaign/progress.ts';
+import type { Attendance } from '../../runner/attend.ts';
+import { SILENCE_MS_MAX } from '../../runner/attend.ts';
 import type { ProgressView } from '../../runner/campaign/views.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, sanitizeOutput, printStderr } from '../io/io.ts';
@@ -42,6 +44,11 @@ function strategyParts({ strategies }: Progress): string[] {
     : [shown.map(([name, { share }]) => `${formatPercent(share)} ${name}`).join(', ')];
 }
 
+const activityParts = ({ phase, waiting }: Progress): string[] => [
+  ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
+  ...(waiting === undefined ? [] : [waiting]),
+];
+
 /** Formats the default progress line: cases completed, bugs found and time remaining. */
 export function shortProgressLine(progress: Progress, left = secondsLeft(progress)): string {
   const { phase, cases, casesMax, seconds, secondsMax, verdicts, findings } = progress;
@@ -58,8 +65,8 @@ export function shortProgressLine(progress: Progress, left = secondsLeft(progres
     `${cases.toLocaleString('en')}${limitText} ${casesMax === null && cases === 1 ? 'case' : 'cases'}`,
     findings === 0 ? unexamined : `${pluralize(findings, 'bug')} found`,
     ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
-    ...(left === null || phase === 'stopping' ? [] : [`${formatEstimate(left)} left`]),
-    ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
+    ...(!left || phase === 'stopping' ? [] : [`${formatEstimate(left)} left`]),
+    ...activityParts(progress),
   ];
   return `${hasLimit ? `${String(Math.floor(fractionDone * 100))} %  ` : ''}${parts.join(' · ')}`;
 }
@@ -79,8 +86,8 @@ export function progressLine(progress: Progress, left = secondsLeft(progress)): 
     ...(chanceOfNew === null ? [] : [`${formatPercent(chanceOfNew)} new`]),
     ...strategyParts(progress),
     ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
-    ...(left === null || phase === 'stopping' ? [] : [`${formatEstimate(left)} left`]),
-    ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
+    ...(!left || phase === 'stopping' ? [] : [`${formatEstimate(left)} left`]),
+    ...activityParts(progress),
   ];
   return parts.join(' · ');
 }
@@ -120,28 +127,41 @@ async function liveView(
   };
 }
 
-function plainView(io: Io, format: ProgressFormatter): ProgressView {
+/** With `showsOnlyWaits`, as for `--json`, a line appears only while a run is in a long wait. */
+function plainView(io: Io, format: ProgressFormatter, showsOnlyWaits: boolean): ProgressView {
   let writtenAt = performance.now();
-  let wasShrinking = false;
+  let previous: Progress | null = null;
+  let writtenCases = 0;
   return {
     update: (progress) => {
+      const { phase, cases, waiting } = progress;
       const now = performance.now();
-      // Shrinking can take minutes without another update.
-      const startsShrinking = progress.phase === 'shrinking' && !wasShrinking;
-      wasShrinking = progress.phase === 'shrinking';
-      if (now - writtenAt < PLAIN_LINE_MS && !startsShrinking) return;
+      const startsShrinking = phase === 'shrinking' && previous?.phase !== 'shrinking';
+      const startsWaiting = waiting !== undefined && previous?.waiting === undefined;
+      previous = progress;
+      if (showsOnlyWaits && waiting === undefined) return;
+      const intervalMs = cases === writtenCases ? SILENCE_MS_MAX : PLAIN_LINE_MS;
+      if (now - writtenAt < intervalMs && !startsShrinking && !startsWaiting) return;
       writtenAt = now;
-      printStderr(io, format(progress));
+      writtenCases = cases;
+      printStderr(io, showsOnlyWaits ? String(waiting) : format(progress));
     },
     log: (text) => printStderr(io, text),
     end: () => undefined,
   };
 }
 
-/** The view for `--json`, which prints warnings and other messages but no progress. */
-function quietView(io: Io): ProgressView {
-  return { update: () => undefined, log: (text) => printStderr(io, text), end: () => undefined };
-}
+/** Shows the progress of work other than cases. With `--json`, it shows only long waits. */
+export const attendanceOf = (
+  io: Io,
+  activity: string,
+  { json }: { readonly json?: boolean | undefined },
+  interrupt?: AbortSignal,
+): Attendance => ({
+  activity: json === true ? null : activity,
+  print: (line) => printStderr(io, line),
+  interrupt,
+});
 
 interface ProgressOptions {
   readonly isVerbose?: boolean | undefined;
@@ -166,9 +186,8 @@ export async function newProgressView(
       progress,
       findingsMax === null ? secondsLeft(progress) : null,
     );
-  const view = json
-    ? quietView(io)
-    : await (canRedraw ? liveView(io, interrupt, format) : plainView(io, format));
+  const view =
+    canRedraw && !json ? await liveView(io, interrupt, format) : plainView(io, format, json);
   return {
     ...view,
     update: (progress) => {

@@ -1,11 +1,11 @@
 // The interface through which a campaign executes its cases: in this process, in local worker
 // processes, or on remote machines.
 
-import type { Generator, Plan } from '../generate/generate.ts';
-import type { Guarantee } from '../scenario/guarantee.ts';
+import type { Plan } from '../generate/generate.ts';
 import type { RunningSystem } from '../run/system.ts';
 import type { BatchResult } from './batch.ts';
-import { executeBatch } from './batch.ts';
+import type { BatchSettings, BatchWatch } from './execute-batch.ts';
+import { executeBatch } from './execute-batch.ts';
 
 /** Executes batches of cases for a campaign. */
 export interface Backend {
@@ -35,20 +35,20 @@ export interface Backend {
   stop(): Promise<void>;
 }
 
+/** A backend whose cases can report to the campaign, and can be ended, while they run. */
+export interface WatchedBackend extends Backend {
+  watch?(watch: BatchWatch): void;
+}
+
 /**
  * Creates a backend that executes cases in this process. The caller starts and stops the system.
  */
 export function localBackend(
   running: RunningSystem,
-  generator: Generator,
-  seed: number,
+  settings: BatchSettings,
   batchSize: number,
-  guarantees: readonly Guarantee[],
-  statesMax: number | null = null,
-  shouldStop?: () => boolean,
 ): Backend {
-  const run: Backend['run'] = (cases, plans) =>
-    executeBatch(running, generator, seed, cases, guarantees, plans, statesMax, shouldStop);
+  const run: Backend['run'] = (cases, plans) => executeBatch(running, settings, cases, plans);
   const { concurrency = 1 } = running;
   if (concurrency > 1) return overlappingBackend(run, concurrency);
   return {

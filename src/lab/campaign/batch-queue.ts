@@ -4,6 +4,7 @@
 import type { Plan } from '../generate/generate.ts';
 import type { Backend } from './backend.ts';
 import type { BatchResult, CaseStatistics } from './batch.ts';
+import { TIMER_MS_MAX } from './deadline.ts';
 import { endOfEpoch } from './epoch.ts';
 import { findPlateauEnd, mergeFirstSeen } from './plateau.ts';
 import type { Tally } from './tally.ts';
@@ -148,9 +149,6 @@ export async function truncateAtPlateau(
   const failures = fullResult.failing.filter(({ case: index }) => index <= end);
   return failures.length > (rerun?.failing.length ?? 0) ? fullResult : rerun;
 }
-
-/** The longest delay that `setTimeout` supports. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
  * Withdraws unstarted batches as soon as the campaign is aborted or times out. Returns a cleanup

@@ -1,15 +1,11 @@
-// Executes a batch of cases sequentially and aggregates their statistics. A batch is a backend's
-// unit of work. Its result is serializable, except for the `judged` fields.
+// The result of a batch of cases, and its statistics. A batch is a backend's unit of work. Its
+// result is serializable, except for the `judged` fields.
 
 import type { RunArtifacts, RunOutcome } from '../run/outcome.ts';
-import type { GeneratedCase, Generator, Plan } from '../generate/generate.ts';
-import { generateCase, scenarioFrom } from '../generate/generate.ts';
+import type { GeneratedCase, Plan } from '../generate/generate.ts';
 import type { RunCheckResult, Verdict } from '../run/check-run.ts';
-import { sessionMapping } from '../run/guarantees.ts';
-import { checkVerdict } from '../run/check-run.ts';
-import { describeCheckerError } from '../run/checker-errors.ts';
-import type { RunningSystem } from '../run/system.ts';
-import { HostError, reachesOutside } from '../run/system.ts';
+import type { HostError } from '../run/system.ts';
+import { reachesOutside } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { ALL_GUARANTEES } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -21,14 +17,12 @@ import type { StateSeen, StatesSeen } from './discovery.ts';
 import { recordStates, mergeStates } from './discovery.ts';
 import type { Evidence } from './evidence.ts';
 import { addEvidence, evidenceOf } from './evidence.ts';
-import { asExample, betterExample, needsTrace } from './example.ts';
 import type { CaseMix, MutableCaseMix } from './mix.ts';
-import { newMix, NO_MIX, recordFeatures, recordMix, mergeMix } from './mix.ts';
+import { newMix, NO_MIX, recordMix, mergeMix } from './mix.ts';
 import type { StrategyByCase } from './coverage-attribution.ts';
 import { pruneAttributions } from './coverage-attribution.ts';
 import type { FirstSeen } from './plateau.ts';
 import { mergeFirstSeen } from './plateau.ts';
-import { UNKNOWNS_MAX } from './unknown.ts';
 import type { MutableServiceStats, ServiceStats } from './service-stats.ts';
 import {
   newServiceStats,
@@ -36,9 +30,7 @@ import {
   recordServiceStats,
   mergeServiceStats,
 } from './service-stats.ts';
-import { waitHintFor } from './wait-hint.ts';
 import type { Observation } from '../plan/observation.ts';
-import { missedPoint, observeFiles, observe } from '../plan/observation.ts';
 
 /** A case that did not complete because the host or the checker failed, as opposed to the system under test. */
 export interface BrokenCase {
@@ -228,11 +220,11 @@ export function sumAll(sums: readonly CaseStatistics[]): CaseStatistics {
   return { ...sum, tellers: pruneAttributions(sum) };
 }
 
-function guaranteeCountsOf({ guarantees = [] }: RunCheckResult): CaseStatistics['kept'] {
+function guaranteeCountsOf({ guarantees = [] }: RunCheckResult, count = 1): CaseStatistics['kept'] {
   return Object.fromEntries(
     guarantees.map(({ guarantee, verdict }) => [
       guarantee,
-      { ...EMPTY_GUARANTEE_COUNTS, [verdict]: 1 },
+      { ...EMPTY_GUARANTEE_COUNTS, [verdict]: count },
     ]),
   );
 }
@@ -261,7 +253,28 @@ function sumOfCase(index: number, { outcome, judgement }: CheckedRun): CaseStati
   };
 }
 
-function recordCase(
+/** Replaces the verdict of a case in the statistics of its batch. */
+export function reviseVerdict(
+  sum: CaseStatistics,
+  index: number,
+  before: RunCheckResult,
+  after: RunCheckResult,
+): CaseStatistics {
+  const verdicts = { ...sum.verdicts };
+  verdicts[before.verdict]--;
+  verdicts[after.verdict]++;
+  const kept = addGuaranteeCounts(
+    addGuaranteeCounts(sum.kept, guaranteeCountsOf(before, -1)),
+    guaranteeCountsOf(after),
+  );
+  const { signature } = after;
+  if (signature === null) return { ...sum, verdicts, kept };
+  const signatures = { ...sum.signatures, [signature]: (sum.signatures[signature] ?? 0) + 1 };
+  const firstSeen = mergeFirstSeen(sum.firstSeen, { [`fails:${signature}`]: index });
+  return { ...sum, verdicts, kept, signatures, firstSeen };
+}
+
+export function recordCase(
   sum: MutableSum,
   generatedCase: GeneratedCase,
   scenario: Scenario,
@@ -278,7 +291,11 @@ function recordCase(
   });
 }
 
-function sumOfBrokenCase(scenario: Scenario, index: number, error: HostError): CaseStatistics {
+export function sumOfBrokenCase(
+  scenario: Scenario,
+  index: number,
+  error: HostError,
+): CaseStatistics {
   const { code, message } = error;
   const detail = 'divergence' in error ? error.divergence : null;
   const isOutside = reachesOutside(error);
@@ -287,84 +304,5 @@ function sumOfBrokenCase(scenario: Scenario, index: number, error: HostError): C
     cases: 1,
     verdicts: { ...EMPTY_SUM.verdicts, unknown: 1 },
     broken: [{ case: index, code, message, detail, scenario, ...(isOutside && { isOutside }) }],
-  };
-}
-
-/** Returns the error that leaves one case without a verdict. Throws any other, which ends the campaign. */
-function asHostError(error: unknown): HostError {
-  if (error instanceof HostError) return error;
-  const message = describeCheckerError(error);
-  if (message === null) throw error;
-  return new HostError('checker', message, error);
-}
-
-/**
- * Executes the cases with the given indices and checks them against `guarantees`. A host error or an
- * exception in the checker is recorded as a broken case. Any other error rejects the promise.
- *
- * `plans` specifies how to generate each case, or is null to generate it from its index alone.
- * `statesMax` is the checker's state budget per case. If `shouldStop` returns true after a case,
- * the remaining cases are skipped.
- */
-export async function executeBatch(
-  running: RunningSystem,
-  generator: Generator,
-  seed: number,
-  cases: readonly number[],
-  guarantees: readonly Guarantee[],
-  plans: readonly Plan[] | null = null,
-  statesMax: number | null = null,
-  shouldStop: () => boolean = () => false,
-): Promise<BatchResult> {
-  let sum = newSum();
-  const failing = new Map<string, FailingCase>();
-  const undecided: UndecidedCase[] = [];
-  let artifacts: RunArtifacts | undefined;
-  let example: BatchResult['example'];
-  let waitHint: string | undefined;
-  let feedback: Pick<BatchResult, 'observation' | 'missedPoint'> = {};
-  for (const [position, index] of cases.entries()) {
-    const generatedCase = generateCase(generator, seed, index, plans?.[position]);
-    const scenario = scenarioFrom(generatedCase, { seed, case: index });
-    try {
-      const assigned = plans?.[position]?.assigned;
-      const outcome = await running.execute(scenario, {
-        hash: false,
-        ...(needsTrace(generator, index, scenario) && { trace: true }),
-        ...(assigned && { callSites: assigned.isProbe, keepsFiles: true }),
-      });
-      if (assigned)
-        feedback = {
-          missedPoint: missedPoint(scenario, outcome),
-          observation: (assigned.isProbe ? observe : observeFiles)(scenario, outcome),
-        };
-      const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
-      const judged = { outcome, judgement };
-      artifacts = outcome.artifacts ?? artifacts;
-      const candidate = asExample(index, { ...judged, scenario });
-      if (candidate !== null) example = betterExample(example, candidate);
-      waitHint ??= waitHintFor(outcome);
-      recordFeatures(sum.mix, generator.settings.features?.(scenario) ?? []);
-      sum = recordCase(sum, generatedCase, scenario, index, judged);
-      const { signature } = judged.judgement;
-      if (signature !== null && !failing.has(signature)) {
-        failing.set(signature, { case: index, signature, judged });
-      }
-      if (judgement.verdict === 'unknown' && undecided.length < UNKNOWNS_MAX) {
-        undecided.push({ case: index, judgement, judged });
-      }
-    } catch (error) {
-      sum = mergeSum(sum, sumOfBrokenCase(scenario, index, asHostError(error)));
-    }
-    if (shouldStop()) break;
-  }
-  return {
-    sum,
-    failing: [...failing.values()],
-    undecided,
-    ...feedback,
-    ...(artifacts && { artifacts }),
-    ...(example && { example }),
-    ...(waitHint && { waitHint }),
   };
 }

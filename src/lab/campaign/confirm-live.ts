@@ -2,11 +2,12 @@
 
 import { checkVerdict, mayBeSameFailure } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
+import type { RunningSystem } from '../run/system.ts';
 import { HostError, reachesOutside } from '../run/system.ts';
 import { withRecordedOrder } from '../shrink/order.ts';
-import type { TargetFailure } from '../shrink/state.ts';
-import type { Finding } from './finding-types.ts';
+import type { WatchOptions } from '../run/watch.ts';
+import { AT_DEADLINE, isUnfinished } from '../run/watch.ts';
+import type { Examination, Finding } from './finding-types.ts';
 import { SETTLE_MS } from '../scenario/guarantee.ts';
 import { formatDuration } from '../../base/numbers.ts';
 import type { Fault } from '../faults/fault.ts';
@@ -49,12 +50,21 @@ export function withSkipReason(confirmed: Finding['confirmed']): Finding['confir
   };
 }
 
+const stopped = ({ reason }: AbortSignal): Omit<Finding['confirmed'], 'zeromq'> => ({
+  live: null,
+  liveError: `the campaign ${reason === AT_DEADLINE ? 'reached its deadline' : 'was interrupted'}`,
+});
+
 /** Finds out whether a run on the `live` host fails in the same way. */
 export async function confirmLive(
-  system: SystemUnderTest,
   { scenario, record, signature }: Finding,
-  { guarantees, statesMax }: Omit<TargetFailure, 'signature'>,
-  signal: AbortSignal,
+  {
+    system,
+    start,
+    guarantees,
+    statesMax,
+    signal,
+  }: Pick<Examination, 'system' | 'start' | 'guarantees' | 'statesMax' | 'signal'>,
 ): Promise<Omit<Finding['confirmed'], 'zeromq'>> {
   const [{ waitedMs = 0, faultPeriods = [] }, settleMs] = [record, system.eventual?.settleMs];
   if (settleMs === undefined && waitedMs > SETTLE_MS.live)
@@ -64,7 +74,10 @@ export async function confirmLive(
       liveSkipped: 'no-settle-time',
     };
   // Only an irreversible failure ends the wait early. Anything else must outlast the whole wait again.
-  const options = waitedMs < (settleMs ?? Infinity) ? { waitMsMax: waitedMs + WAIT_MARGIN_MS } : {};
+  const options: WatchOptions = {
+    endsAtViolationOf: guarantees,
+    ...(waitedMs < (settleMs ?? Infinity) && { waitMsMax: waitedMs + WAIT_MARGIN_MS }),
+  };
   const liveMs = Math.ceil(
     Math.max(record.virtualMs, ...faultPeriods.map(({ toMs }) => toMs ?? 0)) + waitedMs,
   );
@@ -86,15 +99,16 @@ export async function confirmLive(
   let running: RunningSystem | null = null;
   try {
     for (let nth = 0; nth < runs; nth++) {
-      if (signal.aborted) return { live: null, liveError: 'the campaign was interrupted' };
+      if (signal.aborted) return stopped(signal);
       // As in the simulator, each run starts with empty disks.
       await running?.stop();
-      running = await system.start('live');
+      running = await start('live');
       const outcome = await running.execute(variants[nth % variants.length] ?? scenario, options);
       const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
       // Real processes may word an error differently.
       if (mayBeSameFailure(judgement.signature && withoutOrigin(judgement.signature), wanted))
         return { live: true };
+      if (isUnfinished(outcome)) return stopped(signal);
       if (
         wanted === 'liveness' &&
         (outcome.mayBeDamaged || (outcome.hasExited && judgement.anomaly === 'crash'))
@@ -106,6 +120,7 @@ export async function confirmLive(
     }
     return { live: false };
   } catch (error) {
+    if (error instanceof HostError && signal.aborted) return stopped(signal);
     if (error instanceof HostError) return { live: null, liveError: error.message };
     throw error;
   } finally {

@@ -103,6 +103,10 @@ export interface Examination extends Omit<StartedHosts, 'stop'> {
   /** The maximum number of new findings to produce. */
   readonly findingsMax: number;
   readonly signal: AbortSignal;
+  /** The `performance.now()` time of the campaign's deadline, at which `signal` aborts. Default: none. */
+  readonly endMs?: number;
+  /** Whether `judged` has failed only after a short wait, so that there may be no finding. Default: `false`. */
+  readonly isSuspected?: boolean;
   /** The time limit if runs are expensive, or null for the default. */
   readonly secondsMax: number | null;
   /** Whether `signal` also stops the shrinking of fast runs, whose result then varies. */
@@ -117,5 +121,7 @@ export interface Examination extends Omit<StartedHosts, 'stop'> {
   readonly known: ReadonlyMap<string, Finding>;
   /** The host errors of the campaign's cases so far. */
   readonly hostErrors?: readonly { readonly message: string }[];
+  /** Called as soon as the full wait has confirmed a suspicion. Default: none. */
+  readonly onConfirmed?: (finding: Finding) => void;
   readonly onPhase: (phase: 'shrinking' | 'repeating' | 'confirming') => void;
 }

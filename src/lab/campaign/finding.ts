@@ -11,8 +11,11 @@ import { ErrorLog } from './error-log.ts';
 import type { Examination, Finding, OtherFailure } from './finding-types.ts';
 import type { StartedHosts } from './hosts.ts';
 import { findOutsideServer } from './outside-servers.ts';
-import type { Failure, Reduction } from './reduction.ts';
-import { reduceFailure, unshrunkFinding } from './reduction.ts';
+import { reduceFailure } from './reduction.ts';
+import type { Failure, Reduction } from './repetition.ts';
+import { unshrunkFinding } from './repetition.ts';
+import type { RunningSystem } from '../run/system.ts';
+import { withRunOptions } from '../run/watch.ts';
 
 export type { Examination, Finding, OtherFailure } from './finding-types.ts';
 
@@ -48,7 +51,10 @@ export interface ExaminationResult {
   readonly others: readonly OtherFailure[];
 }
 
-type PendingFailure = Pick<Examination, 'signature' | 'scenario' | 'drawn' | 'judged'>;
+type PendingFailure = Pick<
+  Examination,
+  'signature' | 'scenario' | 'drawn' | 'judged' | 'isSuspected'
+>;
 
 async function withExplanation(
   { system, sim, shrink: isShrunk, signal, secondsMax }: Examination,
@@ -83,7 +89,7 @@ async function withConfirmation(examination: Examination, finding: Finding): Pro
     onPhase('repeating');
     return {
       ...finding,
-      confirmed: { zeromq: null, ...(await confirmLive(system, finding, examination, signal)) },
+      confirmed: { zeromq: null, ...(await confirmLive(finding, examination)) },
     };
   }
   if (finding.rate !== null) return finding;
@@ -105,6 +111,7 @@ async function examineOne(failure: Failure): Promise<Reduction> {
     slipped: new Map(),
   };
   if (reduced === null) return { finding: null, slipped };
+  if (failure.isSuspected) failure.onConfirmed?.(reduced);
   if (isFlaky) return { finding: errors.attachTo(reduced), slipped };
   let finding =
     reduced.signature === signature ? reduced : { ...reduced, originalSignature: signature };
@@ -118,7 +125,10 @@ async function examineOne(failure: Failure): Promise<Reduction> {
  * Shrinks and confirms a failing case and any other failures found while shrinking it, up to
  * `findingsMax`. Exceptions do not reject the promise: they are listed in `Finding.errors`.
  */
-export async function examineFailure(examination: Examination): Promise<ExaminationResult> {
+export async function examineFailure(request: Examination): Promise<ExaminationResult> {
+  const briefly = (running: RunningSystem): RunningSystem =>
+    withRunOptions(running, { endsAtViolationOf: request.guarantees });
+  const examination = { ...request, running: briefly(request.running), sim: briefly(request.sim) };
   const { system, host, known, findingsMax, firstCase, budget, repeats } = examination;
   const isFlaky = host === 'live' || repeats?.isForced === true;
   const isExpensive = !isFlaky && capabilitiesOf(system, 'sim').isExpensive === true;
@@ -142,10 +152,16 @@ export async function examineFailure(examination: Examination): Promise<Examinat
     const failure = { ...examination, ...next, scenario, isFlaky, deadlineMs, acceptsSignature };
     const { finding = null, slipped = [] } =
       findings.size < findingsMax ? await examineOne({ ...failure, errors: new ErrorLog() }) : {};
-    if (finding === null) others.set(signature, { signature, case: firstCase, scenario });
-    else findings.set(finding.signature, finding);
+    if (finding !== null) findings.set(finding.signature, finding);
+    else if (!next.isSuspected) others.set(signature, { signature, case: firstCase, scenario });
     for (const [other, failing] of slipped)
-      queue.push({ signature: other, scenario: failing, drawn: null, judged: null });
+      queue.push({
+        signature: other,
+        scenario: failing,
+        drawn: null,
+        judged: null,
+        isSuspected: false,
+      });
   }
   return { findings: [...findings.values()], others: [...others.values()] };
 }

@@ -33,6 +33,18 @@ export interface Assessment {
   readonly missingShards?: readonly number[] | undefined;
 }
 
+/** A case that outlasts the deadline may be a stall, so the other cases cannot make up for it. */
+export function withUnfinishedCases(assessment: Assessment, cases: readonly number[]): Assessment {
+  if (cases.length === 0) return assessment;
+  const gap = {
+    reason: `${cases.map((index) => `case ${String(index)}`).join(', ')} had not finished at the campaign's deadline`,
+    remedy: 'replay the saved case, which has no deadline, or raise the time limit',
+    mayBeChance: false,
+  };
+  const inconclusive = [gap, ...(assessment.inconclusive ?? [])];
+  return { ...assessment, inconclusive, vacuous: inconclusive.map(({ reason }) => reason) };
+}
+
 /**
  * Campaigns with fewer cases than this are assessed more leniently. By chance, they may miss a
  * fault kind or an operation type, or have no leader for most of the time.

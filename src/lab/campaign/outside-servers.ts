@@ -19,7 +19,10 @@ export async function findOutsideServer(
   const idle = { kind: 'idle', atMs: Math.ceil(record.virtualMs), forMs: EXTRA_MS } as const;
   const errors = [...earlier];
   try {
-    await sim.execute({ ...scenario, faults: [...scenario.faults, idle] }, { callSites: false });
+    await sim.execute(
+      { ...scenario, faults: [...scenario.faults, idle] },
+      { callSites: false, isImpatient: record.judgement.anomaly === 'liveness' },
+    );
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
     errors.push(error);

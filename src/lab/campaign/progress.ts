@@ -29,6 +29,8 @@ export interface Progress {
   readonly strategies: Readonly<Record<string, StrategyProgress>>;
   /** Advice on making the campaign faster. Only one report has it. Default: none. */
   readonly hint?: string;
+  /** Describes a run that has been waiting for more than five seconds, and when that wait ends. Default: none. */
+  readonly waiting?: string;
 }
 
 export interface StrategyProgress {

@@ -66,6 +66,10 @@ export interface Tally {
   readonly others: Map<string, OtherFailure>;
   /** Undecided cases, by case index. */
   readonly unknowns: Map<number, UnknownCase>;
+  /** The cases that the deadline or an interrupt has ended. They are also in `unknowns`. */
+  readonly unfinished: number[];
+  /** The state before the first unfinished case. Once it is set, later checkpoints repeat its cases. */
+  finalState?: CampaignState;
   readonly startedAt: number;
   /** The time spent running cases before the campaign was resumed. */
   readonly earlierMs: number;
@@ -95,6 +99,7 @@ export function newTally(
     findings: new Map(before?.findings.map((finding) => [finding.signature, finding])),
     others: new Map(before?.others.map((other) => [other.signature, other])),
     unknowns: new Map(before?.unknowns.map((unknown) => [unknown.case, unknown])),
+    unfinished: [],
     startedAt: now,
     earlierMs: before?.runningMs ?? 0,
     examiningMs: 0,
@@ -118,6 +123,7 @@ export function checkpointOf(tally: Tally): CampaignState {
   const knowledge = explorer?.state() ?? null;
   const [findings, unknowns] = [[...tally.findings.values()], [...tally.unknowns.values()]];
   const others = [...tally.others.values()];
+  if (tally.finalState) return { ...tally.finalState, findings, others };
   return {
     sum,
     runningMs: runningMs(tally),
@@ -131,6 +137,11 @@ export function checkpointOf(tally: Tally): CampaignState {
       planVersion: PLAN_VERSION,
     }),
   };
+}
+
+/** Returns a checkpoint that further cases do not change. */
+export function frozenCheckpointOf(tally: Tally): CampaignState {
+  return { ...checkpointOf(tally), sum: structuredClone(tally.sum) };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { RunRecord } from '../run/record.ts';
 import { withExpectation, recordOf } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { isSlowRun, capabilitiesOf } from '../run/system.ts';
+import { isSuspected, isUnfinished } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
 /** The maximum number of undecided cases to retain. Further cases are only counted. */
@@ -50,7 +51,12 @@ export async function recordUnknownCase(undecided: UndecidedRun): Promise<Unknow
   const isLive = host === 'live' && judged !== null;
   const isSlow =
     judged !== null && capabilitiesOf(system, host).isExpensive && isSlowRun(judged.outcome);
-  let outcome = isLive || isSlow ? judged.outcome : await sim.execute(scenario, { trace: true });
+  const hasEndedEarly =
+    judged !== null && (isUnfinished(judged.outcome) || isSuspected(judged.outcome));
+  let outcome =
+    isLive || isSlow || hasEndedEarly
+      ? judged.outcome
+      : await sim.execute(scenario, { trace: true });
   // The verdict belongs to the original run, which a nondeterministic system does not repeat.
   if (judged !== null && JSON.stringify(outcome.history) !== JSON.stringify(judged.outcome.history))
     outcome = { ...judged.outcome, traceHash: null };

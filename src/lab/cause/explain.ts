@@ -6,12 +6,14 @@ import type { Cause, FaultWindow } from '../run/cause.ts';
 import { nameFault, placesAround, placesOf, splitPlace } from '../run/cause.ts';
 import { checkRun, checkVerdict } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import type { RunOptions } from '../run/outcome.ts';
+import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { Recording, Transfer } from '../run/recording.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { capabilitiesOf, HostError } from '../run/system.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
+import type { WatchOptions } from '../run/watch.ts';
+import { SKIPPED_WAITS } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { FailedRun } from '../shrink/state.ts';
 import {
@@ -51,6 +53,12 @@ function withoutPlacesOf(nodes: readonly string[], recording: Recording): Record
   return { ...recording, steps };
 }
 
+/** The experiments on a stall with more steps than this get the short wait. */
+const STALL_STEPS_MAX = 40_000;
+
+const isLongStall = ({ judgement, steps }: RunRecord): boolean =>
+  judgement.anomaly === 'liveness' && steps > STALL_STEPS_MAX;
+
 /** Runs variants of a failure within the budget. A run is null if it is over budget or the host fails. */
 class Experiments {
   readonly failures: RecordedRun[] = [];
@@ -73,7 +81,15 @@ class Experiments {
     const guarantees =
       record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
     try {
-      const outcome = await running.execute(scenario, { ...options, stepsMax: BUDGET.steps });
+      const ending: WatchOptions = {
+        ...(record.undecided === SKIPPED_WAITS && { endsAtViolationOf: guarantees }),
+        ...(isLongStall(record) && { isImpatient: true }),
+      };
+      const outcome = await running.execute(scenario, {
+        ...options,
+        ...ending,
+        stepsMax: BUDGET.steps,
+      });
       this.left.steps -= outcome.steps;
       // Only the first failure supplies the values to follow.
       const check = this.failures.length === 0 ? checkRun : checkVerdict;
@@ -164,6 +180,11 @@ function excerptsOf(places: readonly string[], runs: readonly RecordedRun[]): Ca
 const timingOf = ({ history }: Pick<RunRecord, 'history'>): string =>
   history.map(({ type, process, time }) => [type, process, time]).join();
 
+const isSameRun = (outcome: RunOutcome, record: RunRecord): boolean =>
+  isLongStall(record)
+    ? timingOf(record).startsWith(timingOf(outcome))
+    : timingOf(outcome) === timingOf(record);
+
 /** Returns whether `withCause` can add anything to a record. A run that does not end is too slow to repeat. */
 export const canExplain = (
   system: SystemUnderTest,
@@ -184,7 +205,7 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
   const failing = await experiments.record(scenario);
   if (
     failing?.judgement.signature !== record.judgement.signature ||
-    timingOf(failing.outcome) !== timingOf(record)
+    !isSameRun(failing.outcome, record)
   )
     return record;
   // These few runs have a budget of their own.

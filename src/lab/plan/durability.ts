@@ -6,6 +6,7 @@ import { checkRun } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunningSystem } from '../run/system.ts';
 import { HostError } from '../run/system.ts';
+import { isUnfinished } from '../run/watch.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { PlanWorkload } from './workload.ts';
@@ -72,6 +73,8 @@ export async function tryOutage(
     throw error;
   });
   if (outcome === null) return { isDurable: false };
+  // The campaign is ending, and the trial has shown nothing.
+  if (isUnfinished(outcome)) return { isDurable: true };
   const [invokedMs = 0, answeredMs = 0] = outcome.history.map(({ time }) => time);
   const hasSynced = outcome.activity?.calls.some(
     ({ call, replica, timesMs }) =>

@@ -10,6 +10,7 @@ import { sessionMapping } from '../run/guarantees.ts';
 import { failureRate } from '../run/rate.ts';
 import { withExpectation } from '../run/record.ts';
 import type { RunningSystem } from '../run/system.ts';
+import type { WatchOptions } from '../run/watch.ts';
 import { buildCheckedRecord } from './execute.ts';
 import { checkInterruptibly } from '../run/interruptible-check.ts';
 
@@ -28,7 +29,8 @@ async function findFailingRun(
   const deadlineMs = performance.now() + repeats.msMax;
   for (let runs = 1; runs <= Math.min(repeats.times, repeats.runsMax); runs++) {
     if (signal.aborted || performance.now() > deadlineMs) break;
-    const outcome = await running.execute(scenario);
+    const options: WatchOptions = { endsAtViolationOf: guarantees };
+    const outcome = await running.execute(scenario, options);
     const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario));
     if (judgement.signature !== null) return [{ outcome, judgement }, judgement.signature, runs];
   }
@@ -41,7 +43,8 @@ async function repeatOther(
   { system, host, guarantees }: SavedFailure,
   other: OtherFailure,
 ): Promise<OtherFailure> {
-  const outcome = await sim.execute(other.scenario);
+  const options: WatchOptions = { endsAtViolationOf: guarantees };
+  const outcome = await sim.execute(other.scenario, options);
   const record = buildCheckedRecord(system, host, other.scenario, outcome, guarantees);
   const hasRecurred = record.judgement.signature === other.signature;
   return hasRecurred ? { ...other, scenario: withExpectation(record).scenario } : other;

@@ -17,6 +17,7 @@ import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { canExplain, withCause } from '../cause/explain.ts';
+import { isUnfinished } from '../run/watch.ts';
 import type { Doubts } from '../run/doubts.ts';
 import { mergeDoubts } from '../run/doubts.ts';
 
@@ -126,7 +127,7 @@ export async function replayExactly(
         firstRuns.set(kind, { exact: record, output: outcome, unapplied });
       if (signature !== null) signatures.set(signature, (signatures.get(signature) ?? 0) + 1);
       seen = mergeDoubts(seen, outcome);
-      return reproduced;
+      return !reproduced && isUnfinished(outcome) ? null : reproduced;
     } catch (error) {
       if (!(error instanceof HostError) || error.code === 'unsupported') throw error;
       errors.push(error);

@@ -9,6 +9,7 @@ import type { Rate } from './rate.ts';
 import { failureRate } from './rate.ts';
 import type { RunningSystem } from './system.ts';
 import { HostError } from './system.ts';
+import { isUnfinished } from './watch.ts';
 
 export interface Repetition {
   /** The first run that reproduced the failure. It has a trace. */
@@ -68,6 +69,7 @@ export async function repeatScenario(request: RepeatRequest): Promise<Repetition
     const { failed, rate, parting } = soFar;
     try {
       const outcome = await running.execute(scenario, { trace: true, callSites: failed === null });
+      if (isUnfinished(outcome)) break;
       const isSame = Boolean(outcome.traceHash) && outcome.traceHash === reference?.traceHash;
       const judgement = isSame && parting === null && failed ? failed.judgement : judge(outcome);
       soFar = {

@@ -192,7 +192,8 @@ export async function shrinkFlaky(
   if (rateBefore.reproduced === 0) return null;
   state.runsMax = Math.max(state.runs, runsMax - times);
   const original = state.current;
-  if (knownFailure !== null && isLong(original)) {
+  // A stalled run takes long because of its timeouts, however few parts it has.
+  if (knownFailure && (isLong(original) || knownFailure.judgement.anomaly === 'liveness')) {
     const { virtualMs } = knownFailure.outcome;
     state.isOutOfTime = isOver;
     await runPass(state, () => focusOnLongRun(state, knownFailure));

@@ -98,6 +98,8 @@ export interface ShrinkRequest {
 interface ExaminationOptions extends Partial<Pick<ShrinkState, 'onError'>> {
   /** Supplies the cases from which cheap shrinking may start again. Default: none. */
   readonly otherCase?: OtherCase | undefined;
+  /** Whether the scenario itself is a guess. The caller must then confirm the result. Default: `false`. */
+  readonly isSuspected?: boolean;
 }
 
 /** The result of `shrink`: the smallest failing scenario found and the number of runs used. */
@@ -153,11 +155,13 @@ export async function shrink(request: ShrinkRequest & ExaminationOptions): Promi
   // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
   if (drawn && !state.isThrifty && !hasManyOperations(scenario))
     await runPass(state, () => shrinkDraft(state, drawn));
-  await (state.isThrifty ? withGuesses(state, () => runSequence(state)) : runSequence(state));
+  if (request.isSuspected) state.guesses = [];
+  const confirmsGuesses = state.isThrifty && !request.isSuspected;
+  await (confirmsGuesses ? withGuesses(state, () => runSequence(state)) : runSequence(state));
   if (request.otherCase && !state.isThrifty) await restartFromOtherCases(state, request.otherCase);
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
-  const hasRun = !state.isThrifty || (await currentRun(state)) !== null;
+  const hasRun = !confirmsGuesses || (await currentRun(state)) !== null;
   state.current = hasRun && compareSizes(state, current, smallest) <= 0 ? current : smallest;
   await runPass(state, replaceExpiredWaits);
   const result = state.current;

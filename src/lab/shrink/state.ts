@@ -7,6 +7,7 @@ import { sessionMapping } from '../run/guarantees.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { Operations } from '../run/operations.ts';
 import { HostError } from '../run/system.ts';
+import type { WatchOptions } from '../run/watch.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { reduceToConflict } from './conflict.ts';
@@ -157,14 +158,11 @@ export function tallyOf(state: ShrinkState, scenario: Scenario): RunTally {
 async function runForSignature(
   state: ShrinkState,
   scenario: Scenario,
-  guesses: Scenario[] | null = state.guesses,
+  options: WatchOptions = state.guesses ? { isImpatient: true } : {},
 ): Promise<string | null> {
+  const guesses = options.isImpatient ? state.guesses : null;
   try {
-    const outcome = await state.execute(scenario, {
-      hash: false,
-      callSites: false,
-      ...(guesses && { isImpatient: true }),
-    });
+    const outcome = await state.execute(scenario, { hash: false, callSites: false, ...options });
     const isGuess = guesses !== null && outcome.mayCatchUp === true;
     const judgement = checkInterruptibly(
       outcome,
@@ -184,8 +182,9 @@ async function runForSignature(
       judgement.signature !== null &&
       !state.matchesTarget(judgement.signature)
     ) {
-      // Another failure is reported, so it needs the full wait.
-      return await runForSignature(state, scenario, null);
+      // Another failure is reported, so it needs the full wait. An expensive stall is left to the campaign.
+      if (state.otherFailures.has(judgement.signature)) return null;
+      return await runForSignature(state, scenario, { endsAtSuspicion: true });
     }
     return judgement.signature;
   } catch (error) {

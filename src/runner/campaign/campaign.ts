@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
+import type { SuspicionListener } from '../../lab/campaign/announce.ts';
 import type { Backend } from '../../lab/campaign/backend.ts';
 import type {
   CampaignRequest,
@@ -18,6 +19,7 @@ import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
 import { isUnexplained } from '../../lab/run/check-run.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
+import { attend } from '../attend.ts';
 import { CliError } from '../errors.ts';
 import { makeInterruptible } from '../event-loop-yield.ts';
 import { quoteArgument } from '../replay-command.ts';
@@ -225,12 +227,19 @@ export function formatResumeHint(
  * Runs the corpus of saved scenarios. A resumed campaign also keeps the corpus results from before
  * it was interrupted. Returns null if the campaign has no corpus.
  */
-async function runOrResumeCorpus(io: Workspace, config: CampaignConfig): Promise<CorpusRun | null> {
+async function runOrResumeCorpus(
+  io: Workspace,
+  config: CampaignConfig,
+  { log: print }: ProgressView,
+): Promise<CorpusRun | null> {
   const before = config.resumed?.settings.corpus ?? null;
   const earlier = before?.results ?? [];
   const corpus = config.corpus ?? (earlier.some(isSearchPending) ? before : null);
   if (corpus === null) return before;
-  const results = await runCorpus(io, corpus, config, config.stages?.systems);
+  const results = await attend(
+    { activity: 'replaying the corpus', print, interrupt: config.signal },
+    (attention) => runCorpus(io, corpus, { ...config, attention }, config.stages?.systems),
+  );
   const finished = earlier.filter((result) => !isSearchPending(result));
   return { ...corpus, results: mergeCorpusResults([...finished, ...results]) };
 }
@@ -256,7 +265,8 @@ function runHandlers(
   folder: CampaignFolder,
   view: ProgressView,
   live: LiveFile,
-): Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onExample' | 'onFinding' | 'onUnknown'> {
+): SuspicionListener &
+  Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onExample' | 'onFinding' | 'onUnknown'> {
   const hasEarlierExample = folder.example !== undefined;
   let example: Example | undefined;
   return {
@@ -266,6 +276,12 @@ function runHandlers(
       view.log(`case ${index.toLocaleString('en')} failed: ${summary}`);
       if (saved !== undefined) view.log(`  ${saved}`);
     },
+    onSuspicion(index, explanation, scenario) {
+      view.log(`case ${index.toLocaleString('en')}: ${explanation}`);
+      view.log(`  ${addUnshrunk(io, folder, scenario)}`);
+    },
+    onCleared: (index) =>
+      view.log(`case ${index.toLocaleString('en')} has recovered, and was only slow`),
     onArtifacts(artifacts) {
       folder.measurements = artifacts.measurements;
       saveArtifacts(io, folder.path, artifacts, printsLogs).forEach(view.log);
@@ -378,7 +394,7 @@ export async function performCampaign(
 ): Promise<FinishedCampaign> {
   const { system } = config;
   const startedAt = performance.now() - (config.resumed?.spentMs ?? 0);
-  const corpus = await runOrResumeCorpus(io, config);
+  const corpus = await runOrResumeCorpus(io, config, view);
   const backend = await createBackend(io, config, view.log);
   let execution: CampaignExecution;
   try {

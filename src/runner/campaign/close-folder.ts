@@ -117,7 +117,9 @@ async function saveResults(
   }
   if (example && campaignVerdict(campaign) !== 'violation')
     await files.write(join(path, EXAMPLE_FILE), () => formatRun(example));
-  if (files.problem === null && lost.length === 0) removeUnshrunk(io, folder);
+  // An interrupt may have kept a case that was announced as a failure from being counted.
+  const mayBeOnlyCopy = campaign.ended?.kind === 'interrupt' && campaign.findings.length === 0;
+  if (files.problem === null && lost.length === 0 && !mayBeOnlyCopy) removeUnshrunk(io, folder);
   return lost;
 }
 

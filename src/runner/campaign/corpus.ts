@@ -25,6 +25,8 @@ import { withSystem } from '../../lab/replay/execute.ts';
 import { isFolder } from '../files.ts';
 import { checkScenarioNames, loadScenario } from '../load/load-file.ts';
 import { loadSystem } from '../load/load-system.ts';
+import type { Attention } from '../../lab/run/watch.ts';
+import { withAttention } from '../../lab/run/watch.ts';
 import { mergeDoubts } from '../../lab/run/doubts.ts';
 
 const SCENARIO_EXTENSION = /\.(json|ya?ml)$/;
@@ -64,7 +66,7 @@ export interface Corpus {
 type CorpusRequest = Pick<
   CampaignRequest,
   'system' | 'host' | 'guarantees' | 'statesMax' | 'signal'
->;
+> & { readonly attention?: Attention };
 
 /** The options and results of a corpus run. */
 export interface CorpusRun extends Corpus {
@@ -89,14 +91,20 @@ const SHARE_MIN = 0.1;
  */
 export const isSearchPending = ({ nearby }: CorpusOutput): boolean => nearby?.variations === 0;
 
+/** The result of a scenario whose own run an interrupt has ended. It says nothing about the scenario. */
+const NO_RESULT = { verdict: 'unknown', signature: null } as const;
+
+const isCutOff = (result: CorpusOutput): boolean =>
+  result.verdict === 'unknown' && isSearchPending(result);
+
 /** Replays all scenarios before any search starts. A host error gives an `unknown` verdict. */
 async function replayAll(
   scenarios: readonly Scenario[],
-  { system, host, guarantees, statesMax, signal }: CorpusRequest,
+  { system, host, guarantees, statesMax, signal, attention = {} }: CorpusRequest,
   isExact: boolean,
 ): Promise<Omit<CorpusOutput, 'scenario'>[]> {
   const shared = {
-    system: makeInterruptible(system),
+    system: withAttention(makeInterruptible(system), attention),
     host,
     guarantees,
     statesMax,
@@ -104,7 +112,7 @@ async function replayAll(
     isExact,
   };
   const replays: [ReplayRequest, ReplayResult | HostError][] = [];
-  await withSystem(system, host, async (running) => {
+  await withSystem(shared.system, host, async (running) => {
     for (const scenario of scenarios) {
       const request = { ...shared, scenario, needsTrace: false };
       try {
@@ -122,6 +130,13 @@ async function replayAll(
     defaultSearchMs(host) * Math.min(1, Math.max(SHARE_MIN, FULL_SEARCHES / searches.length));
   const results: Omit<CorpusOutput, 'scenario'>[] = [];
   for (const [request, replay] of replays) {
+    if (
+      attention.signal?.aborted &&
+      (replay instanceof HostError || replay.verdict === 'unknown')
+    ) {
+      results.push({ ...NO_RESULT, nearby: { ...NO_RESULT, variations: 0, passed: 0 } });
+      continue;
+    }
     if (replay instanceof HostError) {
       const { code, message } = replay;
       results.push({ verdict: 'unknown', signature: null, broken: { code, message } });
@@ -210,9 +225,11 @@ export async function runCorpus(
     }
   }
   const revision = await currentRevision(io, folder);
-  const added = done.map(({ scenario, result, system, host }) =>
-    toStatusLine(scenario, overallResult(result), { ...revision, system: system.name, host }),
-  );
+  const added = done
+    .filter(({ result }) => !isCutOff(result))
+    .map(({ scenario, result, system, host }) =>
+      toStatusLine(scenario, overallResult(result), { ...revision, system: system.name, host }),
+    );
   const lines = recordsStatus ? await addStatus(io, folder, added) : before;
   return done.map(({ result, system }) => {
     const status = summarizeCorpusStatus(lines, result.scenario, system.name);

@@ -128,10 +128,10 @@ export function newLiveFile(
     }
   };
   write(null);
-  // Write on a timer as a heartbeat, because no progress updates arrive during shrinking.
+  // Write on a timer as a heartbeat, because some runs give no progress updates.
   const timer = setInterval(() => write(null), WRITE_EVERY_MS).unref();
   return {
-    update: ({ hint: _, ...next }) => {
+    update: ({ hint: _, waiting: _waiting, ...next }) => {
       const hasPhaseChanged = next.phase !== progress.phase;
       progress = next;
       lastProgressAt = performance.now();

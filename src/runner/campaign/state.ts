@@ -84,7 +84,8 @@ export function newCheckpointer(
     const spentMs = earlierMs + performance.now() - startedAt;
     const { sum, runningMs, knowledge, observations, planStart, planVersion, others } = state;
     const findings = findingOutputs(io, folder);
-    const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
+    // The directory also has the unfinished cases, which run again.
+    const unknowns = unknownOutputs(io, folder.path, state.unknowns);
     const progress = {
       spentMs,
       runningMs,

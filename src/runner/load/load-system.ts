@@ -73,7 +73,7 @@ function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
       stop: () => inner.stop(),
     };
   };
-  return withDefaultWorkload(withStart(system, (host) => wrapRunning(system.start(host))));
+  return withDefaultWorkload(withStart(system, (...args) => wrapRunning(system.start(...args))));
 }
 
 async function importSystem(io: Pick<Workspace, 'cwd'>, file: string): Promise<SystemUnderTest> {

@@ -3,7 +3,8 @@
 import { isKvpaxosSystem } from '../../builtin/systems.ts';
 import { tuneV8 } from '../../platform/tune-v8.ts';
 import type { BatchResult, CheckedRun } from '../../lab/campaign/batch.ts';
-import { executeBatch } from '../../lab/campaign/batch.ts';
+import type { BatchWatch, EarlyCase } from '../../lab/campaign/execute-batch.ts';
+import { executeBatch } from '../../lab/campaign/execute-batch.ts';
 import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
 import { newGenerator } from '../../lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../lab/generate/settings.ts';
@@ -37,6 +38,16 @@ export type WorkerResponse =
   | { readonly kind: 'done'; readonly result: BatchResult }
   | { readonly kind: 'failed'; readonly reason: string };
 
+/** A worker's report on the case that it is running. */
+export type WorkerNotice =
+  | { readonly kind: 'wait'; readonly case: number; readonly phrase: string | null }
+  | { readonly kind: 'early'; readonly early: EarlyCase };
+
+export type WorkerRequest =
+  | { readonly kind: 'task'; readonly task: CaseTask; readonly isWatched: boolean }
+  /** Ends the watched cases. `reason` is that of the campaign's signal. */
+  | { readonly kind: 'abort'; readonly reason: string };
+
 interface CaseRunner {
   readonly running: RunningSystem;
   readonly generator: Generator;
@@ -48,7 +59,7 @@ interface CaseRunner {
  */
 const runners = new Map<string, Promise<CaseRunner>>();
 
-async function startRunner(task: CaseTask): Promise<CaseRunner> {
+async function startRunner(task: CaseTask, signal?: AbortSignal): Promise<CaseRunner> {
   const { system: systemArg, cwd, host = 'sim', replicas, limits } = task;
   const system = await loadSystem({ cwd }, systemArg);
   if (isKvpaxosSystem(system)) tuneV8();
@@ -60,14 +71,14 @@ async function startRunner(task: CaseTask): Promise<CaseRunner> {
   return withHandover(async () => {
     // This prepares real servers for all faults, so that no case has to replace them.
     if (host === 'live') await system.impossible?.(generator.settings.faults, host);
-    return { running: await system.start(host), generator };
+    return { running: await system.start(host, { signal }), generator };
   });
 }
 
-function runnerFor(task: CaseTask): Promise<CaseRunner> {
+function runnerFor(task: CaseTask, signal?: AbortSignal): Promise<CaseRunner> {
   const { system, cwd, host, replicas, limits, guarantees } = task;
   const key = JSON.stringify([system, cwd, host, replicas, limits, guarantees]);
-  const runner = runners.get(key) ?? startRunner(task);
+  const runner = runners.get(key) ?? startRunner(task, signal);
   runners.set(key, runner);
   return runner;
 }
@@ -76,23 +87,20 @@ function runnerFor(task: CaseTask): Promise<CaseRunner> {
  * Keeps the run for the parent process, because it may never recur. The model is a function, and the
  * batch already has the artifacts.
  */
-function toSerializable<T extends { readonly judged: CheckedRun | null }>(result: T): T {
+export function toSerializable<T extends { readonly judged: CheckedRun | null }>(result: T): T {
   if (result.judged === null) return result;
   const { model: _, artifacts: _artifacts, ...outcome } = result.judged.outcome;
   return { ...result, judged: { ...result.judged, outcome } };
 }
 
-export async function executeTask(task: CaseTask): Promise<BatchResult> {
-  const { running, generator } = await runnerFor(task);
+export async function executeTask(task: CaseTask, watch?: BatchWatch): Promise<BatchResult> {
+  const { running, generator } = await runnerFor(task, watch?.signal);
   const { seed, cases, guarantees, plans, statesMax } = task;
   const { failing, undecided, example, ...batch } = await executeBatch(
     running,
-    generator,
-    seed,
+    { generator, seed, guarantees, statesMax, watch },
     cases,
-    guarantees,
     plans,
-    statesMax,
   );
   return {
     ...batch,

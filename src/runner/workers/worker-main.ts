@@ -1,28 +1,42 @@
 // The entry point of a local worker process, which runs the tasks from its parent one at a time.
 
 import { printable } from 'linlab/porcupine/text';
-import type { WorkerResponse, CaseTask } from './case-worker.ts';
-import { executeTask } from './case-worker.ts';
+import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';
+import type { BatchWatch } from '../../lab/campaign/execute-batch.ts';
+import { executeTask, toSerializable } from './case-worker.ts';
 import { recordUncaughtError } from '../load/uncaught.ts';
 import { takeCoverage } from 'node:v8';
 
 let queue: Promise<unknown> = Promise.resolve();
 
-async function handleTask(task: CaseTask): Promise<void> {
+/** Ignores send errors, because the parent may already have exited. */
+const send = (message: WorkerResponse | WorkerNotice): void =>
+  void process.send?.(message, undefined, undefined, () => undefined);
+
+const ending = new AbortController();
+
+const watch: BatchWatch = {
+  signal: ending.signal,
+  onWait: (index, phrase) => send({ kind: 'wait', case: index, phrase }),
+  onEarlyResult: (early) => send({ kind: 'early', early: toSerializable(early) }),
+};
+
+async function handleTask(task: CaseTask, isWatched: boolean): Promise<void> {
   let response: WorkerResponse;
   try {
-    response = { kind: 'done', result: await executeTask(task) };
+    response = { kind: 'done', result: await executeTask(task, isWatched ? watch : undefined) };
   } catch (error) {
     response = { kind: 'failed', reason: error instanceof Error ? error.message : String(error) };
   }
   // The parent kills its workers, so Node.js would never write their coverage.
   if (process.env['NODE_V8_COVERAGE']) takeCoverage();
-  // Ignore send errors, because the parent may already have exited.
-  process.send?.(response, undefined, undefined, () => undefined);
+  send(response);
 }
 
-process.on('message', (task) => {
-  queue = queue.then(() => handleTask(task as CaseTask));
+process.on('message', (message) => {
+  const request = message as WorkerRequest;
+  if (request.kind === 'abort') ending.abort(request.reason);
+  else queue = queue.then(() => handleTask(request.task, request.isWatched));
 });
 // Uncaught errors can come from user code, so sanitize their text before printing.
 process.on('uncaughtException', (error) => {

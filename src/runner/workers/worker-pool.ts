@@ -2,11 +2,12 @@
 // dies. The pool forks processes directly, because tinypool 2.2 does not recover when a worker is
 // killed while starting or idle.
 
-import type { Backend } from '../../lab/campaign/backend.ts';
+import type { WatchedBackend } from '../../lab/campaign/backend.ts';
 import type { BatchResult } from '../../lab/campaign/batch.ts';
+import type { BatchWatch } from '../../lab/campaign/execute-batch.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { ownProgram } from './own-program.ts';
-import type { WorkerResponse, CaseTask } from './case-worker.ts';
+import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';
 import { Child } from '../../platform/child.ts';
 
 /**
@@ -52,6 +53,7 @@ export class ProcessPool {
   readonly #waiting: Job[] = [];
   readonly #size: number;
   #isStopped = false;
+  #watch: BatchWatch | null = null;
 
   constructor(size: number) {
     this.#size = size;
@@ -67,7 +69,28 @@ export class ProcessPool {
     });
     const worker: Worker = { child, jobs: [] };
     this.#workers.add(worker);
-    child.process.on('message', (response) => this.#onResponse(worker, response as WorkerResponse));
+    child.process.on('message', (message) =>
+      this.#onMessage(worker, message as WorkerResponse | WorkerNotice),
+    );
+  }
+
+  #send({ child }: Worker, request: WorkerRequest): void {
+    child.process.send(request, () => undefined);
+  }
+
+  /** Connects all later tasks to a campaign. */
+  watch(watch: BatchWatch): void {
+    const { signal } = (this.#watch = watch);
+    signal.addEventListener('abort', () => {
+      for (const worker of this.#workers)
+        this.#send(worker, { kind: 'abort', reason: String(signal.reason) });
+    });
+  }
+
+  #onMessage(worker: Worker, message: WorkerResponse | WorkerNotice): void {
+    if (message.kind === 'wait') this.#watch?.onWait(message.case, message.phrase);
+    else if (message.kind === 'early') this.#watch?.onEarlyResult(message.early);
+    else this.#onResponse(worker, message);
   }
 
   #onResponse(worker: Worker, response: WorkerResponse): void {
@@ -97,7 +120,7 @@ export class ProcessPool {
         const job = this.#waiting.shift();
         if (job === undefined) return;
         worker.jobs.push(job);
-        worker.child.process.send(job.task, () => undefined);
+        this.#send(worker, { kind: 'task', task: job.task, isWatched: this.#watch !== null });
       }
     }
   }
@@ -133,7 +156,7 @@ export function workerPool(
   workers: number,
   task: Omit<CaseTask, 'cases' | 'plans'>,
   hasTimeLimit = false,
-): Backend {
+): WatchedBackend {
   const pool = new ProcessPool(workers);
   // A real-time case takes seconds and is mostly idle, so send one case per batch.
   const isLive = task.host === 'live';
@@ -154,6 +177,7 @@ export function workerPool(
       if (hasTimeLimit) size = Math.max(1, Math.min(targetSize, 2 * size, sizeMax));
       return result;
     },
+    watch: (watch) => pool.watch(watch),
     withdraw: () => undefined,
     stop: () => pool.stop(),
   };

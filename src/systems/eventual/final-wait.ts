@@ -3,7 +3,6 @@
 
 import { formatDuration } from '../../base/numbers.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
-import { SETTLE_MS } from '../../lab/scenario/guarantee.ts';
 import type { ClientDriver } from '../shared/clients.ts';
 
 /** The pause between rounds of checks is a multiple of the time since the last change. */
@@ -30,7 +29,12 @@ export interface PendingTimer {
 
 export interface SettlingHost {
   readonly driver: ClientDriver;
-  readonly kind: keyof typeof SETTLE_MS;
+  readonly kind: 'sim' | 'live';
+  /** The wait of a definition without `settleMs`, unless its programs have long timers. */
+  readonly defaultSettleMs: number;
+  /** Correct results must last this long, because updates may still be in flight. */
+  readonly stableMs: number;
+  readonly sleep: (ms: number) => Promise<void>;
   /** The names of the nodes that serve clients, by scenario index. */
   readonly nodeNames: readonly string[];
   readonly nowMs: () => number;
@@ -81,9 +85,9 @@ export class FinalWait {
 
   /** By default, the wait outlasts the programs' timers, because any of them may start a retry. */
   get settleMs(): number {
-    const { kind, timersMs } = this.#host;
+    const { defaultSettleMs, timersMs } = this.#host;
     const waits = timersMs().flatMap((ms) => (ms <= TIMER.maxMs ? TIMER.periods * ms : []));
-    return this.#configuredMs ?? Math.ceil(Math.max(SETTLE_MS[kind], ...waits));
+    return this.#configuredMs ?? Math.ceil(Math.max(defaultSettleMs, ...waits));
   }
 
   /** Returns the wait after which no retry is pending. A configured wait counts once per job in `backlog`. */
@@ -169,7 +173,7 @@ export class FinalWait {
     const [pauseMs, minMs] = [this.pauseMs(neededMs), this.fullMs()];
     this.#isStill = false;
     if (!sleepUntilStill || pauseMs <= minMs || nowMs() + pauseMs <= this.#timersDueMs)
-      return new Promise((resume) => setTimeout(resume, pauseMs));
+      return this.#host.sleep(pauseMs);
     this.#isStill = await sleepUntilStill(pauseMs, { minMs, jobs });
     if (this.#isStill) this.outcome = { ...this.outcome, wasStill: true };
   }

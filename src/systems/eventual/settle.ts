@@ -26,9 +26,6 @@ import {
 } from './workload.ts';
 import type { ProbeFailure } from '../shared/probes.ts';
 
-/** Correct results must last this long, because updates may still be in flight. */
-const STABLE_MS = { sim: 5000, live: 300 } as const;
-
 /** Numbers the `fresh()` values of added writes, apart from those of scenarios and liveness probes. */
 const FIRST_VALUE = 80_000;
 
@@ -92,7 +89,7 @@ export class SettlingPhase {
     const needsFullWait =
       has('at-most-once') || has('exactly-once') || (has('in-order') && !has('at-least-once'));
     const { settleMs } = this.#finalWait;
-    return needsFullWait ? settleMs : Math.min(settleMs, STABLE_MS[this.#host.kind]);
+    return needsFullWait ? settleMs : Math.min(settleMs, this.#host.stableMs);
   }
 
   async #wait(sent: readonly Operation[]): Promise<'no-evidence' | void> {

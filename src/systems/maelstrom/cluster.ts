@@ -10,6 +10,7 @@ import type { LogLine } from '../../lab/run/log.ts';
 import type { RunOptions } from '../../lab/run/outcome.ts';
 import { clusterAllowance, StormDetector } from '../../lab/run/storm.ts';
 import { HostError } from '../../lab/run/system.ts';
+import type { WatchOptions } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import type { MaelstromDefinition } from './definition.ts';
@@ -193,7 +194,8 @@ export class Cluster {
   /** Runs the next event of the current millisecond, or else lets time pass. */
   async #step(): Promise<void> {
     const { scheduler } = this;
-    if (this.steps >= (this.#options.stepsMax ?? Infinity)) throw new StepLimitError();
+    const { stepsMax = Infinity, signal }: WatchOptions = this.#options;
+    if (this.steps >= stepsMax || signal?.aborted === true) throw new StepLimitError();
     if (scheduler.nextMs <= scheduler.nowMs) {
       this.steps++;
       await scheduler.take()?.();

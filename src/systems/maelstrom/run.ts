@@ -6,6 +6,8 @@ import { hashHex, mixString } from '../../base/hash.ts';
 import { isLinearizable } from '../../lab/run/check-run.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
+import type { WatchOptions } from '../../lab/run/watch.ts';
+import { asUnfinished } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS, countPlannedOperations } from '../../lab/scenario/size.ts';
 import { Triggers } from '../shared/triggers.ts';
@@ -83,7 +85,10 @@ export class Run {
       if (!(error instanceof StepLimitError || error instanceof FloodError)) throw error;
       const outcome = this.#outcome(this.#findViolation() ?? this.#cluster.storm.violation);
       if (error instanceof FloodError) return { ...outcome, undecided: error.message };
-      return { ...outcome, isCutShort: true };
+      const { signal }: WatchOptions = this.#options;
+      return signal?.aborted === true
+        ? asUnfinished(outcome, signal)
+        : { ...outcome, isCutShort: true };
     }
   }
 

@@ -1,6 +1,7 @@
 // Wraps nodes that implement the Maelstrom protocol as a system under test. linlab delivers every
 // message and gives Node.js, Python and Go programs virtual time.
 
+import { isUnfinished } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import { isLinearizable } from '../../lab/run/check-run.ts';
@@ -82,6 +83,8 @@ class RunningNodes implements RunningSystem {
     const sandboxes = needsNew ? this.#pool.takeNew(nodes) : this.#pool.take(nodes);
     const isReused = sandboxes.some((sandbox) => sandbox.isReused);
     const outcome = await this.#runIn(sandboxes, scenario, options);
+    // A violation in reused processes is unconfirmed, and there is no time for another run.
+    if (isUnfinished(outcome)) return isReused ? withoutResults(outcome) : outcome;
     // This scenario already produced the same trace in newly started processes, so leftover state
     // did not affect the result.
     if (confirmedHash === outcome.traceHash && confirmedHash !== null) return outcome;
@@ -113,6 +116,10 @@ class RunningNodes implements RunningSystem {
     await this.#lastRun;
     await this.#pool.stop();
   }
+}
+
+function withoutResults({ complaint: _, ...outcome }: RunOutcome): RunOutcome {
+  return { ...outcome, history: [], responders: [], failures: [] };
 }
 
 export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTest {

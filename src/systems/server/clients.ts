@@ -5,7 +5,6 @@ import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import { spanOf } from '../../lab/scenario/span.ts';
 import { isRefusal } from '../definition.ts';
 import type { Cluster } from './cluster.ts';
-import { sleep, OPERATION_TIMEOUT_MS } from './timeouts.ts';
 import type { ProcessDefinition } from './definition.ts';
 
 import type { Sequencer } from './sequencer.ts';
@@ -18,23 +17,11 @@ import type { Connections } from './connections.ts';
 import { formatError } from './connections.ts';
 import { types } from 'node:util';
 
-/**
- * Final reads have a longer timeout, because the cluster may need to elect a leader after the
- * faults are healed.
- */
-const FINAL_READ_TIMEOUT_MS = 10_000;
-
 /** A client waits whenever every node has rejected its operation. The delay grows to its limit in steps. */
 const RETRY_DELAY = { steps: 5, maxMs: 50 } as const;
 
 /** The delay before an operation with an unknown outcome is sent again doubles each time. */
 const RESEND_DELAY_MS = { first: 100, max: 5000 } as const;
-
-/**
- * A client of real processes sends no more operations once it has waited this long for failed ones
- * outside of faults. Otherwise, a stalled server would make a long case last for hours.
- */
-const STALL_MS_MAX = 30_000;
 
 const GIVEN_UP: CallOutcome = {
   type: 'fail',
@@ -53,6 +40,11 @@ function isConnectionRefused(error: unknown): boolean {
   return isConnectionRefused(error.cause);
 }
 
+/** A call, with the number of times that `perform` has received it. */
+interface Delivery extends Call {
+  readonly attempts: { count: number };
+}
+
 export interface ClientSettings {
   readonly definition: ProcessDefinition;
   readonly cluster: Cluster;
@@ -63,6 +55,8 @@ export interface ClientSettings {
   readonly prefix: string;
   /** The scenario's `pollMs`. */
   readonly pollMs: number | undefined;
+  /** Called when linlab sends an operation of its own. The returned function receives the outcome. */
+  readonly onProbe: (call: Call) => (outcome: CallOutcome) => void;
   readonly onResponse: (outcome: CallOutcome) => void;
   readonly isUnderFault: () => boolean;
   /** The active idle periods, which operations wait for. */
@@ -81,7 +75,7 @@ export class ProcessClients implements ClientHost {
 
   constructor(settings: ClientSettings) {
     this.#settings = settings;
-    this.probeTimeoutMs = Math.max(FINAL_READ_TIMEOUT_MS, settings.definition.timeoutMs ?? 0);
+    this.probeTimeoutMs = settings.cluster.waits.finalRead;
   }
 
   nowMs(): number {
@@ -116,13 +110,14 @@ export class ProcessClients implements ClientHost {
     };
     // An open span replaces the delay, so that a slow response does not postpone later operations.
     const isOpen = span !== null && span.toMs === undefined;
-    if (planned.afterMs > 0 && !isOpen) setTimeout(begin, planned.afterMs);
+    if (planned.afterMs > 0 && !isOpen) this.#settings.cluster.waiter.after(planned.afterMs, begin);
     else begin();
   }
 
   async #startInOrder({ fromMs, toMs }: PlannedSpan, start: () => void): Promise<void> {
-    const { sequencer } = this.#settings;
-    if (!sequencer.isPaced && fromMs > this.nowMs()) await sleep(fromMs - this.nowMs());
+    const { sequencer, cluster } = this.#settings;
+    if (!sequencer.isPaced && fromMs > this.nowMs())
+      await cluster.waiter.sleep(fromMs - this.nowMs());
     await sequencer.waitForEarlier(fromMs);
     start();
     if (toMs !== undefined) sequencer.markDone(fromMs);
@@ -134,11 +129,13 @@ export class ProcessClients implements ClientHost {
       this.#results.resolve(call.operation);
     const startedMs = this.nowMs();
     const wasUnderFault = this.#settings.isUnderFault();
+    const onProbed = client >= FIRST_PROBE_PROCESS ? this.#settings.onProbe(call) : null;
     const ended = skip ? Promise.resolve(skip) : this.#deliver({ ...call, operation });
     this.#results.track(operation.kind, ended);
     void ended.then((outcome) => {
       if (outcome.type !== 'ok' && !wasUnderFault && !call.lane.isOneShot)
         this.#stalledMs.set(client, (this.#stalledMs.get(client) ?? 0) + this.nowMs() - startedMs);
+      onProbed?.(outcome);
       complete(outcome);
       this.#settings.onResponse(outcome);
       const toMs = spanOf(call.planned)?.toMs;
@@ -146,12 +143,11 @@ export class ProcessClients implements ClientHost {
     });
   }
 
+  /** Without this limit, a stalled server would make a long case on real processes last for hours. */
   #hasGivenUp(client: number): boolean {
-    const { cluster, definition } = this.#settings;
-    const limitMs = Math.max(STALL_MS_MAX, 3 * (definition.failoverMs ?? 0));
     // Probes have deadlines of their own.
-    if (cluster.isSimulated || client >= FIRST_PROBE_PROCESS) return false;
-    return (this.#stalledMs.get(client) ?? 0) >= limitMs;
+    if (client >= FIRST_PROBE_PROCESS) return false;
+    return (this.#stalledMs.get(client) ?? 0) >= this.#settings.cluster.waits.failingClient;
   }
 
   #deliver(call: Call): Promise<CallOutcome> {
@@ -159,15 +155,18 @@ export class ProcessClients implements ClientHost {
     const limit = typeof retries === 'number' ? retries : (retries[call.operation.kind] ?? 0);
     // Probes have deadlines of their own.
     const mayRetry = limit > 0 && call.lane.client < FIRST_PROBE_PROCESS && !call.lane.isOneShot;
-    return mayRetry ? this.#sendWithRetries(call, limit) : this.#send(call);
+    const delivery = { ...call, attempts: { count: 0 } };
+    return mayRetry ? this.#sendWithRetries(delivery, limit) : this.#send(delivery);
   }
 
   /** All attempts form one operation in the history, which must therefore take effect at most once. */
-  async #sendWithRetries(call: Call, retries: number): Promise<CallOutcome> {
+  async #sendWithRetries(call: Delivery, retries: number): Promise<CallOutcome> {
     const first = await this.#send(call);
     if (first.type !== 'info') return first;
     for (let retry = 1; ; retry++) {
-      await sleep(Math.min(RESEND_DELAY_MS.first * 2 ** (retry - 1), RESEND_DELAY_MS.max));
+      await this.#settings.cluster.waiter.sleep(
+        Math.min(RESEND_DELAY_MS.first * 2 ** (retry - 1), RESEND_DELAY_MS.max),
+      );
       const lane = { ...call.lane, node: call.lane.node + retry };
       const outcome = await this.#send({ ...call, lane });
       const note = `sent ${String(retry + 1)} times, first with ${first.note}`;
@@ -178,11 +177,11 @@ export class ProcessClients implements ClientHost {
   }
 
   /** Sends an operation to the lane's node. An ordinary client then tries each node in turn until one accepts it. */
-  async #send({ lane, operation }: Call): Promise<CallOutcome> {
+  async #send({ lane, operation, attempts }: Delivery): Promise<CallOutcome> {
     const { definition, cluster, connections, prefix, pollMs = RETRY_DELAY.maxMs } = this.#settings;
-    const { timeoutMs = OPERATION_TIMEOUT_MS, perform } = definition;
+    const { perform } = definition;
     const signal = AbortSignal.timeout(
-      lane.client >= FIRST_PROBE_PROCESS ? this.probeTimeoutMs : timeoutMs,
+      lane.client >= FIRST_PROBE_PROCESS ? this.probeTimeoutMs : cluster.waits.operation,
     );
     // Every attempt listens to the signal.
     setMaxListeners(0, signal);
@@ -201,7 +200,8 @@ export class ProcessClients implements ClientHost {
           lane.firstProcess,
           cluster.nodeAt(node),
           signal,
-          (target) => perform(target, request),
+          (target) =>
+            perform({ ...target, clientId: lane.firstProcess, attempt: ++attempts.count }, request),
         );
         return { type: 'ok', output: toJsonValue(result), node };
       } catch (error) {
@@ -214,7 +214,7 @@ export class ProcessClients implements ClientHost {
           return { type: 'fail', note: formatError(error) };
         const rounds = (attempt + 1) / route.length;
         if (Number.isInteger(rounds) && !lane.isOneShot)
-          await sleep(Math.min((rounds * pollMs) / RETRY_DELAY.steps, pollMs));
+          await cluster.waiter.sleep(Math.min((rounds * pollMs) / RETRY_DELAY.steps, pollMs));
         if (lane.isOneShot || signal.aborted || cluster.describeUnexpectedExit() !== null)
           return {
             type: 'fail',

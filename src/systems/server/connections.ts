@@ -3,13 +3,10 @@
 import { isRefusal } from '../definition.ts';
 import type { ConnectedNode, NodeAddress, ProcessDefinition } from './definition.ts';
 import { Refused } from './definition.ts';
-import type { NodeProgram } from './platform.ts';
+import type { NodeProgram, SharedFields } from './platform.ts';
 import { rejectOnAbort, withCallbackTimeout } from './timeouts.ts';
+import { DEFAULT_WAITS } from './waits.ts';
 import { types } from 'node:util';
-
-/** Connecting may outlast the operation that started it. A later operation then uses the result. */
-const CONNECT_WITHIN_MS = 10_000;
-const CLOSE_WITHIN_MS = 1000;
 
 /** Identifies the connections that fetch the state. Clients have non-negative numbers. */
 export const OBSERVER = -1;
@@ -39,18 +36,18 @@ export class Connections {
   requestCount = 0;
   #isAbandoned = false;
   readonly #definition: ProcessDefinition;
-  readonly #context: unknown;
+  readonly #shared: SharedFields;
   readonly #open = new Map<string, Connection>();
   readonly #closing: Promise<unknown>[] = [];
 
-  constructor(definition: ProcessDefinition, context: unknown) {
+  constructor(definition: ProcessDefinition, shared: SharedFields) {
     this.#definition = definition;
-    this.#context = context;
+    this.#shared = shared;
   }
 
   /** Opens a connection ahead of its first use. Never rejects. */
   async prepare(owner: number, node: Endpoint): Promise<void> {
-    await this.use(owner, node, AbortSignal.timeout(CONNECT_WITHIN_MS), () => undefined).catch(
+    await this.use(owner, node, AbortSignal.timeout(DEFAULT_WAITS.connect), () => undefined).catch(
       () => undefined,
     );
   }
@@ -68,7 +65,7 @@ export class Connections {
     if (this.#isAbandoned) return new Promise(() => undefined);
     if (owner !== OBSERVER) this.requestCount++;
     const abort = rejectOnAbort(signal);
-    const target = { ...node.address, signal, context: this.#context };
+    const target = { ...node.address, signal, ...this.#shared };
     if (this.#definition.connect === undefined) return Promise.race([request(target), abort]);
     const key = `${String(owner)} ${String(node.address.id)}`;
     if (this.#open.get(key)?.group !== node.program.group) this.#close(key);
@@ -85,17 +82,18 @@ export class Connections {
     }
   }
 
+  /** Connecting may outlast the operation that started it. A later operation then uses the result. */
   #connect(key: string, { address, program }: Endpoint): Connection {
     const { connect, close } = this.#definition;
     const controller = new AbortController();
     const result = (async () =>
-      connect?.({ ...address, signal: controller.signal, context: this.#context }))();
+      connect?.({ ...address, signal: controller.signal, ...this.#shared }))();
     const connection: Connection = {
-      client: withCallbackTimeout(CONNECT_WITHIN_MS, '`connect`', result),
+      client: withCallbackTimeout(DEFAULT_WAITS.connect, '`connect`', result),
       group: program.group,
       // A connection that opens after its time limit is closed too.
       close: () =>
-        withCallbackTimeout(CLOSE_WITHIN_MS, '`close`', result.then(close)).finally(() =>
+        withCallbackTimeout(DEFAULT_WAITS.close, '`close`', result.then(close)).finally(() =>
           controller.abort(),
         ),
     };

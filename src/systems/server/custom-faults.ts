@@ -6,7 +6,7 @@ import type { CustomFault, FaultTools } from './definition.ts';
 import type { NodeFaultState } from './node-faults.ts';
 import type { RunningNode } from './platform.ts';
 import type { SupervisorSettings } from './supervisor.ts';
-import { PROBE_TIMEOUT_MS, sleep, withCallbackTimeout } from './timeouts.ts';
+import { withCallbackTimeout } from './timeouts.ts';
 
 const UNDO_RETRY_MS = 200;
 
@@ -14,7 +14,7 @@ export interface CustomTarget {
   readonly cluster: Cluster;
   readonly node: RunningNode;
   readonly state: NodeFaultState;
-  readonly settings: Pick<SupervisorSettings, 'readyWithinMs' | 'hasActiveFaults' | 'nowMs'>;
+  readonly settings: Pick<SupervisorSettings, 'hasActiveFaults' | 'nowMs'>;
 }
 
 /** `fetch` does not throw for an HTTP error. The response may come from any implementation of it. */
@@ -35,7 +35,8 @@ export function beginCustomFault(
   { apply, undo }: CustomFault,
   { cluster, node, state, settings }: CustomTarget,
 ): () => Promise<string | null> {
-  const { readyWithinMs, hasActiveFaults, nowMs } = settings;
+  const { hasActiveFaults, nowMs } = settings;
+  const { waits, waiter } = cluster;
   let isStopped = false;
   const stop = async (): Promise<void> => {
     if (isStopped) return;
@@ -52,30 +53,29 @@ export function beginCustomFault(
   };
   /** Resolves to the callback's error, or null. */
   const call = (callback: (tools: FaultTools) => unknown): Promise<string | null> => {
-    if (cluster.isAbandoned) return Promise.resolve(null);
-    const nodes = cluster.targets(readyWithinMs);
+    if (waiter.isAbandoned) return Promise.resolve(null);
+    const nodes = cluster.targets(waits.ready);
     const own = {
       ...cluster.withPeers(node),
       ...(nodes[node.address.id] as FaultTools['nodes'][0]),
     };
     const result = (async () => callback({ node: own, nodes, stop, start }))();
-    // The callback may also wait for a start.
-    const limitMs = 2 * readyWithinMs + PROBE_TIMEOUT_MS;
-    return withCallbackTimeout(
-      limitMs,
+    const limited = withCallbackTimeout(
+      waits.customFault,
       `the custom fault "${name}"`,
       result.then(describeFailedResponse, formatError),
     );
+    return waiter.during('customFault', waits.customFault, limited, name);
   };
   const applied = call(apply);
   applied.catch(() => undefined);
   const undoUntilDone = async (callback: NonNullable<typeof undo>): Promise<void> => {
-    for (let calmSinceMs = nowMs(); ; await sleep(UNDO_RETRY_MS)) {
+    for (let calmSinceMs = nowMs(); ; await waiter.sleep(UNDO_RETRY_MS)) {
       const wasDisturbed = hasActiveFaults();
       const error = await call(callback);
       if (error === null) return;
       if (wasDisturbed || hasActiveFaults()) calmSinceMs = nowMs();
-      if (nowMs() - calmSinceMs > readyWithinMs)
+      if (nowMs() - calmSinceMs > waits.ready)
         throw new Error(`\`undo\` of the custom fault "${name}" kept failing: ${error}`);
     }
   };

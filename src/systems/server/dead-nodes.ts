@@ -5,6 +5,7 @@ import { relative } from 'node:path';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
 import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
+import type { Attention, WatchedOutcome } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { MS_MAX } from '../../lab/scenario/schema-parts.ts';
 import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
@@ -18,11 +19,11 @@ const FRAMES_MAX = 6;
 const UNCAUGHT_NOTE =
   '. `exitsOnPurpose` permits no uncaught exception. To give up, catch the error and call `process.exit`';
 
-export interface ServerOutcome extends RunOutcome {
+export interface ServerOutcome extends WatchedOutcome {
   /** A node that its supervisor has given up on, by its index in the scenario. */
   readonly deadNode?: { readonly replica: number; readonly failure: RunFailure };
   /** A turn in which the remaining nodes did not serve. It still needs a control run. */
-  readonly stalledTurn?: RunFailure;
+  readonly stalledTurn?: { readonly turn: number; readonly failure: RunFailure };
   /** In a strict run, a probe that kept failing for the whole wait. */
   readonly unanswered?: { readonly failure: RunFailure; readonly hasTimedOut: boolean };
 }
@@ -87,24 +88,31 @@ export function exitFailures(
   return { failures, deadNode: { replica, failure } };
 }
 
+type Execute = (scenario: Scenario, attention: Attention) => Promise<ServerOutcome>;
+
 export class RestartControl {
-  readonly #execute: (scenario: Scenario) => Promise<ServerOutcome>;
+  readonly #execute: Execute;
   /** The roles whose nodes have survived a plain restart. */
   readonly #restartable = new Set<string>();
 
-  constructor(execute: (scenario: Scenario) => Promise<ServerOutcome>) {
+  constructor(execute: Execute) {
     this.#execute = execute;
   }
 
   /** The control has the same operations, and then stops the node with SIGTERM. */
-  async #survivesRestart(scenario: Scenario, target: number): Promise<boolean> {
+  async #survivesRestart(
+    scenario: Scenario,
+    target: number,
+    attention: Attention,
+  ): Promise<boolean> {
     const { backgroundMs: _, ...others } = scenario;
     const restart = { kind: 'restart', target, atMs: MS_MAX, forMs: 0 } as const;
     try {
-      const { deadNode, isCutShort, faultPeriods } = await this.#execute({
-        ...others,
-        faults: [restart],
-      });
+      const { deadNode, isCutShort, faultPeriods } = await this.#execute(
+        { ...others, faults: [restart] },
+        attention,
+      );
+      if (attention.signal?.aborted === true) return false;
       return !deadNode && !isCutShort && faultPeriods.some(({ toMs }) => toMs !== null);
     } catch (error) {
       if (error instanceof HostError) return false;
@@ -112,7 +120,11 @@ export class RestartControl {
     }
   }
 
-  async judge(scenario: Scenario, { deadNode, ...outcome }: ServerOutcome): Promise<RunOutcome> {
+  async judge(
+    scenario: Scenario,
+    { deadNode, ...outcome }: ServerOutcome,
+    attention: Attention,
+  ): Promise<RunOutcome> {
     if (
       deadNode === undefined ||
       outcome.failures.some(
@@ -122,7 +134,10 @@ export class RestartControl {
       return outcome;
     const { replica, failure } = deadNode;
     const role = outcome.nodeNames?.[replica]?.replace(/\d+$/, '') ?? '';
-    if (!this.#restartable.has(role) && !(await this.#survivesRestart(scenario, replica))) {
+    if (
+      !this.#restartable.has(role) &&
+      !(await this.#survivesRestart(scenario, replica, attention))
+    ) {
       const remedy = 'Its command must work with an existing data directory';
       return {
         ...outcome,

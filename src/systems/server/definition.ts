@@ -40,6 +40,11 @@ export interface ClusterNode extends ProcessNode {
 export interface TargetNode extends NodeAddress {
   /** Aborts when the request times out. Pass this signal to your client library. */
   readonly signal: AbortSignal;
+  /**
+   * A name such as `run3` that no earlier run on these servers had. Add it to the names of queues or
+   * tables. Every callback except `ready` receives it, and `setup` receives that of the first run.
+   */
+  readonly runId?: string;
 }
 
 /** The argument of a `ready` function: the node's own address, its directory and its peers. */
@@ -56,6 +61,17 @@ export type NodeWithContext<Context> = TargetNode & ResultOf<'context', Context>
 /** A node with the result of `setup` as `context`, and the result of `connect` as `client`. */
 export type ConnectedNode<Client, Context = unknown> = NodeWithContext<Context> &
   ResultOf<'client', Client>;
+
+/** The argument of `perform`. linlab always sets the optional fields. */
+export type PerformingNode<Client, Context = unknown> = ConnectedNode<Client, Context> & {
+  /**
+   * Identifies the caller within the run, on every node and after a timeout. A caller starts its next
+   * operation only when linlab has stopped waiting for the previous one.
+   */
+  readonly clientId?: number;
+  /** 1 for the first call with this operation, and higher after a refusal or with `retries`. */
+  readonly attempt?: number;
+};
 
 /** The state of one node, as passed to `invariants` and `sometimes`. */
 export interface NodeState<State> {
@@ -241,8 +257,6 @@ export const PREPARED_FAULTS = kindsWith({ needs: ['faketime', 'fuse', 'mount'] 
 
 export type PreparedFault = (typeof PREPARED_FAULTS)[number];
 
-export const FAILOVER_MS = 1000;
-
 /** Options for a system that runs as server processes. */
 export interface ProcessDefinition<
   I extends Operation = Operation,
@@ -366,7 +380,7 @@ export interface ProcessDefinition<
    * Sends an operation to a node and returns the result. Throw `Refused` if the operation
    * definitely had no effect.
    */
-  readonly perform: (node: ConnectedNode<Client, Context>, operation: I) => O | Promise<O>;
+  readonly perform: (node: PerformingNode<Client, Context>, operation: I) => O | Promise<O>;
   /** The timeout for one operation, in milliseconds. Default: `1000`. */
   readonly timeoutMs?: number;
   /**
@@ -389,7 +403,8 @@ export interface ProcessDefinition<
   readonly failover?: (failover: Failover) => unknown;
   /**
    * Clears the system's data between runs. Without `reset`, each run uses a unique key prefix if
-   * all operations have a string `key` and there are no `rules`, and starts new processes otherwise.
+   * all operations have a string `key` and there are no `rules`, and starts new processes otherwise. A write
+   * that has timed out may take effect after `reset`, so linlab repeats a failure that it could explain.
    */
   readonly reset?: (nodes: readonly NodeWithContext<Context>[]) => unknown;
   /**

@@ -1,64 +1,20 @@
 // Builds the outcome of a run so far from its clients, faults and nodes.
 
-import { mergeActivities } from '../../lab/run/activity.ts';
+import { mergeDoubts } from '../../lab/run/doubts.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
-import type { ClientDriver, RunClock } from '../shared/clients.ts';
-import type { Cluster } from './cluster.ts';
-import { hasFiles } from './data-directory.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import { exitFailures } from './dead-nodes.ts';
-import type { FaultInjector } from './faults.ts';
-import type { ClusterObserver } from './observer.ts';
-import type { Supervisor } from './supervisor.ts';
-import { mergeDoubts } from '../../lab/run/doubts.ts';
+import { describeNodes } from './describe-nodes.ts';
+import { propertyField } from './options.ts';
+import type { Run } from './run-state.ts';
 
-export function describeNodes(
-  cluster: Cluster,
-  supervisors: readonly Supervisor[] = [],
-): Pick<RunOutcome, 'nodeNames' | 'activity'> {
-  const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
-  const activities = nodes.map(({ calls }, index) => calls.activity(index));
-  if (nodes.some(({ database }) => database !== undefined))
-    activities.push({
-      calls: [],
-      timers: [],
-      unobserved: ['the loss of data that a database has committed'],
-    });
-  // The simulator notices such writes itself.
-  else if (
-    !cluster.isSimulated &&
-    cluster.disks !== null &&
-    !nodes.some(({ dir }) => hasFiles(dir))
-  )
-    activities.push({
-      calls: [],
-      timers: [],
-      unobserved: ["disk faults for files outside the node's `dir`"],
-    });
-  const exits = supervisors.flatMap((supervisor, index) =>
-    supervisor.exits.map(
-      ({ reason, error }) => [`${cluster.nodeAt(index).name} exited ${reason}`, error] as const,
-    ),
-  );
-  const activity = {
-    ...mergeActivities(activities),
-    ...(exits.length > 0 && { exits: Object.fromEntries(exits) }),
-  };
-  return { nodeNames: nodes.map(({ name }) => name), activity };
-}
-
-export function describeRun(
-  cluster: Cluster,
-  driver: ClientDriver,
-  observer: ClusterObserver,
-  { effects, periods }: FaultInjector,
-  clock: RunClock,
-): ServerOutcome {
+/** With `isFinished` false, a node whose starts fail may still recover, so those exits do not count. */
+function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
+  const { definition, cluster, driver, observer, clock } = run;
+  const { effects, periods } = run.faults;
   const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
   const exits = exitFailures(nodes, effects.supervisors);
-  const dead = effects.supervisors.flatMap(({ death }, index) =>
-    death ? cluster.nodeAt(index) : [],
-  );
+  const dead = nodes.filter((_, index) => !isFinished || effects.supervisors[index]?.death);
   const judged = cluster.exits.judge((ms) => clock.msAt(ms), dead);
   const [crash] = [...exits.failures, ...judged.failures];
   const observed = observer.outcome();
@@ -80,5 +36,39 @@ export function describeRun(
     ...cluster.log((ms) => Math.max(0, clock.msAt(ms))),
     trace: null,
     deviations: null,
+    ...propertyField(definition),
+  };
+}
+
+/** Includes the verdicts that the final checks have reached so far. */
+export function describeRun(run: Run): ServerOutcome {
+  const { settling, rules, answers, turns } = run;
+  const events = describeEvents(run, true);
+  return {
+    ...events,
+    ...turns?.outcome,
+    ...settling?.outcome,
+    ...rules?.outcome,
+    ...answers?.outcome,
+    ...mergeDoubts(events, rules?.outcome, turns?.outcome),
+  };
+}
+
+/** Keeps the history and the failures so far, and has no result that depends on an unfinished wait. */
+export function describeUnfinishedRun(run: Run, undecided: string): ServerOutcome {
+  const { deadNode: _, ...events } = describeEvents(run, false);
+  const eventual = run.settling?.outcome.eventual?.map(({ guarantee }) => ({
+    guarantee,
+    verdict: 'unknown' as const,
+    explanation: undecided,
+    core: [],
+  }));
+  return {
+    ...events,
+    ...(eventual && { eventual }),
+    history: [...events.history],
+    faultPeriods: events.faultPeriods.map((period) => ({ ...period })),
+    virtualMs: run.loadEndedMs ?? events.virtualMs,
+    undecided,
   };
 }

@@ -104,6 +104,11 @@ export class ExitLog {
     return this.#faults.size > 0;
   }
 
+  /** Whether a program has crashed in the current run, which no declaration or control run can excuse. */
+  get hasCrash(): boolean {
+    return this.#exits.some(isCrash);
+  }
+
   /** Call this before a fault takes effect, and `end` before it is healed. */
   addFault(kind: Kind, target: RunningNode | null): Record<'end' | 'skip', () => void> {
     const fault: BegunFault = { kind, target, hasEnded: false, unaffected: new Set() };

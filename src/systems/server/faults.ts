@@ -18,7 +18,6 @@ import type { FaultPeriod } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { SeenLeaders, beginPeriod } from '../shared/fault-tracking.ts';
 import type { Cluster } from './cluster.ts';
-import { READY_WITHIN_MS } from './cluster.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
 import type { SupportedFault } from './fault-effects.ts';
@@ -28,7 +27,6 @@ import type { Sequencer } from './sequencer.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import { requireTriggers } from '../shared/triggers.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
-import { sleep } from './timeouts.ts';
 import { kindsWith } from '../../lab/faults/traits.ts';
 
 const isSupported = (fault: Fault): fault is SupportedFault =>
@@ -79,11 +77,6 @@ function isolatesLeader(
   const others = Array.from({ length: size - 1 }, (_, nth) => nth + 1);
   return 2 * others.filter((other) => isCut(0, other) || isCut(other, 0)).length >= size;
 }
-
-/** The longest that a fault continues after the clients have finished. */
-const FAULT_GRACE_MS = 3000;
-/** A worker may send its statements this long after the last operation. */
-const STATEMENT_GRACE_MS = 5000;
 
 const LEADER_DURING_FAULT_MS = 200;
 
@@ -138,9 +131,9 @@ export class FaultInjector {
       isSimulated: cluster.isSimulated,
       isEnabled: isSupervised,
       isImpatient,
-      readyWithinMs: definition.readyWithinMs ?? READY_WITHIN_MS,
+      exitLoopMs: cluster.waits.exitLoop,
       nowMs,
-      hasActiveFaults: () => this.#activeCount > 0,
+      hasActiveFaults: () => this.isDisturbing,
       hasFailed: () => cluster.exits.judge(() => 0).failures.length > 0,
       hasFaultBegun: () => cluster.exits.hasFaultBegun,
     });
@@ -163,6 +156,11 @@ export class FaultInjector {
       injections.filter((_, index) => faults[index]?.kind === 'idle' && !faults[index].after),
     );
     await Promise.all(injections);
+  }
+
+  /** Whether a fault has started and not yet begun to heal. */
+  get isDisturbing(): boolean {
+    return this.#activeCount > 0;
   }
 
   /** The nodes that the faults of the current turn have taken out. */
@@ -196,7 +194,7 @@ export class FaultInjector {
    */
   windDown(): void {
     this.#triggers.close();
-    if (this.#backgroundMs === undefined) this.#sequencer.hurry(FAULT_GRACE_MS);
+    if (this.#backgroundMs === undefined) this.#sequencer.hurry(this.#cluster.waits.faultEnd);
     this.#clientsDone.abort();
     this.#countUnfinished(0);
   }
@@ -242,7 +240,7 @@ export class FaultInjector {
   #signalFor({ stack = [] }: CrashPoint): AbortSignal {
     const { signal } = this.#pointsClosed;
     const graceMs =
-      this.#backgroundMs ?? (isStatementSite(stack[0] ?? '') ? STATEMENT_GRACE_MS : 0);
+      this.#backgroundMs ?? (isStatementSite(stack[0] ?? '') ? this.#cluster.waits.statement : 0);
     if (graceMs === 0) return signal;
     const later = new AbortController();
     signal.addEventListener('abort', () => setTimeout(() => later.abort(), graceMs).unref());
@@ -272,7 +270,7 @@ export class FaultInjector {
       this.#lasting.push({ index, end });
       return sequencer?.markDone(atMs + forMs);
     }
-    if (end !== null && !sequencer?.isPaced) await this.#wait(forMs, FAULT_GRACE_MS);
+    if (end !== null && !sequencer?.isPaced) await this.#wait(forMs, this.#cluster.waits.faultEnd);
     await sequencer?.waitForEarlier(atMs + forMs);
     this.#activeCount -= disturbances;
     const ended = end === null ? null : this.#recordError(end());
@@ -307,7 +305,7 @@ export class FaultInjector {
   ): Promise<(() => Promise<void>) | null> {
     const target = targetOf(fault);
     const targetIndex = await this.#resolveTarget(target ?? 0);
-    if (this.#cluster.isAbandoned) return null;
+    if (this.#cluster.waiter.isAbandoned) return null;
     if (target !== null && isExempt(this.#cluster.nodeAt(targetIndex), fault)) return null;
     const logged = this.#cluster.exits.addFault(
       fault.kind,
@@ -333,7 +331,7 @@ export class FaultInjector {
     const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster);
     const cancelFailover = isLeaderLost ? this.#cluster.scheduleFailover() : null;
     return async () => {
-      if (this.#cluster.isAbandoned) return;
+      if (this.#cluster.waiter.isAbandoned) return;
       logged.end();
       const recoveries = [cancelFailover?.(), end()];
       // Wait for a restarting node even if the failover failed.
@@ -346,19 +344,20 @@ export class FaultInjector {
 
   /** Waits for `ms`. Without `backgroundMs`, the wait ends `graceMs` after the clients have finished. */
   async #wait(ms: number, graceMs = 0): Promise<void> {
-    if (this.#backgroundMs !== undefined) return sleep(ms);
+    const { waiter } = this.#cluster;
+    if (this.#backgroundMs !== undefined) return waiter.sleep(ms);
     const { signal } = this.#clientsDone;
     const dueMs = performance.now() + ms;
     await new Promise<void>((resolve) => {
       const shortenWait = (): void => {
-        clearTimeout(timer);
-        timer = setTimeout(end, Math.min(dueMs - performance.now(), graceMs));
+        cancel();
+        cancel = waiter.after(Math.min(dueMs - performance.now(), graceMs), end);
       };
       const end = (): void => {
         signal.removeEventListener('abort', shortenWait);
         resolve();
       };
-      let timer = setTimeout(end, signal.aborted ? Math.min(ms, graceMs) : ms);
+      let cancel = waiter.after(signal.aborted ? Math.min(ms, graceMs) : ms, end);
       signal.addEventListener('abort', shortenWait);
     });
   }

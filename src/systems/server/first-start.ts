@@ -11,10 +11,8 @@ import { loseUnsyncedWrites } from './fault-effects.ts';
 import type { RunningNode } from './platform.ts';
 import { isExempt } from './roles.ts';
 import type { ProcessDefinition } from './definition.ts';
-import { ANSWER_WAIT_MS } from './unanswered.ts';
-import { sleep } from './timeouts.ts';
 import { quoteError } from '../shared/crash-origin.ts';
-import { SIMULATED_LOOP_MS } from './supervisor.ts';
+import { Interruption } from './waiter.ts';
 
 export const isInFirstStart = (fault: Fault): boolean => crashPointOf(fault)?.firstStart === true;
 
@@ -26,12 +24,10 @@ export class FirstStart {
   }[] = [];
   #cluster: Cluster | null = null;
   readonly #isStrict: boolean;
-  readonly #waitMs: number;
   #stall: RunFailure | null = null;
 
-  constructor(scenario: Scenario, { strict = false, readyWithinMs = 0 }: ProcessDefinition) {
+  constructor(scenario: Scenario, { strict = false }: ProcessDefinition) {
     this.#isStrict = strict;
-    this.#waitMs = Math.max(ANSWER_WAIT_MS, 2 * readyWithinMs);
     this.#scenario = scenario;
   }
 
@@ -82,8 +78,8 @@ export class FirstStart {
         const [{ ending }, waitedMs] = [node.program, performance.now() - startMs];
         if (ending !== null && (!node.exitsOnPurpose || (ending.stack ?? ending.signal) !== null))
           throw error;
-        const loopMs = ending !== null && cluster.isSimulated ? SIMULATED_LOOP_MS : 0;
-        const leftMs = Math.max(this.#waitMs, loopMs) - waitedMs;
+        const loopMs = ending === null ? 0 : cluster.waits.exitLoop;
+        const leftMs = Math.max(cluster.waits.firstStart, loopMs) - waitedMs;
         if (leftMs <= 0) {
           const quote = quoteError(node.program.output);
           const detail = `${node.name} cannot restart after a crash in its first start${quote && `: "${quote}"`}`;
@@ -91,7 +87,7 @@ export class FirstStart {
           throw error;
         }
         if (ending === null) continue;
-        await sleep(Math.min(waitedMs, leftMs) + 1);
+        await cluster.waiter.sleep(Math.min(waitedMs, leftMs) + 1);
         await node.program.kill();
         cluster.launch(node);
       }
@@ -101,6 +97,7 @@ export class FirstStart {
   /** Adds the crashes to the outcome of `run`. A cluster that cannot start after one never passes. */
   async record(run: Promise<RunOutcome>): Promise<RunOutcome> {
     const outcome = await run.catch((error: unknown): RunOutcome => {
+      if (error instanceof Interruption) throw error;
       if (this.#crashes.length === 0 || !(error instanceof HostError)) throw error;
       return {
         ...EMPTY_OUTCOME,

@@ -4,16 +4,7 @@ import type { Cluster } from './cluster.ts';
 import type { RunningNode } from './platform.ts';
 import type { SupervisorSettings } from './supervisor.ts';
 import { Supervisor } from './supervisor.ts';
-import { sleep, rejectOnAbort } from './timeouts.ts';
-
-/** A recovery may take longer than a first start, so it gets this many times `readyWithinMs`. */
-const READY_WAITS = 2;
-
-/** A damaged node may never become ready, so a real run waits only for this share of `readyWithinMs`. */
-const DAMAGED_WAIT_SHARE = 0.25;
-
-/** The time between SIGTERM and SIGKILL, which is the default of Kubernetes. */
-const TERMINATE_WITHIN_MS = 30_000;
+import { rejectOnAbort } from './timeouts.ts';
 
 /** The reasons why a fault can have no effect, each with its remedy. */
 export const NO_EFFECT = {
@@ -90,7 +81,9 @@ export class NodeFaultState {
   terminate(): Promise<void> {
     this.#crashes++;
     return this.#enqueue(async () => {
-      await this.#node.program.terminate(TERMINATE_WITHIN_MS);
+      const { waits, waiter } = this.#cluster;
+      const exit = this.#node.program.terminate(waits.terminate);
+      await waiter.during('terminate', waits.terminate, exit, this.#node.name);
       await this.#node.program.kill();
     });
   }
@@ -109,7 +102,7 @@ export class NodeFaultState {
 
   /** A crash ends the delay. */
   #backOff(signal: AbortSignal): Promise<void> {
-    const delay = sleep(this.supervisor.nextDelayMs());
+    const delay = this.#cluster.waiter.sleep(this.supervisor.nextDelayMs());
     if (!this.#settings.isEnabled) return delay;
     return Promise.race([delay, rejectOnAbort(signal)]).catch(() => undefined);
   }
@@ -122,8 +115,14 @@ export class NodeFaultState {
       const { program } = this.#node;
       if (this.#crashes > 0 || this.#diskFullFaults > 0 || program.group !== null) return;
       const { signal } = (this.#startup = new AbortController());
-      if (backsOff) await this.#backOff(signal);
-      while (!signal.aborted && !(await this.#launch(signal))) await this.#backOff(signal);
+      const { waits, waiter } = this.#cluster;
+      const endWait = waiter.begin('restart', waits.restart, this.#node.name);
+      try {
+        if (backsOff) await this.#backOff(signal);
+        while (!signal.aborted && !(await this.#launch(signal))) await this.#backOff(signal);
+      } finally {
+        endWait();
+      }
       if (this.#pauses > 0) await this.#applyPauses();
     });
   }
@@ -138,12 +137,12 @@ export class NodeFaultState {
     // A program that exited on its own may have left processes that are still terminating.
     await program.kill();
     program.isStarting = true;
-    const { isSimulated, readyWithinMs } = this.#settings;
-    const damagedMs = this.#hasRefusedStart ? 0 : readyWithinMs * DAMAGED_WAIT_SHARE;
-    const withinMs = this.#node.isDamaged && !isSimulated ? damagedMs : undefined;
-    for (let waits = 1; ; waits++) {
+    const { waits, isSimulated } = this.#cluster;
+    const damagedMs = this.#hasRefusedStart && !isSimulated ? 0 : waits.damagedRestart;
+    const withinMs = this.#node.isDamaged ? damagedMs : waits.ready;
+    for (let rounds = 1; ; rounds++) {
       try {
-        if (waits === 1) this.#cluster.launch(this.#node);
+        if (rounds === 1) this.#cluster.launch(this.#node);
         await Promise.race([
           this.#cluster.untilReady(this.#node, withinMs, signal),
           rejectOnAbort(signal),
@@ -157,8 +156,8 @@ export class NodeFaultState {
         if (program.untilDrained) await program.untilDrained();
         if (this.supervisor.retriesStart(isDisturbed)) return false;
         const isHanging = this.#settings.isEnabled && program.group !== null;
-        if (isHanging && waits < READY_WAITS) continue;
-        if (isHanging) this.supervisor.giveUpOnStart(waits * readyWithinMs);
+        if (isHanging && rounds * waits.ready < waits.restart) continue;
+        if (isHanging) this.supervisor.giveUpOnStart(waits.restart);
         program.isStarting = false;
         throw error;
       }

@@ -9,7 +9,7 @@ import type { Cluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
 import { formatError, OBSERVER } from './connections.ts';
 import type { NodeState, ProcessDefinition } from './definition.ts';
-import { OPERATION_TIMEOUT_MS, sleep, withCallbackTimeout } from './timeouts.ts';
+import { sleep, withCallbackTimeout } from './timeouts.ts';
 
 const STATE_INTERVAL_MS = 50;
 /** A round that takes longer than this shortens the pause after it. */
@@ -156,14 +156,13 @@ export class ClusterObserver {
   }
 
   async #sample(index: number, fetchState: FetchState): Promise<void> {
-    const { timeoutMs = OPERATION_TIMEOUT_MS } = this.#definition;
     const node = this.#cluster.nodeAt(index);
     const { group } = node.program;
     try {
       const state = await this.#connections.use(
         OBSERVER,
         node,
-        AbortSignal.timeout(timeoutMs),
+        AbortSignal.timeout(this.#cluster.waits.operation),
         fetchState,
       );
       // The node was killed in the meantime, and may since have lost this state.

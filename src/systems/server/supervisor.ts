@@ -13,15 +13,12 @@ const DELAY_MS_MAX = { sim: 30_000, live: 2000 } as const;
 /** As in systemd, fewer exits than this are no loop. */
 const LOOP_EXITS = 5;
 
-/** A program may exit until the lock or the lease of its previous process has expired. */
-export const SIMULATED_LOOP_MS = 600_000;
-
 /** The first line of the stack of a program that the watchdog stopped. */
 export const ENDLESS_LOOP = 'linlab stopped an endless loop';
 
 export interface SupervisorSettings {
   readonly isSimulated: boolean;
-  readonly readyWithinMs: number;
+  readonly exitLoopMs: number;
   /** False for a scenario of a release up to 0.5.0, which retried only a start during a fault. */
   readonly isEnabled: boolean;
   /** See `RunOptions.isImpatient`. */
@@ -86,7 +83,7 @@ export class Supervisor {
 
   /** Returns false if the program is now dead. */
   #record(isDisturbed: boolean, isInStart: boolean): boolean {
-    const { isSimulated, isImpatient, readyWithinMs } = this.#settings;
+    const { isSimulated, isImpatient, exitLoopMs } = this.#settings;
     const { exitReason, output, crashStack: stack, outputLog } = this.#program;
     // A simulated process that is exiting has a clock of its own.
     const atMs = outputLog.now() - this.#startedMs;
@@ -98,9 +95,8 @@ export class Supervisor {
     if (isCrash) this.crash ??= exit;
     this.#loopMs = isDisturbed ? [] : [...this.#loopMs, exit.atMs];
     const { length, 0: firstMs = exit.atMs } = this.#loopMs;
-    const limitMs = Math.max(readyWithinMs, isSimulated ? SIMULATED_LOOP_MS : 0);
     const hasVerdict = isCrash && isInStart;
-    const isLoop = length >= LOOP_EXITS && (hasVerdict || exit.atMs - firstMs >= limitMs);
+    const isLoop = length >= LOOP_EXITS && (hasVerdict || exit.atMs - firstMs >= exitLoopMs);
     if (isImpatient ? length < 2 : !isLoop) return true;
     const span = formatDuration(Math.round(exit.atMs - firstMs));
     const reason = `it exited ${String(length)} times in ${span} while no fault was active, last ${exit.reason}`;

@@ -37,10 +37,4 @@ export function withCallbackTimeout<T>(
   return Promise.race([result, timeout]).finally(() => clearTimeout(timer));
 }
 
-/** The timeout for a single readiness or leader probe. Failed probes are retried. */
-export const PROBE_TIMEOUT_MS = 1000;
-
-/** The default timeout for one operation. */
-export const OPERATION_TIMEOUT_MS = 1000;
-
 export const sleep = (ms: number): Promise<void> => new Promise((resume) => setTimeout(resume, ms));

@@ -5,8 +5,6 @@ import { formatDuration } from '../../base/numbers.ts';
 import { joinWithAnd } from '../../lab/faults/describe.ts';
 import { turnOf } from '../../lab/faults/fault.ts';
 import { describeDoubt } from '../../lab/run/doubts.ts';
-import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
-import type { RunningSystem } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { ClientDriver } from '../shared/clients.ts';
@@ -16,39 +14,15 @@ import type { ProcessClients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
-import { FAILOVER_MS } from './definition.ts';
 import type { SupportedFault } from './fault-effects.ts';
 import type { FaultInjector } from './faults.ts';
-import { OPERATION_TIMEOUT_MS, sleep } from './timeouts.ts';
-import { answerWaitMsOf } from './unanswered.ts';
+import type { StallDetector } from './stalls.ts';
+import type { Waits } from './waits.ts';
+import { statesTolerance } from './waits.ts';
 import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
-import { nodeRolesOf } from './roles.ts';
-
-/** A doubt decides no verdict, so its wait is shorter than that for a finding. */
-const DOUBT_WAIT = { leastMs: 5000, failovers: 5 } as const;
-
-/** A turn with a damaged node waits for this many failovers. */
-const DAMAGE_FAILOVERS = 2;
-
-export interface RestedScenario extends Scenario {
-  /** Leaves the cluster alone for a whole deadline before each turn. */
-  readonly isRested?: true;
-}
 
 export const hasTurns = ({ faults }: Scenario): boolean =>
   faults.some((fault) => turnOf(fault) !== undefined);
-
-const statesTolerance = (definition: ProcessDefinition): boolean =>
-  nodeRolesOf(definition).some(({ toleratedFailures }) => toleratedFailures !== undefined);
-
-/** A shrunk scenario may have lost its own deadline. */
-export function turnDeadlineMs(definition: ProcessDefinition, scenario: Scenario): number {
-  const { progressWithinMs, failoverMs = FAILOVER_MS } = definition;
-  const defaultMs = statesTolerance(definition)
-    ? answerWaitMsOf(definition)
-    : Math.max(DOUBT_WAIT.leastMs, DOUBT_WAIT.failovers * failoverMs);
-  return scenario.progressWithinMs ?? progressWithinMs ?? defaultMs;
-}
 
 interface TurnParts {
   readonly definition: ProcessDefinition;
@@ -57,27 +31,29 @@ interface TurnParts {
   readonly clients: ProcessClients;
   readonly driver: ClientDriver;
   readonly writes: readonly Probe[];
+  readonly scenario: Scenario;
+  readonly waits: Waits;
+  readonly stalls: StallDetector;
 }
 
 export class Turns {
   outcome: Pick<ServerOutcome, 'stalledTurn' | 'undecided' | 'doubts'> = {};
   readonly #parts: TurnParts;
-  readonly #scenario: RestedScenario;
-  readonly #deadlineMs: number;
+  readonly #restsFromTurn: number;
   /** The nodes whose absence alone has stopped the others. */
   readonly #indispensable = new Set<number>();
-  #stall: RunFailure | null = null;
+  #stall: ServerOutcome['stalledTurn'];
   #hasServed = false;
   /** Whether the nodes of a turn with a damaged node have not answered. */
   #hasRefusal = false;
 
-  constructor(parts: TurnParts, scenario: RestedScenario) {
-    [this.#parts, this.#scenario] = [parts, scenario];
-    this.#deadlineMs = turnDeadlineMs(parts.definition, scenario);
+  constructor(parts: TurnParts, restsFromTurn = Infinity) {
+    this.#parts = parts;
+    this.#restsFromTurn = restsFromTurn;
   }
 
   /** Checks the nodes that the current turn has left, and then ends its faults. */
-  async finishTurn(): Promise<void> {
+  async finishTurn(turn = 0): Promise<void> {
     const { cluster, faults, driver } = this.#parts;
     const absent = faults.absentNodes;
     if (absent.length === 0 || faults.firstError !== null) return faults.endTurn();
@@ -85,22 +61,26 @@ export class Turns {
       await this.#readDamaged(absent);
       return faults.endTurn();
     }
-    const failed = await this.#probe(absent, ['read', 'write']);
-    this.#hasServed ||= failed === null;
     const { role, toleratedFailures = 0 } = cluster.nodeAt(absent[0] as number);
-    if (failed !== null && absent.every((node) => cluster.nodeAt(node).role === role)) {
+    const hasOneRole = absent.every((node) => cluster.nodeAt(node).role === role);
+    const mustServe = hasOneRole && absent.length <= toleratedFailures;
+    this.#parts.stalls.expect(mustServe ? 'all' : 'nothing');
+    const failed = await this.#probe(absent, ['read', 'write']);
+    this.#parts.stalls.expect('nothing');
+    this.#hasServed ||= failed === null;
+    if (failed !== null && hasOneRole) {
       if (absent.length === 1 && role === null) this.#indispensable.add(absent[0] as number);
       const names = joinWithAnd(absent.map((node) => cluster.nodeAt(node).name));
       const detail = `the cluster stopped serving without ${names}, although \`toleratedFailures\` is ${String(toleratedFailures)}: ${this.#describe(failed)}`;
-      if (absent.length <= toleratedFailures)
-        this.#stall = { kind: 'liveness', atMs: driver.nowMs(), detail };
+      if (mustServe)
+        this.#stall = { turn, failure: { kind: 'liveness', atMs: driver.nowMs(), detail } };
     }
     await faults.endTurn();
   }
 
   /** Call this after the whole cluster has passed the final checks. */
   async runLateTurns(planned: readonly SupportedFault[]): Promise<void> {
-    const { definition, cluster, faults } = this.#parts;
+    const { definition, cluster, faults, waits } = this.#parts;
     const isStated = statesTolerance(definition);
     // A stall means nothing unless the same writes and reads succeed with all nodes.
     const failed = this.#hasDamage ? null : await this.#probe([], ['write', 'read']);
@@ -115,16 +95,17 @@ export class Turns {
       if (this.#stall || cluster.hasFailedOver || (this.#hasServed && !isStated)) break;
       if (this.#hasRefusal || faults.effects.hasRefusedData) return;
       if ((faults.firstError ?? cluster.describeUnexpectedExit()) !== null) return;
-      if (this.#scenario.isRested) await sleep(this.#deadlineMs);
+      if (turn >= this.#restsFromTurn)
+        await cluster.waiter.during('rest', waits.rest, cluster.waiter.sleep(waits.rest));
       await faults.beginTurn(planned, turn);
-      await this.finishTurn();
+      await this.finishTurn(turn);
       await faults.effects.untilRecovered();
     }
     if (this.#stall) this.outcome = { stalledTurn: this.#stall };
     if (isStated || this.#indispensable.size < cluster.mainCount) return;
     const doubt = {
       id: 'availability',
-      observation: `the cluster stopped serving for ${formatDuration(this.#deadlineMs)} whenever one of its ${String(cluster.mainCount)} nodes was out`,
+      observation: `the cluster stopped serving for ${formatDuration(waits.turn)} whenever one of its ${String(cluster.mainCount)} nodes was out`,
       remedy:
         'If it must tolerate that, add `toleratedFailures: 1` to the definition. If it needs all nodes, add `toleratedFailures: 0`',
     };
@@ -140,11 +121,10 @@ export class Turns {
    * could replace the damaged value.
    */
   async #readDamaged(absent: readonly number[]): Promise<void> {
-    const { definition, cluster, faults, clients, driver } = this.#parts;
-    const { failoverMs = FAILOVER_MS, timeoutMs = OPERATION_TIMEOUT_MS } = definition;
-    const untilMs = driver.nowMs() + timeoutMs + DAMAGE_FAILOVERS * failoverMs;
+    const { cluster, faults, clients, driver, waits } = this.#parts;
+    const untilMs = driver.nowMs() + waits.damagedTurn;
     const { probeTimeoutMs } = clients;
-    Object.assign(clients, { avoided: absent, probeTimeoutMs: timeoutMs });
+    Object.assign(clients, { avoided: absent, probeTimeoutMs: waits.operation });
     await this.#read({
       nodes: cluster.mainCount,
       absent,
@@ -157,7 +137,7 @@ export class Turns {
 
   #describe({ operation, node, note }: ProbeFailure): string {
     const call = `${formatOperationCall(operation)} at ${this.#parts.cluster.nodeAt(node).name}`;
-    return `${call} still failed after ${formatDuration(this.#deadlineMs)}: ${note}`;
+    return `${call} still failed after ${formatDuration(this.#parts.waits.turn)}: ${note}`;
   }
 
   /** Reads every key and writes, from each node that is present. */
@@ -165,22 +145,22 @@ export class Turns {
     absent: readonly number[],
     steps: readonly ('read' | 'write')[],
   ): Promise<ProbeFailure | null> {
-    const { definition, cluster, clients, driver } = this.#parts;
+    const { cluster, clients, driver, waits } = this.#parts;
     const { probeTimeoutMs } = clients;
-    let untilMs = driver.nowMs() + this.#deadlineMs;
+    let untilMs = driver.nowMs() + waits.turn;
     const options = {
       nodes: cluster.mainCount,
       absent,
-      onBatch: cluster.isSimulated
-        ? undefined
-        : () => void (untilMs = driver.nowMs() + this.#deadlineMs),
+      onBatch: cluster.isSimulated ? undefined : () => void (untilMs = driver.nowMs() + waits.turn),
       shouldRetry: () => driver.nowMs() < untilMs && cluster.describeUnexpectedExit() === null,
     };
     clients.avoided = absent;
-    clients.probeTimeoutMs = definition.timeoutMs ?? OPERATION_TIMEOUT_MS;
+    clients.probeTimeoutMs = waits.operation;
+    const endWait = cluster.waiter.begin('turn', waits.turn);
     let failed: ProbeFailure | null = null;
     for (const step of steps)
       failed ??= await (step === 'read' ? this.#read(options) : this.#write(options));
+    endWait();
     Object.assign(clients, { avoided: [], probeTimeoutMs });
     return failed;
   }
@@ -193,7 +173,7 @@ export class Turns {
     return runProbes(
       driver,
       finalReadsFor(
-        [...operationsToCheck(this.#scenario, driver), ...added],
+        [...operationsToCheck(this.#parts.scenario, driver), ...added],
         definition.operations,
       ),
       options,
@@ -211,31 +191,4 @@ export class Turns {
       });
     return failed;
   }
-}
-
-/**
- * A turn starts as soon as the cluster answers, although one of its nodes may still be joining or recovering.
- * A stall is therefore a failure only if it recurs when every node has had the whole deadline for that.
- */
-export async function judgeStalledTurn(
-  running: RunningSystem,
-  scenario: Scenario,
-  { stalledTurn, ...outcome }: ServerOutcome,
-  { isImpatient }: RunOptions = {},
-): Promise<RunOutcome> {
-  if (!stalledTurn || outcome.undecided !== undefined || outcome.failures.length > 0)
-    return outcome;
-  if (isImpatient) return { ...outcome, failures: [stalledTurn], mayCatchUp: true };
-  const { expected: _, ...rested }: RestedScenario = { ...scenario, isRested: true };
-  const control: ServerOutcome = await running.execute(rested, { hash: false, callSites: false });
-  if (control.stalledTurn) return { ...outcome, failures: [stalledTurn] };
-  const problem =
-    control.failures[0]?.detail ??
-    control.undecided ??
-    (control.isCutShort && 'it reached the step limit');
-  if (!problem) return outcome;
-  return {
-    ...outcome,
-    undecided: `${stalledTurn.detail}. A slower run could not confirm that: ${problem}`,
-  };
 }

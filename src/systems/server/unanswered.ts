@@ -5,7 +5,7 @@ import { pairEvents } from 'linlab/porcupine';
 import { formatDuration } from '../../base/numbers.ts';
 import type { Fault } from '../../lab/faults/fault.ts';
 import type { Operations } from '../../lab/run/operations.ts';
-import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
+import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
 import type { ClientOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
@@ -18,19 +18,18 @@ import {
   hasTimedOut,
   progressWritesFor,
 } from '../shared/probes.ts';
+import type { Cluster } from './cluster.ts';
+import type { StallDetector } from './stalls.ts';
+import type { WatchOptions } from '../../lab/run/watch.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
 import { FinalWait } from '../eventual/final-wait.ts';
 
-/** Every cluster gets at least this long. A simulated one gets the default final wait, within its step limit. */
-export const ANSWER_WAIT_MS = 60_000;
-
-export const answerWaitMsOf = ({
-  readyWithinMs = 0,
-  failoverMs = 0,
-  settleMs = 0,
-}: ProcessDefinition): number =>
-  Math.max(ANSWER_WAIT_MS, 2 * readyWithinMs, 10 * failoverMs, settleMs);
+interface AnswerParts {
+  readonly definition: ProcessDefinition;
+  readonly cluster: Cluster;
+  readonly stalls: StallDetector;
+}
 
 const FIRST_PAUSE_MS = 500;
 
@@ -39,18 +38,18 @@ const RECOVERIES_MAX = 3;
 
 export class AnswerWait {
   /** The result if the run ends now. */
-  outcome: Pick<ServerOutcome, 'unanswered' | 'mayCatchUp' | 'mayBeDamaged'> = {};
+  outcome: Pick<ServerOutcome, 'unanswered' | 'mayBeDamaged'> = {};
   readonly #host: SettlingHost;
-  readonly #leastMs: number;
+  readonly #parts: AnswerParts;
   readonly #writes: readonly Probe[];
   #recoveries = 0;
 
-  constructor(definition: ProcessDefinition, host: SettlingHost) {
-    const { operations } = definition;
+  constructor(parts: AnswerParts, host: SettlingHost) {
+    const { operations } = parts.definition;
+    this.#parts = parts;
     this.#host = host;
     // Other writes may block or be invalid in some states.
     this.#writes = progressWritesFor({ ...operations, kinds: operations.overwritingKinds ?? [] });
-    this.#leastMs = answerWaitMsOf(definition);
   }
 
   /** Sends a write if the latest one has timed out, and returns its failure if it times out too. */
@@ -65,21 +64,33 @@ export class AnswerWait {
   }
 
   /** Repeats a failed probe. Resolves to true if it succeeds, so that the final checks must start again. */
-  async recovers(first: ProbeFailure, isImpatient: boolean): Promise<boolean> {
+  recovers(first: ProbeFailure): Promise<boolean> {
+    const { cluster, stalls } = this.#parts;
+    const { waits, waiter } = cluster;
+    const limitMs = Math.max(waits.answer, new FinalWait(this.#host, undefined).settleMs);
+    // The failed reads count in real time. Saved traces of the simulator start the wait here.
+    const spentMs = cluster.isSimulated ? 0 : stalls.silentMs(first.node);
+    if (first.retry !== undefined) stalls.expect('all');
+    const recovery = this.#repeat(first, spentMs, limitMs);
+    // The last attempt starts at the limit.
+    const leftMs = limitMs - spentMs + waits.finalRead;
+    return waiter.during('answer', leftMs, recovery, this.#host.nodeNames[first.node]);
+  }
+
+  /** The verdict stands after the wait `answer`, even if the step limit ends the rest of `limitMs`. */
+  async #repeat(first: ProbeFailure, spentMs: number, limitMs: number): Promise<boolean> {
     const { driver, nowMs, leftMs, findObstacle } = this.#host;
-    const [startMs, limitMs] = [
-      nowMs(),
-      Math.max(this.#leastMs, new FinalWait(this.#host, undefined).settleMs),
-    ];
+    const leastMs = this.#parts.cluster.waits.answer;
+    const startMs = nowMs() - spentMs;
     this.outcome = { mayBeDamaged: true };
     for (let failed: ProbeFailure | null = first, waitedMs = 0; failed !== null;) {
       if (findObstacle() !== null) return false;
       // A server may reject a write for a good reason.
       if (first.retry !== undefined && !hasTimedOut(failed)) break;
-      if (isImpatient || waitedMs >= this.#leastMs) this.#giveUp(failed, waitedMs);
-      if (isImpatient || waitedMs >= limitMs) return false;
+      if (waitedMs >= leastMs) this.#giveUp(failed, waitedMs);
+      if (waitedMs >= limitMs) return false;
       const elapsedMs = nowMs() - startMs;
-      const dueMs = elapsedMs < this.#leastMs ? this.#leastMs : limitMs;
+      const dueMs = elapsedMs < leastMs ? leastMs : limitMs;
       const afterMs = Math.ceil(
         Math.max(0, Math.min(FIRST_PAUSE_MS + elapsedMs, dueMs - elapsedMs, leftMs())),
       );
@@ -103,24 +114,27 @@ export class AnswerWait {
     this.outcome = {
       mayBeDamaged: true,
       unanswered: { failure, hasTimedOut: hasTimedOut({ note }) },
-      ...(waitedMs < this.#leastMs && { mayCatchUp: true }),
     };
   }
 }
 
-/** Returns whether the final reads succeed on empty servers, and in a run with only `faults`, if given. */
+/**
+ * Returns whether the final reads succeed on empty servers, and in a run with only `faults`, if given.
+ * A guess needs only the latter, which keeps the shrinker from removing the cause.
+ */
 export async function passesControls(
   scenario: Scenario,
   operations: Operations,
   faults: readonly Fault[] | null,
   execute: (control: Scenario) => Promise<ServerOutcome>,
+  isGuess = false,
 ): Promise<boolean> {
   const reads = finalReadsFor(operationsIn(scenario), operations).map((read) => ({
     afterMs: 0,
     operation: read() as unknown as ClientOperation,
   }));
   const withoutData = { clients: [{ operations: reads }], faults: [] };
-  for (const control of [withoutData, ...(faults ? [{ faults }] : [])]) {
+  for (const control of [...(isGuess ? [] : [withoutData]), ...(faults ? [{ faults }] : [])]) {
     const { undecided, unanswered, isCutShort } = await execute({ ...scenario, ...control });
     if ((undecided ?? unanswered ?? isCutShort) !== undefined) return false;
   }
@@ -132,14 +146,14 @@ export async function judgeUnanswered(
   scenario: Scenario,
   { unanswered, ...outcome }: ServerOutcome,
   operations: Operations,
-  execute: (control: Scenario, options: RunOptions) => Promise<ServerOutcome>,
+  execute: (control: Scenario, options: WatchOptions) => Promise<ServerOutcome>,
 ): Promise<RunOutcome> {
   if (unanswered === undefined || outcome.failures.length > 0) return outcome;
   // A deadlock needs no fault, and an adapter that rejects a response causes no timeout.
   const faults = unanswered.hasTimedOut ? null : [];
   const run = (control: Scenario): Promise<ServerOutcome> =>
     execute(control, { isImpatient: true, callSites: false });
-  if (await passesControls(scenario, operations, faults, run))
+  if (await passesControls(scenario, operations, faults, run, outcome.mayCatchUp))
     return { ...outcome, failures: [unanswered.failure] };
   const reason = outcome.undecided?.replace(DAMAGE_ADVICE, '') ?? unanswered.failure.detail;
   return {

@@ -102,6 +102,12 @@ export class ClientDriver {
   readonly responders: (number | null)[] = [];
   /** The number of lanes that have not finished. */
   activeCount = 0;
+  /**
+   * When the remaining probes of a node start to wait together: after an attempt that has outlasted their
+   * deadline, or after the last attempt of a probe. The latter leaves the traces of prompt runs unchanged.
+   */
+  probesTogether: 'never' | 'after-attempt' | 'after-probe' = 'never';
+  hasProbedTogether = false;
   readonly #host: ClientHost;
   /** The number of one-shot writes that are pending or indeterminate. */
   #openWrites = 0;

@@ -10,6 +10,10 @@ import { wasSkipped } from './results.ts';
 /** The delay before a failed probe is sent again. */
 const RETRY_MS = 100;
 const BATCH_SIZE = 16;
+/** After a failure that took this long, the other keys wait together. Each may still show a wrong result. */
+const SLOW_FAILURE_MS = 500;
+/** Each probe that waits with others needs a connection of its own. */
+const TOGETHER_MAX = 16;
 /** Numbers the `fresh()` values of probes. Generated scenarios have fewer operations than this. */
 const FIRST_PROBE_VALUE = 90_000;
 
@@ -106,9 +110,15 @@ export async function runProbes(
   { nodes, absent = [], afterMs = 0, shouldRetry, mayFail, onBatch }: ProbeOptions,
 ): Promise<ProbeFailure | null> {
   let failure: ProbeFailure | null = null;
-  function* attempts(node: number): Generator<PlannedOperation, void, CallOutcome> {
-    let delayMs = afterMs;
-    for (const [nth, probe] of probes.entries()) {
+  /** The probes that each node still lacks after one of them has failed slowly. */
+  const postponed = new Map<number, readonly Probe[]>();
+  function* attempts(
+    node: number,
+    own: readonly Probe[],
+  ): Generator<PlannedOperation, void, CallOutcome> {
+    const together = own === probes ? driver.probesTogether : 'never';
+    let delayMs = own === probes ? afterMs : 0;
+    for (const [nth, probe] of own.entries()) {
       if (onBatch && failure !== null && probes.length > BATCH_SIZE) return;
       if (nth > 0 && nth % BATCH_SIZE === 0) onBatch?.();
       for (;;) {
@@ -121,18 +131,37 @@ export async function runProbes(
         delayMs = 0;
         if (outcome.type === 'ok' || wasSkipped(outcome)) break;
         if (mayFail?.(node)) return;
-        if (!shouldRetry(sentMs)) {
-          failure ??= { node, operation, note: outcome.note };
-          break;
-        }
+        const retries = shouldRetry(sentMs);
+        if (!retries) failure ??= { node, operation, note: outcome.note };
+        const rest = own.slice(retries ? nth : nth + 1);
+        const isSlow = driver.nowMs() - sentMs >= SLOW_FAILURE_MS;
+        // Many requests at once could overload a server that still has time to answer.
+        const isLate = !retries || (together === 'after-attempt' && !shouldRetry(driver.nowMs()));
+        if (together !== 'never' && isLate && isSlow && rest.length > 1)
+          return void postponed.set(node, rest);
+        if (!retries) break;
         delayMs = RETRY_MS;
       }
     }
   }
-  const lanes = Array.from({ length: nodes }, (_, node): Lane => {
-    const firstProcess = FIRST_PROBE_PROCESS + node;
-    return { client: firstProcess, node, firstProcess, stride: nodes, operations: attempts(node) };
+  /** The client of a process is `(process - FIRST_PROBE_PROCESS) % nodes`, also among `width` lanes. */
+  const laneOf = (node: number, nth: number, width: number, own: readonly Probe[]): Lane => ({
+    client: FIRST_PROBE_PROCESS + node,
+    node,
+    firstProcess: FIRST_PROBE_PROCESS + node + nth * nodes,
+    stride: nodes * width,
+    operations: attempts(node, own),
   });
-  await driver.runLanes(lanes.filter(({ node }) => !absent.includes(node)));
+  const present = [...Array(nodes).keys()].filter((node) => !absent.includes(node));
+  await driver.runLanes(present.map((node) => laneOf(node, 0, 1, probes)));
+  if (postponed.size === 0) return failure;
+  driver.hasProbedTogether = true;
+  await driver.runLanes(
+    [...postponed].flatMap(([node, rest]) => {
+      const width = Math.min(rest.length, TOGETHER_MAX);
+      const shareOf = (lane: number): Probe[] => rest.filter((_, nth) => nth % width === lane);
+      return Array.from({ length: width }, (_, lane) => laneOf(node, lane, width, shareOf(lane)));
+    }),
+  );
   return failure;
 }

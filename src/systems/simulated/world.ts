@@ -14,6 +14,11 @@ const setRealImmediate = setImmediate;
 /** Immediates are queued in batches, because a turn of the real event loop costs more than a step. */
 const BATCH_SIZE = { min: 4, max: 128 } as const;
 
+/** A batch of slow events ends after this much real time, so that signals and timers get their turn. */
+const BATCH_SECONDS_MAX = 0.2;
+
+const realSeconds = process.uptime;
+
 const JOURNAL_BYTES = 1000;
 
 /** The part of a process that the event loop needs. */
@@ -90,6 +95,8 @@ export class World {
   readonly cleanups: (() => void)[] = [];
   /** Observes the programs during a pause of the final wait. */
   stillness: Stillness | null = null;
+  /** Lets linlab look at the run when its time passes `atMs`. Unlike an event, it leaves no trace. */
+  alarm: { readonly atMs: number; readonly ring: () => void } | null = null;
   readonly #seed: number;
   readonly #stepsMax: number;
   readonly #heap: Event[] = [];
@@ -182,6 +189,12 @@ export class World {
       const { atMs, actor, run } = event;
       if (run === null || actor?.isDead === true) continue;
       if (actor?.deferred?.push(event) !== undefined) continue;
+      if (this.alarm !== null && atMs > this.alarm.atMs) {
+        // The alarm may schedule an earlier event.
+        push(this.#heap, event);
+        this.#ring(this.alarm);
+        continue;
+      }
       this.nowMs = Math.max(this.nowMs, atMs);
       this.steps++;
       mix(this.hash, Math.round(this.nowMs * 1000) + (actor?.pid ?? 0));
@@ -197,6 +210,14 @@ export class World {
       return true;
     }
     return false;
+  }
+
+  #ring({ atMs, ring }: NonNullable<World['alarm']>): void {
+    this.alarm = null;
+    this.nowMs = Math.max(this.nowMs, atMs);
+    running = null;
+    this.#onBatchEnd();
+    ring();
   }
 
   /** Makes `action` the next event of the process whose code the watchdog has just stopped. */
@@ -233,6 +254,9 @@ export class World {
     return new Promise((resolve) => {
       let [left, continues] = [0, true];
       let size: number = BATCH_SIZE.min;
+      let endSeconds = 0;
+      const mayStep = (): boolean =>
+        continues && this.realJobs.length === 0 && (left === size || realSeconds() < endSeconds);
       // Node's queue of immediates breaks if the watchdog stops an immediate, but a tick is safe.
       const step = (): void => void (continues = this.#step());
       const turn = (): void => {
@@ -240,7 +264,7 @@ export class World {
         running?.leave();
         if (isStopped()) [continues, running] = [false, null];
         else if (this.#skipsStep) this.#skipsStep = false;
-        else if (continues && left > 1 && this.realJobs.length === 0) process.nextTick(step);
+        else if (left > 1 && mayStep()) process.nextTick(step);
         // The last immediate of a batch runs no event, so that no process stays current after it.
         if (--left > 0) return;
         running = null;
@@ -252,6 +276,7 @@ export class World {
         else void Promise.allSettled(this.realJobs.splice(0).map(async (job) => job())).then(fill);
       };
       const fill = (): void => {
+        endSeconds = realSeconds() + BATCH_SECONDS_MAX;
         for (; left < size; left++) setRealImmediate(turn);
       };
       fill();

@@ -134,5 +134,6 @@ export const withIsolationCheck = (
   ...system,
   ...(system.model && { model: withResultCheck(system.model) }),
   property: isolation,
-  start: async (host) => withCheckedRuns(await system.start(host), isolation, host === 'live'),
+  start: async (host, attention) =>
+    withCheckedRuns(await system.start(host, attention), isolation, host === 'live'),
 });

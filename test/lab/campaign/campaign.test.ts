@@ -84,7 +84,11 @@ describe('a campaign that stops at a coverage plateau', () => {
     const generator = newGenerator(GENERATOR_SETTINGS);
     const running = await FAULT_FREE_STORE.start('sim');
     for (const size of [1, 7, 64]) {
-      const backend = localBackend(running, generator, SEED, size, ['linearizable']);
+      const backend = localBackend(
+        running,
+        { generator, seed: SEED, guarantees: ['linearizable'] },
+        size,
+      );
       expect(deterministicFields(await runTestCampaign({ backend }))).toEqual(
         deterministicFields(baseline),
       );
@@ -95,9 +99,11 @@ describe('a campaign that stops at a coverage plateau', () => {
     const baseline = await runTestCampaign();
     const stop = new AbortController();
     const generator = newGenerator(GENERATOR_SETTINGS);
-    const local = localBackend(await FAULT_FREE_STORE.start('sim'), generator, SEED, 5, [
-      'linearizable',
-    ]);
+    const local = localBackend(
+      await FAULT_FREE_STORE.start('sim'),
+      { generator, seed: SEED, guarantees: ['linearizable'] },
+      5,
+    );
     const run: typeof local.run = (cases, plans) => {
       if (cases.includes(10)) stop.abort();
       return local.run(cases, plans);

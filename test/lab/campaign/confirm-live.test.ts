@@ -3,8 +3,16 @@ import { confirmLive, withSkipReason } from '../../../src/lab/campaign/confirm-l
 import type { Finding } from '../../../src/lab/campaign/finding-types.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
-import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
+import type { WatchOptions } from '../../../src/lab/run/watch.ts';
 import { scenarioWith } from '../../systems/simulated/systems.ts';
+
+const examinationOf = (system: { start: unknown }) =>
+  ({
+    system,
+    start: system.start,
+    guarantees: ['linearizable'],
+    signal: new AbortController().signal,
+  }) as never;
 
 it.each([
   ['an irreversible failure with a short wait', 70_000, 500, [{ waitMsMax: 2500 }], { live: true }],
@@ -25,7 +33,10 @@ it.each([
   ],
 ])('a confirmation tries %s', async (_, settleMs, waitedMs, expectedRuns, expected) => {
   const runs: RunOptions[] = [];
-  const execute = async (_scenario: unknown, options: RunOptions) => {
+  const execute = async (
+    _scenario: unknown,
+    { endsAtViolationOf: _guarantees, ...options }: WatchOptions,
+  ) => {
     runs.push(options);
     return { ...EMPTY_OUTCOME, complaint: { anomaly: 'lost', sentence: '', core: [] } };
   };
@@ -38,12 +49,7 @@ it.each([
     scenario: scenarioWith([]),
     record: { history: [], virtualMs: 100, waitedMs },
   };
-  const result = await confirmLive(
-    system as unknown as SystemUnderTest,
-    finding as unknown as Finding,
-    { guarantees: ['linearizable'] },
-    new AbortController().signal,
-  );
+  const result = await confirmLive(finding as unknown as Finding, examinationOf(system));
   expect([runs, result]).toEqual([expectedRuns, expected]);
 });
 
@@ -54,10 +60,8 @@ it.each([
   const running = { execute: async () => ({ ...EMPTY_OUTCOME, ...outcome }), stop: async () => {} };
   const record = { history: [], virtualMs: 100 };
   const result = await confirmLive(
-    { start: async () => running } as unknown as SystemUnderTest,
     { signature: 'crash', scenario: scenarioWith([]), record } as unknown as Finding,
-    { guarantees: ['linearizable'] },
-    new AbortController().signal,
+    examinationOf({ start: async () => running }),
   );
   expect(result).toEqual({ live });
 });

@@ -86,7 +86,11 @@ function deterministicFields({
 
 async function recordingBackend(batchSize: number, plans: Map<number, Plan>): Promise<Backend> {
   const running = await MUTANT_SYSTEM.start('sim');
-  const local = localBackend(running, generator, SEED, batchSize, ['linearizable']);
+  const local = localBackend(
+    running,
+    { generator, seed: SEED, guarantees: ['linearizable'] },
+    batchSize,
+  );
   const run: Backend['run'] = (cases, batchPlans) => {
     cases.forEach((index, nth) => {
       const plan = batchPlans?.[nth];

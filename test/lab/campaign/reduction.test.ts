@@ -3,7 +3,7 @@
 import { kvModel } from 'linlab/porcupine';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
-import type { Failure } from '../../../src/lab/campaign/reduction.ts';
+import type { Failure } from '../../../src/lab/campaign/repetition.ts';
 import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
@@ -98,6 +98,7 @@ it('a failure that shrinks to a related signature is reported once', async () =>
   const examine = (known: readonly Finding[]) =>
     examineFailure({
       system: { name: 'slow', hosts: [], shrinkRunsMax: 100, operations: { simpler: () => [] } },
+      running: { execute },
       sim: { execute },
       scenario: scenario([[readAfter(0)]], [crashAt(1)]),
       signature: 'large',

@@ -9,7 +9,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
-import type { Failure } from '../../../src/lab/campaign/reduction.ts';
+import type { Failure } from '../../../src/lab/campaign/repetition.ts';
 import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
 import { executeOnce } from '../../../src/lab/replay/execute.ts';
 import { checkRun, checkVerdict, isUnexplained } from '../../../src/lab/run/check-run.ts';

@@ -94,7 +94,8 @@ it('a strict test reports real servers that stop answering', async () => {
   const { judgement } = await runOn('live', fragile('deaf', { strict: true }), planned, {
     isImpatient: true,
   });
-  expect(judgement.explanation).toContain('never answered again');
+  expect(judgement.explanation).toContain('get("x") at n0 has not succeeded');
+  expect(judgement.anomaly).toBe('liveness');
 });
 
 it('a campaign that has not applied every enabled fault is a partial pass', async () => {

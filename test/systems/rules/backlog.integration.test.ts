@@ -24,8 +24,8 @@ const queue = (style: string) =>
     rules: { done: async ({ nodes }) => (await get(`${nodes[0].url}/read/${JOBS - 1}`)) === true },
   });
 
-const execute = (style: string, scenario: Scenario = BACKLOG) =>
-  withSystem(queue(style), 'sim', (running) => running.execute(scenario));
+const execute = (style: string, scenario: Scenario = BACKLOG, options = {}) =>
+  withSystem(queue(style), 'sim', (running) => running.execute(scenario, options));
 
 test('a failure does not wait for each write if the programs only poll', async () => {
   const { complaint, waitedMs } = await execute('stuck');
@@ -43,10 +43,7 @@ test.each([
 });
 
 test('a failure that was saved with the whole wait replays with its trace', async () => {
-  const { traceHash, waitedMs } = await execute('stuck', {
-    ...BACKLOG,
-    ignoresStillness: true,
-  } as Scenario);
+  const { traceHash, waitedMs } = await execute('stuck', BACKLOG, { ignoresStillness: true });
   expect(waitedMs).toBeGreaterThan(10_000);
   const saved = { ...BACKLOG, expected: { traceHash } } as Scenario;
   expect(await execute('stuck', saved)).toMatchObject({ traceHash });

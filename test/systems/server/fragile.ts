@@ -20,7 +20,7 @@ export const fragile = (mode: string, options: Partial<ServerDefinition<typeof o
     operations,
     node: {
       entry: new URL('fixtures/fragile.mjs', import.meta.url),
-      args: ({ port, dir }) => [port, dir, mode],
+      args: ({ port, dir }) => [port, dir, ...mode.split(' ')],
     },
     timeoutMs: 5000,
     async perform({ url, signal }, operation) {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { ProcessClients } from '../../../src/systems/server/clients.ts';
+import { waitsOf } from '../../../src/systems/server/waits.ts';
 import { ClientDriver } from '../../../src/systems/shared/clients.ts';
 
 /** Returns how many of 100 operations reach a server on which each times out after 3 s. */
@@ -7,7 +8,11 @@ async function countSent({ isSimulated = false, faultEndsMs = 0 }) {
   let [nowMs, sent] = [0, 0];
   const clients = new ProcessClients({
     definition: { operations: { isReadOnly: () => false } },
-    cluster: { isSimulated, mainCount: 1, nodeAt: () => ({ program: { group: null } }) },
+    cluster: {
+      waits: waitsOf({}, isSimulated ? 'sim' : 'live'),
+      mainCount: 1,
+      nodeAt: () => ({ program: { group: null } }),
+    },
     connections: {
       use() {
         sent++;

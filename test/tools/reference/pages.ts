@@ -17,6 +17,7 @@ import {
 } from './entry-points.ts';
 import { code, paragraphs, section, table } from './markdown.ts';
 import { raceCodesPage } from './race-codes.ts';
+import { waitsPage } from './waits.ts';
 
 const CLI = 'docs/reference/cli';
 const NOTICE = '<!-- Generated from the source by `npm run tool -- docs`. Do not edit. -->';
@@ -112,6 +113,7 @@ export function referencePages(model: ApiModel): Map<string, string> {
     [`${CLI}/kvpaxos.md`, kvpaxosCliPage()],
 
     ['docs/reference/addons.md', addonsPage()],
+    ['docs/reference/waits.md', waitsPage()],
     ['checker/docs/race-codes.md', raceCodesPage()],
     ['checker/docs/cli.md', checkerCliPage()],
   ];

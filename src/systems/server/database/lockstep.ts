@@ -11,14 +11,13 @@ import { DatabaseServer } from './server.ts';
 import type { Snapshot } from './snapshot.ts';
 import { snapshotOf } from './snapshot.ts';
 import { rewriteRequest } from './sql-clock.ts';
+import { DEFAULT_WAITS } from '../waits.ts';
 
 export interface Clock {
   nowMs(): number;
   /** Returns the server's wall clock, including clock faults. */
   epochMs(): number;
 }
-
-const STEP_WITHIN_MS = 60_000;
 
 /** PostgreSQL looks for a deadlock after this time. */
 const DEADLOCK_MS = 1000;
@@ -111,7 +110,7 @@ export class Lockstep {
   async step(): Promise<number> {
     if (this.#running === null) return Infinity;
     const stall = (): Error => new Error('a statement ran for a minute of real time');
-    await withinTime(this.#run(this.#running.clock), STEP_WITHIN_MS, stall);
+    await withinTime(this.#run(this.#running.clock), DEFAULT_WAITS.database, stall);
     return Math.min(...[...this.#links.values()].map(({ dueMs }) => dueMs));
   }
 

@@ -7,6 +7,7 @@ import type { DatabaseKind, Role } from '../definition.ts';
 import { ENGINES, saveRedisUsers, SEED_EXTENSION_UUIDS, SEED_UUIDS } from './engines.ts';
 import { DatabaseServer } from './server.ts';
 import { REPLACE_CLOCK, rewriteSchema } from './sql-clock.ts';
+import { DEFAULT_WAITS } from '../waits.ts';
 
 export interface Snapshot {
   readonly data: string;
@@ -16,7 +17,6 @@ export interface Snapshot {
   readonly storesClockUse: boolean;
 }
 
-const SETUP_WITHIN_MS = 300_000;
 const DISCONNECT = { pollMs: 10, pollsMax: 500 } as const;
 
 async function runSetup({ setup }: Role, { href, hostname, port }: URL): Promise<void> {
@@ -26,7 +26,7 @@ async function runSetup({ setup }: Role, { href, hostname, port }: URL): Promise
     new Error(
       "it took five minutes. It must not wait for the server's clock, which may stand still",
     );
-  await withinTime(work(), SETUP_WITHIN_MS, timeout).catch((error: unknown) => {
+  await withinTime(work(), DEFAULT_WAITS.migration, timeout).catch((error: unknown) => {
     throw new HostError('setup', `the \`setup\` of a database failed: ${String(error)}`, error);
   });
 }

@@ -18,7 +18,7 @@ import { userPlacesIn } from './user-places.ts';
 const OWNER = -2;
 
 /** A rule may make a request for each operation. */
-const TIMEOUT_MS = { base: 10_000, perOperation: 1000 } as const;
+const MS_PER_OPERATION = 1000;
 
 const STATUSES = { ok: 'acknowledged', fail: 'failed', info: 'unknown', open: 'unknown' } as const;
 
@@ -74,7 +74,7 @@ function settledSystem(
       throw new TypeError(`\`acknowledged\` takes one of ${kinds.join(', ')}, but got ${kind}`);
     return operations.filter((each) => each.kind === kind && each.status === 'acknowledged');
   };
-  const { context } = cluster;
+  const { context } = cluster.shared;
   const parts = { operations, acknowledged, nodes, context, signal };
   return { ...parts, roles: Object.fromEntries(roles) as unknown } as SettledSystem;
 }
@@ -116,7 +116,7 @@ export async function evaluateRule(
   operations: readonly CompletedOperation[],
 ): Promise<RuleResult> {
   const { cluster, connections } = target;
-  const timeoutMs = TIMEOUT_MS.base + TIMEOUT_MS.perOperation * operations.length;
+  const timeoutMs = cluster.waits.rule + MS_PER_OPERATION * operations.length;
   const signal = AbortSignal.timeout(timeoutMs);
   setMaxListeners(0, signal);
   // A rule that sorts or edits its input must not change the history.

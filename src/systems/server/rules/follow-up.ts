@@ -10,15 +10,14 @@ import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { ClientEvent } from '../../shared/clients.ts';
 import type { Control } from './control.ts';
 import { stepsOf } from './control.ts';
-import type { PatientScenario } from './patience.ts';
-import { withPatience, withSavedWait } from './patience.ts';
-import type { RestedScenario } from '../turns.ts';
-import { judgeStalledTurn } from '../turns.ts';
+import { withPatience, withSavedEnd, withSavedWait } from './patience.ts';
+import type { Attention, WatchOptions } from '../../../lab/run/watch.ts';
+import { attentionOf } from '../../../lab/run/watch.ts';
+import { withInterruptions } from '../interruptions.ts';
+import type { ServerOutcome } from '../dead-nodes.ts';
+import type { FollowUpOptions } from '../run-state.ts';
 
-/** A scenario with the settings of a further run. These are never saved. */
-export interface FollowUp extends PatientScenario, RestedScenario {
-  readonly control?: Control;
-}
+const CONTROL_OPTIONS = { hash: false, callSites: false } as const;
 
 /** Lists the control runs in which a rule must hold, each with the meaning of a failure. */
 function controlsFor(
@@ -57,13 +56,18 @@ async function judgeSuspicions(
   scenario: Scenario,
   { suspicions = [], ...outcome }: RunOutcome,
   mainNodes: readonly number[],
+  attention: Attention,
 ): Promise<RunOutcome> {
   const { expected: _, ...rest } = scenario;
   const idle = { ...rest, clients: [], faults: [], noise: null, progressWithinMs: null };
   const findObjection = async (rule: string): Promise<string | null> => {
     for (const [control, meaning] of controlsFor(scenario, outcome, mainNodes)) {
-      const run: FollowUp = { ...idle, guarantees: LINEARIZABLE, control: { ...control, rule } };
-      const result = await running.execute(run, { hash: false, callSites: false });
+      const options: FollowUpOptions = {
+        ...CONTROL_OPTIONS,
+        ...attention,
+        control: { ...control, rule },
+      };
+      const result = await running.execute({ ...idle, guarantees: LINEARIZABLE }, options);
       if ((result.complaint ?? result.suspicions) !== undefined) return meaning;
       if (result.undecided !== undefined || result.isCutShort === true)
         return `A run without faults had no verdict either: ${result.undecided ?? 'it reached the step limit'}`;
@@ -83,19 +87,55 @@ async function judgeSuspicions(
   return { ...outcome, undecided: `${String(outcome.undecided)}. ${String(objections[0])}` };
 }
 
+/**
+ * A turn starts as soon as the cluster answers, although one of its nodes may still be joining or recovering.
+ * A stall is therefore a failure only if it recurs when every node has had the whole deadline for that.
+ */
+async function judgeStalledTurn(
+  running: RunningSystem,
+  scenario: Scenario,
+  { stalledTurn, ...outcome }: ServerOutcome,
+  options: WatchOptions,
+): Promise<RunOutcome> {
+  if (!stalledTurn || outcome.undecided !== undefined || outcome.failures.length > 0)
+    return outcome;
+  const { failure } = stalledTurn;
+  if (options.isImpatient) return { ...outcome, failures: [failure], mayCatchUp: true };
+  const { expected: _, ...rest } = scenario;
+  const runRested = async (restsFromTurn: number): Promise<ServerOutcome> => {
+    const rested: FollowUpOptions = { ...CONTROL_OPTIONS, ...attentionOf(options), restsFromTurn };
+    const run: ServerOutcome = await running.execute(rest, rested);
+    const turn = run.stalledTurn?.turn ?? Infinity;
+    return turn < restsFromTurn ? runRested(turn) : run;
+  };
+  const control = await runRested(stalledTurn.turn);
+  if (control.stalledTurn) return { ...outcome, failures: [failure] };
+  const problem =
+    control.failures[0]?.detail ??
+    control.undecided ??
+    (control.isCutShort && 'it reached the step limit');
+  if (!problem) return outcome;
+  return {
+    ...outcome,
+    undecided: `${failure.detail}. A slower run could not confirm that: ${problem}`,
+  };
+}
+
 export function withFollowUps(system: SystemUnderTest, mainCount: number): SystemUnderTest {
   const mainNodes = Array.from({ length: mainCount }, (_, index) => index);
-  return withStart(system, async (host) => {
-    const running = withSavedWait(withPatience(await system.start(host)));
-    return {
+  return withStart(system, async (host, attention) => {
+    const started = withInterruptions(await system.start(host, attention), system);
+    const running = withSavedEnd(withSavedWait(withPatience(started)));
+    const judged: RunningSystem = {
       stop: () => running.stop(),
-      async execute(scenario, options) {
+      async execute(scenario, options: WatchOptions = {}) {
         const first = await running.execute(scenario, options);
         const outcome = await judgeStalledTurn(running, scenario, first, options);
         return outcome.suspicions === undefined
           ? outcome
-          : judgeSuspicions(running, scenario, outcome, mainNodes);
+          : judgeSuspicions(running, scenario, outcome, mainNodes, attentionOf(options));
       },
     };
+    return withInterruptions(judged, system);
   });
 }

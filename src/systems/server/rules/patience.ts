@@ -3,14 +3,10 @@
 
 import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import type { RunningSystem } from '../../../lab/run/system.ts';
-import type { Scenario } from '../../../lab/scenario/scenario.ts';
-
-export interface PatientScenario extends Scenario {
-  /** Prolongs the final wait while a timer or a backlog may repair wrong results. */
-  readonly isPatient?: true;
-  /** Waits for a backlog even if the programs only poll, as linlab did up to 0.6.0. */
-  readonly ignoresStillness?: true;
-}
+import type { WatchedOutcome } from '../../../lab/run/watch.ts';
+import { isSuspected, isUnfinished } from '../../../lab/run/watch.ts';
+import { LINEARIZABLE } from '../../../lab/scenario/guarantee.ts';
+import type { FollowUpOptions } from '../run-state.ts';
 
 const anomaliesOf = ({ complaint, suspicions = [], eventual = [] }: RunOutcome): string =>
   JSON.stringify([complaint, ...suspicions, ...eventual].map((found) => found?.anomaly));
@@ -23,9 +19,9 @@ export function withPatience(running: RunningSystem): RunningSystem {
     async execute(scenario, options = {}) {
       if (options.isImpatient) return running.execute(scenario, options);
       const { expected, ...rest } = scenario;
-      const patient: PatientScenario = { ...rest, isPatient: true };
+      const patient: FollowUpOptions = { ...options, isPatient: true };
       const needsTrace = options.hash !== false || options.trace === true || expected !== undefined;
-      let prolonged = needsTrace ? null : await running.execute(patient, options);
+      let prolonged = needsTrace ? null : await running.execute(rest, patient);
       // A run that reaches the step limit lacks the checks that follow the wait.
       if (prolonged && !(prolonged.mayCatchUp && prolonged.isCutShort)) return prolonged;
       const usual = await running.execute(scenario, options);
@@ -37,7 +33,8 @@ export function withPatience(running: RunningSystem): RunningSystem {
         anomaliesOf(usual),
       ]);
       if (key === confirmed && savedHash === usual.traceHash) return usual;
-      prolonged ??= await running.execute(patient, options);
+      prolonged ??= await running.execute(rest, patient);
+      if (isUnfinished(prolonged) || isSuspected(prolonged)) return prolonged;
       // A database draws random values, so the prolonged run may not have failed at all.
       if (!prolonged.mayCatchUp) return usual;
       if (anomaliesOf(prolonged) !== anomaliesOf(usual)) return prolonged;
@@ -55,7 +52,22 @@ export const withSavedWait = (running: RunningSystem): RunningSystem => ({
     const outcome = await running.execute(scenario, options);
     const savedHash = scenario.expected?.traceHash ?? outcome.traceHash;
     if (outcome.wasStill !== true || savedHash === outcome.traceHash) return outcome;
-    const whole: PatientScenario = { ...scenario, ignoresStillness: true };
-    return running.execute(whole, options);
+    const whole: FollowUpOptions = { ...options, ignoresStillness: true };
+    return running.execute(scenario, whole);
+  },
+});
+
+/** A saved failure may come from a run that skipped its final waits. An equal hash proves that. */
+export const withSavedEnd = (running: RunningSystem): RunningSystem => ({
+  stop: () => running.stop(),
+  async execute(scenario, options: FollowUpOptions = {}) {
+    const { expected, guarantees = expected?.guarantees ?? LINEARIZABLE } = scenario;
+    if (expected?.verdict !== 'violation') return running.execute(scenario, options);
+    const briefly: FollowUpOptions = { ...options, endsAtViolationOf: guarantees };
+    const brief: WatchedOutcome = await running.execute(scenario, briefly);
+    const isSaved = (brief.traceHash ?? expected.traceHash) === expected.traceHash;
+    const mayBeBrief = options.endsAtViolationOf !== undefined;
+    if (brief.hasSkippedWaits !== true || isSaved || mayBeBrief) return brief;
+    return running.execute(scenario, options);
   },
 });

@@ -9,7 +9,6 @@ import { ADDED_WRITES_MAX, FinalWait } from '../../eventual/final-wait.ts';
 import { runProbes, hasTimedOut } from '../../shared/probes.ts';
 import { ClientLink } from '../client-link.ts';
 import type { CompletedOperation } from '../definition.ts';
-import { sleep } from '../timeouts.ts';
 import { AwaitCheck } from './await-check.ts';
 import type { Control } from './control.ts';
 import { performControl } from './control.ts';
@@ -173,7 +172,7 @@ export class RulePhase {
     operations = completedOperations(this.#host.driver.history),
     watched: Watched = 'violations',
   ): Promise<RulesOutcome | null> {
-    const [wait, { nowMs, leftMs, findObstacle }] = [this.#wait, this.#host];
+    const [wait, { nowMs, leftMs, findObstacle, sleep }] = [this.#wait, this.#host];
     const backlog = this.#backlogOf(operations, watched);
     let [neededMs, suspicion] = [Infinity, ''];
     wait.start(operations.length);

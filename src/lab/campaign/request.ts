@@ -1,0 +1,147 @@
+// The options and the result of a campaign.
+
+import type { SearchLimits } from '../generate/generate.ts';
+import type { RunArtifacts } from '../run/outcome.ts';
+import type { HostName, SystemUnderTest } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
+import type { FailureListener, SuspicionListener } from './announce.ts';
+import type { Backend } from './backend.ts';
+import type { Shard } from './batch-queue.ts';
+import type { BatchResult, CaseStatistics } from './batch.ts';
+import type { Finding, OtherFailure } from './finding-types.ts';
+import type { Assessment } from './inconclusive.ts';
+import type { Progress } from './progress.ts';
+import type { CampaignState } from './tally.ts';
+import type { UnknownCase } from './unknown.ts';
+
+/** The options of `runCampaign`. */
+export interface CampaignRequest extends FailureListener {
+  /** The system to test. */
+  readonly system: SystemUnderTest;
+  /** The host that executes the cases. Must be one of `system.hosts`. */
+  readonly host: HostName;
+  /** The random seed. The same seed and settings generate the same cases. */
+  readonly seed: number;
+  /**
+   * The maximum number of cases for this shard, or null for no limit. Set at least one of
+   * `casesMax`, `secondsMax`, `untilPlan` and a plateau limit.
+   */
+  readonly casesMax: number | null;
+  /**
+   * The seconds after which no further case starts, or null for no limit. It also sets the
+   * deadline, which ends the cases and searches that are still in progress.
+   */
+  readonly secondsMax: number | null;
+  /**
+   * Stops after this many consecutive cases without a new coverage point or outcome. Null disables
+   * the limit. Not supported for sharded campaigns.
+   */
+  readonly plateauCases: number | null;
+  /**
+   * Stops when the estimated probability (0 to 1) that the next case reaches a new coverage point
+   * or abstract state falls below this value. Null disables the limit.
+   */
+  readonly plateauChance: number | null;
+  /** For simulated servers: stops when every planned case has run. Default: `false`. */
+  readonly untilPlan?: boolean | undefined;
+  /**
+   * Stops after this many findings, without examining further failures. Null disables the limit.
+   */
+  readonly findingsMax: number | null;
+  /** The number of replicas. Ignored if the system sets its own number of nodes. */
+  readonly replicas: number;
+  /** The size limits, strategies and fault kinds of generated cases. See `DEFAULT_LIMITS`. */
+  readonly limits: SearchLimits;
+  /** The part of the campaign to run. Use `{ index: 1, of: 1 }` to run all cases. */
+  readonly shard: Shard;
+  /** The consistency guarantees to check in every case. */
+  readonly guarantees: readonly Guarantee[];
+  /**
+   * The maximum number of states that the checker may explore per case. Null selects the default:
+   * 2,000,000 for linearizability alone, otherwise 500,000 per guarantee.
+   */
+  readonly statesMax: number | null;
+  /**
+   * Accepts a campaign that found no violation but exercised the system too little, for example
+   * because no calls overlapped. Default: `false`.
+   */
+  readonly allowInconclusive?: boolean | undefined;
+  /**
+   * Whether to shrink failures. If false, each finding holds the scenario as it was generated. The
+   * campaign still reruns it to check that it reproduces. Default: `true`.
+   */
+  readonly shrink?: boolean | undefined;
+  /**
+   * The backend that executes the cases, or null to use this process. The campaign stops the
+   * backend when it ends.
+   */
+  readonly backend: Backend | null;
+  /**
+   * The saved state of an interrupted campaign to resume, or null to start from scratch. Completed
+   * cases are not rerun.
+   */
+  readonly before: CampaignState | null;
+  /** Ends the campaign within a few seconds. A case that does not finish by then has no verdict. */
+  readonly signal: AbortSignal;
+  /** Called periodically, and when the campaign enters a new phase. */
+  readonly onProgress: (progress: Progress) => void;
+  /** Called with the measurements and files of each case that has any. Default: none. */
+  readonly onArtifacts?: (artifacts: RunArtifacts) => void;
+  /** Called with a few early runs that pass, one of which a report shows. Default: none. */
+  readonly onExample?: (example: NonNullable<BatchResult['example']>) => void;
+  /** Called with each finding after it has been shrunk and confirmed. */
+  readonly onFinding: (finding: Finding) => void;
+  /** Called for each of the first ten cases for which the checker reached no verdict. */
+  readonly onUnknown: (unknown: UnknownCase) => void;
+  /** Called with a checkpoint that can be passed as `before` to resume the campaign. */
+  readonly onState: (state: CampaignState) => void;
+}
+
+/** The options that only a stage of a larger campaign has. */
+export interface StageOptions {
+  /** The time limit from which shrinking and the evidence get theirs. Default: `secondsMax`. */
+  readonly examineSeconds?: number | null | undefined;
+}
+
+/** A request with the options that only linlab's own front ends set. */
+export type InternalRequest = CampaignRequest & StageOptions & SuspicionListener;
+
+/** The reason why a campaign ended. */
+export type StopReason =
+  | { readonly kind: 'cases' | 'time' | 'findings' | 'interrupt' }
+  /**
+   * Coverage stopped growing. `lastNews` is the index of the last case with new coverage, or null
+   * if there was none.
+   */
+  | {
+      readonly kind: 'plateau';
+      readonly lastNews: number | null;
+      /**
+       * The estimated probability of new coverage in the next case. Present if `plateauChance`
+       * ended the campaign.
+       */
+      readonly chance?: number;
+    };
+
+/** The findings and statistics of a finished campaign. */
+export interface CampaignResult extends CaseStatistics, Assessment {
+  readonly system: string;
+  readonly host: HostName;
+  readonly seed: number;
+  readonly shard: Shard;
+  readonly guarantees: readonly Guarantee[];
+  readonly casesPerSecond: number;
+  /** The property that was checked, if it is not linearizability. */
+  readonly property?: string | undefined;
+  readonly findings: readonly Finding[];
+  /** Additional failures that were not shrunk or confirmed. */
+  readonly others: readonly OtherFailure[];
+  /**
+   * The first ten cases for which the checker reached no verdict. `verdicts.unknown` has the total.
+   */
+  readonly unknowns: readonly UnknownCase[];
+  /** True if the campaign was aborted before it reached its limits. */
+  readonly interrupted: boolean;
+  /** The reason why the campaign ended. Null for merged shards that ended for different reasons. */
+  readonly ended: StopReason | null;
+}

@@ -1,0 +1,77 @@
+// The options with which a command follows a run in progress, and ends it early. A host that does not
+// support them ignores them.
+
+import type { Guarantee } from '../scenario/guarantee.ts';
+import type { RunCheckResult } from './check-run.ts';
+import type { RunOptions, RunOutcome } from './outcome.ts';
+import type { RunningSystem, SystemUnderTest } from './system.ts';
+import { withStart } from './system.ts';
+
+/** The options that also apply to the control runs of a case. */
+export interface Attention {
+  /** Ends the run, whose outcome then has `isUnfinished`. */
+  readonly signal?: AbortSignal | undefined;
+  /** Receives a phrase such as `waits for n1 to be ready` while a wait is long, and null at its end. */
+  readonly onWait?: ((phrase: string | null) => void) | undefined;
+}
+
+/** A violation, or else a suspected stall, in a run that has not ended yet. */
+export interface EarlyResult {
+  readonly outcome: RunOutcome;
+  readonly judgement: RunCheckResult;
+}
+
+export interface WatchOptions extends RunOptions, Attention {
+  /** Skips the long waits once the run has thrown an exception, or has violated one of these guarantees. */
+  readonly endsAtViolationOf?: readonly Guarantee[];
+  /** Ends an expensive wait with `isSuspected`, if the host can repeat the run with the full wait. */
+  readonly endsAtSuspicion?: boolean;
+  /** Called at most once with a violation, and once with a suspected stall, if the run continues. */
+  readonly onEarlyResult?: ((result: EarlyResult) => void) | undefined;
+}
+
+/** The fields of an outcome whose run has ended early. They are never saved. */
+export interface WatchedOutcome extends RunOutcome {
+  /** Present if `signal` ended the run or one of its control runs. Such a run never passes. */
+  readonly isUnfinished?: true;
+  /** Present if the run is undecided because of `endsAtSuspicion`. */
+  readonly isSuspected?: true;
+  /** Present if `endsAtViolationOf` shortened the run. */
+  readonly hasSkippedWaits?: true;
+}
+
+/** The `undecided` of an outcome with `hasSkippedWaits`. A saved run has only this. */
+export const SKIPPED_WAITS = 'the run skipped its final waits after a violation';
+
+export const isUnfinished = (outcome: WatchedOutcome): boolean => outcome.isUnfinished === true;
+
+export const isSuspected = (outcome: WatchedOutcome): boolean => outcome.isSuspected === true;
+
+/** The reason of a signal that has aborted at a campaign's deadline. */
+export const AT_DEADLINE = 'deadline';
+
+export const describeStop = ({ reason }: AbortSignal): string =>
+  `the run was stopped ${reason === AT_DEADLINE ? "at the campaign's deadline" : 'by an interrupt'}`;
+
+/** Marks the outcome of a run that `signal` has ended. No other run can repeat its trace. */
+export const asUnfinished = (
+  outcome: RunOutcome,
+  signal: AbortSignal,
+  undecided = describeStop(signal),
+): WatchedOutcome => ({ ...outcome, undecided, traceHash: null, isUnfinished: true });
+
+export const attentionOf = ({ signal, onWait }: WatchOptions = {}): Attention => ({
+  signal,
+  onWait,
+});
+
+/** Gives every run the options in `defaults`, unless its caller sets them. */
+export const withRunOptions = (running: RunningSystem, defaults: WatchOptions): RunningSystem => ({
+  concurrency: running.concurrency ?? 1,
+  execute: (scenario, options) => running.execute(scenario, { ...defaults, ...options }),
+  stop: () => running.stop(),
+});
+
+/** Applies `attention` to every start and every run of a system. */
+export const withAttention = (system: SystemUnderTest, attention: Attention): SystemUnderTest =>
+  withStart(system, async (host) => withRunOptions(await system.start(host, attention), attention));

@@ -1,0 +1,44 @@
+// Follows runs outside of a campaign's cases, such as a replay: it shows that they are alive, names their
+// long waits, and ends them soon after an interrupt.
+
+import timers from 'node:timers';
+import { formatDuration } from '../base/numbers.ts';
+import { Deadline } from '../lab/campaign/deadline.ts';
+import type { Attention } from '../lab/run/watch.ts';
+
+/** The longest time without output. */
+export const SILENCE_MS_MAX = 10_000;
+
+/** Captured before virtual time replaces the timer functions. */
+const { setInterval: setRealInterval, clearInterval: clearRealInterval } = timers;
+
+export interface Attendance {
+  /** Describes the work, as in `replaying`. Null prints only the waits. */
+  readonly activity: string | null;
+  readonly print: (line: string) => void;
+  readonly interrupt?: AbortSignal | undefined;
+}
+
+export async function attend<T>(
+  { activity, print, interrupt = new AbortController().signal }: Attendance,
+  work: (attention: Attention) => Promise<T>,
+): Promise<T> {
+  const deadline = new Deadline(interrupt);
+  let waiting: string | null = null;
+  let elapsedMs = 0;
+  const timer = setRealInterval(() => {
+    elapsedMs += SILENCE_MS_MAX;
+    if (waiting !== null) print(`the run ${waiting}`);
+    else if (activity !== null) print(`still ${activity} after ${formatDuration(elapsedMs)}`);
+  }, SILENCE_MS_MAX).unref();
+  const onWait = (phrase: string | null): void => {
+    if (waiting === null && phrase !== null) print(`the run ${phrase}`);
+    waiting = phrase;
+  };
+  try {
+    return await work({ signal: deadline.runSignal, onWait });
+  } finally {
+    clearRealInterval(timer);
+    deadline.dispose();
+  }
+}

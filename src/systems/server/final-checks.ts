@@ -1,0 +1,105 @@
+// The checks that follow the faults: final reads, settling, rules and liveness.
+
+import { CRASH_KINDS } from '../../lab/faults/fault.ts';
+import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
+import { formatOperationCall } from '../definition.ts';
+import type { ProbeFailure } from '../shared/probes.ts';
+import { finalReadsFor, operationsIn, operationsToCheck, runProbes } from '../shared/probes.ts';
+import type { Run } from './run-state.ts';
+
+async function settle({ cluster, scenario, waits, settling, rules }: Run): Promise<void> {
+  const end = cluster.waiter.begin('settle', waits.settle);
+  await settling?.run(operationsIn(scenario));
+  await rules?.run();
+  end();
+}
+
+/** Reads every key from every node. With a liveness deadline, also writes to every node. */
+async function probeNodes(run: Run): Promise<ProbeFailure | null> {
+  const { definition, scenario, cluster, waits, clients, driver, settling, rules } = run;
+  const hasDeadline = scenario.progressWithinMs !== null;
+  // A timer that is longer than `settleMs` can prolong the wait, so each of those is recorded.
+  for (const { calls } of cluster.nodes) calls.sampleTimers?.(definition.settleMs ?? Infinity);
+  run.stalls.expect(hasDeadline ? 'all' : definition.strict ? 'reads' : 'nothing');
+  if (settling !== null && !hasDeadline) {
+    await settle(run);
+    return null;
+  }
+  let untilMs = clients.nowMs() + waits.finalReads;
+  const options = {
+    nodes: cluster.mainCount,
+    // A deposed leader may never answer. Unless the deadline is the user's, it must not use up the retries.
+    shouldRetry: (sentMs: number) =>
+      (hasDeadline ? clients.nowMs() : sentMs) < untilMs &&
+      cluster.describeUnexpectedExit() === null,
+    mayFail: (node: number) => cluster.nodeAt(node).isDamaged,
+    onBatch: cluster.isSimulated
+      ? undefined
+      : () => void (untilMs = clients.nowMs() + waits.finalReads),
+  };
+  if (hasDeadline) clients.probeTimeoutMs = waits.operation;
+  const reads = finalReadsFor(operationsToCheck(scenario, driver), definition.operations);
+  const limitMs = waits.finalReads + (hasDeadline ? waits.operation : 2 * waits.finalRead);
+  const { waiter } = cluster;
+  const failure = await waiter.during('finalReads', limitMs, runProbes(driver, reads, options));
+  if (failure !== null) return failure;
+  const leftMs = untilMs - clients.nowMs();
+  if (settling !== null || rules !== null) await settle(run);
+  if (!hasDeadline) return null;
+  untilMs = clients.nowMs() + leftMs;
+  // The writes come last, because they would hide a lost write from the reads.
+  return waiter.during('finalWrites', leftMs, runProbes(driver, run.writes, options));
+}
+
+/** Returns false if the checks must start again, because a node has exited or has answered late. */
+export async function check(run: Run): Promise<boolean> {
+  const { cluster, faults, settling, rules, answers } = run;
+  run.failedProbe = faults.firstError === null ? await probeNodes(run) : null;
+  if (answers !== null && faults.firstError === null) {
+    const unanswered =
+      run.failedProbe ??
+      settling?.failedRead ??
+      rules?.failedWrite ??
+      (await answers.findHungWrite());
+    const mustAnswer = unanswered !== null && !cluster.nodeAt(unanswered.node).isDamaged;
+    if (mustAnswer && (await answers.recovers(unanswered))) return false;
+  }
+  run.stalls.expect('nothing');
+  run.checkedMs = run.clock.nowMs();
+  return !faults.effects.isRecovering;
+}
+
+type Problem = Pick<RunOutcome, 'undecided' | 'mayBeDamaged'>;
+
+function explainRead({ node, note }: ProbeFailure, { cluster, scenario, driver }: Run): Problem {
+  const mayBeDamaged =
+    scenario.progressWithinMs === null &&
+    driver.history.some(({ type }) => type === 'ok') &&
+    scenario.faults.some(({ kind }) => CRASH_KINDS.includes(kind));
+  const undecided = `the final read on node ${String(cluster.nodeAt(node).address.id)} failed: ${note}`;
+  return mayBeDamaged ? { undecided: undecided + DAMAGE_ADVICE, mayBeDamaged } : { undecided };
+}
+
+function livenessFailure(
+  { node, operation, note }: ProbeFailure,
+  { scenario, cluster, checkedMs }: Run,
+): RunFailure {
+  const call = `${formatOperationCall(operation)} at ${cluster.nodeAt(node).name}`;
+  const detail = `the system had not recovered ${String(scenario.progressWithinMs)} ms after all faults had ended: ${call} failed: ${note}`;
+  return { kind: 'liveness', atMs: checkedMs, detail };
+}
+
+/** Decides whether a failed probe is a liveness failure, or leaves the run without a verdict. */
+export async function judgeRecovery(run: Run): Promise<Problem & { stall: RunFailure[] }> {
+  const { scenario, cluster, faults, failedProbe } = run;
+  // A process's exit is reported slightly after its connections close, so wait before checking for exits.
+  if (failedProbe !== null)
+    await Promise.allSettled(cluster.nodes.map((node) => cluster.untilReady(node)));
+  for (const { program } of cluster.nodes) if (program.untilDrained) await program.untilDrained();
+  const hostProblem = cluster.describeUnexpectedExit() ?? faults.firstError;
+  if (hostProblem !== null) return { stall: [], undecided: hostProblem };
+  if (failedProbe === null) return { stall: [] };
+  const stall = scenario.progressWithinMs === null ? [] : [livenessFailure(failedProbe, run)];
+  return { stall, ...explainRead(failedProbe, run) };
+}

@@ -1,0 +1,253 @@
+// One run of a scenario on a new simulated cluster.
+
+import { hashHex, mixString } from '../../base/hash.ts';
+import { stopPointOf } from '../../lab/faults/fault.ts';
+import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import { EMPTY_OUTCOME } from '../../lab/run/outcome.ts';
+import { HostError, reachesOutside } from '../../lab/run/system.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { Cluster } from '../server/cluster.ts';
+import type { ProcessDefinition } from '../server/definition.ts';
+import type { ServerOutcome } from '../server/dead-nodes.ts';
+import { crashFailure, describeCallers } from '../server/dead-nodes.ts';
+import { copyNodeFiles } from '../server/node-files.ts';
+import { FirstStart } from '../server/first-start.ts';
+import { nodeRolesOf } from '../server/roles.ts';
+import { describeRun } from '../server/describe-run.ts';
+import type { FollowUpOptions, Run } from '../server/run-state.ts';
+import { attentionOf } from '../../lab/run/watch.ts';
+import { runScenario } from '../server/run.ts';
+import type { Databases } from './platform.ts';
+import type { Simulation } from './simulate.ts';
+import { mapStack } from './source-maps.ts';
+import type { Learned } from './learned.ts';
+import { SimulatedPlatform } from './platform.ts';
+import type { Environment } from './process.ts';
+import { simulate } from './simulate.ts';
+import { Recorder } from './recording/recorder.ts';
+
+/** The default step limit, which takes about ten seconds. */
+const STEPS_MAX = 1_000_000;
+
+/** Suggests real processes only if the program has contacted nothing outside the cluster. */
+function explainRefusal(refusal: Error | null, strayConnection: string | null): string | null {
+  if (refusal === null) return strayConnection;
+  const { message, stack = '' } = refusal;
+  const callers = describeCallers(mapStack(stack));
+  if (reachesOutside(refusal)) return message.replace('. ', () => `${callers}. `);
+  if (strayConnection !== null)
+    return `${message}${callers && `,${callers}`}. Also, ${strayConnection}`;
+  // The run has ended early, so the program may not have opened its connections yet.
+  return `${message}. Use --host live${callers.replace(' in', ', or avoid the call in')}. Real processes reach every server that their settings name, so check any .env file first`;
+}
+
+/** Sends are far more frequent than file operations, and their stacks are expensive. */
+function sitesNeededBy({ faults }: Scenario): Environment['world']['callSites'] {
+  const points = faults.flatMap((fault) => stopPointOf(fault) ?? []);
+  if (points.length === 0) return 'none';
+  return points.every(({ call = 'send' }) => call !== 'send') ? 'files' : 'awaited';
+}
+
+/** A `trial` is the first start, in which a crash is a mistake in the definition. */
+type Purpose = 'trial' | 'audit' | 'comparison' | 'case';
+
+const ATTEMPTS_MAX = 10;
+
+/** The state that the runs of one started system share. */
+interface HostState {
+  readonly databases: Databases;
+  readonly learned: Learned;
+}
+
+export class SimulatedRun {
+  /** The journal of the run's world, if it has one. */
+  readonly journal: string[] = [];
+  carriesUdp = false;
+  isLegacy = false;
+  commitsOnEveryFsync = false;
+  isSupervised = true;
+  awaitsSlowNodes = false;
+  readsInTurn = false;
+  readonly #definition: ProcessDefinition;
+  readonly #scenario: Scenario;
+  readonly #options: FollowUpOptions;
+  readonly #host: HostState;
+  #platform: SimulatedPlatform | null = null;
+  #uncaughtError: string | null = null;
+  #started: Run | null = null;
+
+  constructor(
+    definition: ProcessDefinition,
+    host: HostState,
+    scenario: Scenario,
+    options: FollowUpOptions,
+  ) {
+    this.#host = host;
+    [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
+  }
+
+  async #main(environment: Environment, { untilReady }: FirstStart): Promise<RunOutcome> {
+    environment.world.isLegacy = this.isLegacy;
+    environment.world.zeromqThreadMs = this.#scenario.zeromqThreadMs;
+    if (this.#options.callSites === false)
+      environment.world.callSites = sitesNeededBy(this.#scenario);
+    if (this.#options.recording === true)
+      environment.recorder = new Recorder(environment.world, environment.cwd, environment.machines);
+    this.#platform = new SimulatedPlatform(
+      environment,
+      this.#definition,
+      this.#scenario,
+      this.#host.databases,
+    );
+    for (const { disk } of environment.machines)
+      disk.tree.commitsOnEveryFsync = this.commitsOnEveryFsync;
+    const attention = attentionOf(this.#options);
+    const cluster = await Cluster.startOn(this.#definition, this.#platform, {
+      ...attention,
+      untilReady,
+    });
+    await cluster.attend(() => cluster.renumberFromLeader(), attention);
+    const { leaderAtMs } = this.#options;
+    let samples = {};
+    const onStart = (run: Run): void => {
+      this.#started = run;
+      if (leaderAtMs) samples = { leaderSamples: run.observer.sampleLeader(leaderAtMs) };
+      environment.recorder?.start();
+      const messages = this.#options.trace === true ? [] : null;
+      Object.assign(this.#platform?.network ?? {}, {
+        startedMs: environment.world.nowMs,
+        messages,
+        countOperations: () => run.driver.responders.length,
+      });
+    };
+    const outcome = await runScenario(this.#definition, cluster, this.#scenario, {
+      ...this.#options,
+      // A database draws random values, so a second run might not stall.
+      endsAtSuspicion: this.#options.endsAtSuspicion === true && this.#host.databases.size === 0,
+      waitMsMax: Infinity,
+      onStart,
+      isSupervised: this.isSupervised,
+      awaitsSlowNodes: this.awaitsSlowNodes,
+      readsInTurn: this.readsInTurn,
+    });
+    // A node that fails to restart, although no fault is active, is not excused either.
+    for (const [
+      node,
+      { crashStack: stack, exitReason, isStarting },
+    ] of this.#platform.programs.entries())
+      if (stack !== null && exitReason !== null && !isStarting)
+        this.#platform.crash ??= { node, atMs: environment.world.nowMs, stack };
+    const keepsFiles =
+      this.#options.trace === true ||
+      outcome.isSuspected === true ||
+      attention.signal?.aborted === true;
+    const files = keepsFiles && { nodeFiles: copyNodeFiles(cluster.nodes) };
+    await cluster.stop();
+    return { ...outcome, ...files, ...samples };
+  }
+
+  /** The platform also sees an exception before the run, or one after which the node stays down. */
+  #withCrash(failures: readonly RunFailure[]): readonly RunFailure[] {
+    const { crash = null, network = null } = this.#platform ?? {};
+    const others = failures.filter((failure) => !('isExit' in failure));
+    if (crash === null || others.some(({ kind }) => kind === 'crash')) return failures;
+    const { name = '' } = nodeRolesOf(this.#definition)[crash.node] ?? {};
+    const atMs = this.#started ? Math.max(0, crash.atMs - (network?.startedMs ?? 0)) : 0;
+    return [crashFailure(name, crash.stack, atMs), ...others];
+  }
+
+  get savedHash(): string | undefined {
+    return this.#scenario.expected?.traceHash;
+  }
+
+  /** The behaviors of the releases that may have run this case differently, the latest first. */
+  get earlierBehaviors(): Partial<SimulatedRun>[] {
+    const { faults, observer, driver } = this.#started ?? {};
+    const supervisors = faults?.effects.supervisors ?? [];
+    const unsupervised = { awaitsSlowNodes: true, isSupervised: false };
+    const hasRestarts = supervisors.some(({ hasIntervened }) => hasIntervened);
+    const older = [
+      ...(this.#platform?.hasSkippedCommit ? [{}] : []),
+      ...(observer?.hasSlowNodes ? [{ awaitsSlowNodes: true }] : []),
+      ...(hasRestarts || observer?.hasSlowNodes ? [unsupervised] : []),
+      { ...unsupervised, isLegacy: true },
+    ].map((behavior) => ({ ...behavior, commitsOnEveryFsync: true }));
+    return [...(driver?.hasProbedTogether ? [{}] : []), ...older].map((behavior) => ({
+      ...behavior,
+      readsInTurn: true,
+    }));
+  }
+
+  async #simulate(purpose: Purpose, attempt = 1): Promise<Simulation<RunOutcome>> {
+    const [{ cwd }, { stepsMax = STEPS_MAX }] = [this.#definition, this.#options];
+    const audits = purpose === 'trial' || purpose === 'audit';
+    const journal = purpose === 'audit' || purpose === 'comparison' ? this.journal : null;
+    const firstStart = new FirstStart(this.#scenario, this.#definition);
+    const onUncaught = (error: unknown): void => void (this.#uncaughtError ??= String(error));
+    [this.journal.length, this.#uncaughtError, this.#started] = [0, null, null];
+    const simulation = await simulate(
+      {
+        seed: this.#scenario.seed,
+        cwd,
+        stepsMax,
+        audits,
+        journal,
+        onUncaught,
+        learned: this.#host.learned,
+      },
+      (inside) => firstStart.record(this.#main(inside, firstStart)),
+    );
+    const { world } = simulation.environment;
+    if (!world.mustRepeat) return simulation;
+    if (attempt < ATTEMPTS_MAX) return this.#simulate(purpose, attempt + 1);
+    world.refusal ??= new Error(
+      'each run changes other properties of built-in objects, which linlab cannot isolate',
+    );
+    return simulation;
+  }
+
+  async execute(purpose: Purpose): Promise<ServerOutcome> {
+    const { name, model } = this.#definition;
+    const { environment, result } = await this.#simulate(purpose);
+    const [{ world }, network] = [environment, this.#platform?.network ?? null];
+    this.carriesUdp = network?.carriesUdp === true;
+    const stray = network?.describeStrayConnection() ?? null;
+    const refusal = explainRefusal(world.refusal, stray);
+    if (refusal !== null) {
+      const isOutside = stray !== null || (world.refusal !== null && reachesOutside(world.refusal));
+      throw Object.assign(new HostError('unsupported', `${name}: ${refusal}`), { isOutside });
+    }
+    if (world.undecided !== null) {
+      if (purpose === 'trial') throw new HostError('unsupported', `${name}: ${world.undecided}`);
+      return { ...EMPTY_OUTCOME, model, undecided: world.undecided };
+    }
+    if (result?.status === 'rejected' && (purpose === 'trial' || !this.#platform?.crash)) {
+      const reason: unknown = result.reason;
+      throw reason instanceof HostError
+        ? reason
+        : new HostError('setup', `${name}: ${String(reason)}`, reason);
+    }
+    const storm = network?.storm.violation ?? null;
+    if (result === null && !world.isCutShort && storm === null)
+      throw new HostError(
+        'unsupported',
+        `${name}: a callback waits for something outside the simulation. Use --host live`,
+      );
+    const finished = result?.status === 'fulfilled' ? result.value : EMPTY_OUTCOME;
+    mixString(world.hash, JSON.stringify(finished.history));
+    // An unfinished run may already have violated an invariant or returned a wrong result.
+    const outcome = result === null && this.#started ? describeRun(this.#started) : finished;
+    return {
+      ...outcome,
+      model,
+      failures: this.#withCrash(outcome.failures),
+      ...(storm && { complaint: storm }),
+      traceHash: hashHex(world.hash),
+      steps: world.steps,
+      ...(environment.recorder && { recording: environment.recorder.finish() }),
+      ...(result === null && storm === null ? { isCutShort: true } : {}),
+      ...(network === null || network.messages === null ? {} : { messages: network.messages }),
+      ...(this.#uncaughtError === null ? {} : { uncaughtError: this.#uncaughtError }),
+    };
+  }
+}
