@@ -1,4 +1,4 @@
-// Tests what `linlab run` prints and saves while a real server does not answer.
+// Tests the output and the files of `linlab run` while a real server does not answer.
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

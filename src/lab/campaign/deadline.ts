@@ -1,4 +1,4 @@
-// The one deadline of a campaign. It ends whatever is in progress, including a run, a shrinker or a
+// The one deadline of a campaign. It ends all work in progress, including a run, a shrinker or a
 // confirmation. An interrupt moves it to a few seconds from now.
 
 import { setMaxListeners } from 'node:events';

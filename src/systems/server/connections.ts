@@ -1,5 +1,6 @@
 // Manages the connections that a definition's `connect` opens: one for each client and node.
 
+import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import { isRefusal } from '../definition.ts';
 import type { ConnectedNode, NodeAddress, ProcessDefinition } from './definition.ts';
 import { Refused } from './definition.ts';
@@ -34,6 +35,7 @@ export function formatError(error: unknown): string {
 export class Connections {
   /** The number of requests, except those of the observer. */
   requestCount = 0;
+  hasReopenedProbes = false;
   #isAbandoned = false;
   readonly #definition: ProcessDefinition;
   readonly #shared: SharedFields;
@@ -109,6 +111,13 @@ export class Connections {
     const closed = this.#open.get(key)?.close();
     this.#open.delete(key);
     if (closed !== undefined) this.#closing.push(closed.catch(() => undefined));
+  }
+
+  /** Makes the probes connect again. A refusal keeps its connection, which may be the cause of the next one. */
+  reopenProbes(): void {
+    const keys = [...this.#open.keys()].filter((key) => parseInt(key) >= FIRST_PROBE_PROCESS);
+    this.hasReopenedProbes ||= keys.length > 0;
+    for (const key of keys) this.#close(key);
   }
 
   /** Closes all connections. Later requests are never sent and never settle, which stops their callers. */

@@ -5,6 +5,7 @@ import { isEventual, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { SettlingHost } from '../eventual/final-wait.ts';
 import { SettlingPhase } from '../eventual/settle.ts';
+import { isRead } from '../eventual/workload.ts';
 import { ClientDriver, RunClock } from '../shared/clients.ts';
 import type { Probe, ProbeFailure } from '../shared/probes.ts';
 import { operationsIn, progressWritesFor } from '../shared/probes.ts';
@@ -51,8 +52,8 @@ export interface CaseOptions extends FollowUpOptions {
   readonly isSupervised?: boolean;
   /** See `ClusterObserver.start`. Default: `false`. */
   readonly awaitsSlowNodes?: boolean;
-  /** Reads one key after another even if each takes long, as linlab did up to 0.7.0. Default: `false`. */
-  readonly readsInTurn?: boolean;
+  /** Reads one key after another, and keeps a connection that refuses, as linlab did up to 0.7.0. Default: `false`. */
+  readonly probesAs070?: boolean;
 }
 
 /** The parts that exist before a run's clock starts. */
@@ -107,8 +108,9 @@ function actorsOf(prepared: Prepared): Actors {
     triggers,
   );
   const failovers = new FailoverWatch(scenario.faults, faults.periods, sequencer);
-  const stalls = new StallDetector(cluster, ({ operation }) =>
-    definition.operations.isReadOnly(operation),
+  const stalls = new StallDetector(
+    cluster,
+    ({ operation }) => definition.operations.isReadOnly(operation) || isRead(definition, operation),
   );
   const clients = new ProcessClients({
     definition,
@@ -127,7 +129,7 @@ function actorsOf(prepared: Prepared): Actors {
     idlePeriods: faults.effects.idlePeriods,
   });
   const driver = new ClientDriver(clients);
-  if (!options.readsInTurn)
+  if (!options.probesAs070)
     driver.probesTogether = cluster.isSimulated ? 'after-probe' : 'after-attempt';
   const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
   observer.onLeader = failovers.onLeader;

@@ -34,15 +34,15 @@ const roundedDuration = (ms: number): string => formatDuration(100 * Math.round(
 
 export class StallDetector {
   readonly #cluster: Cluster;
-  readonly #isReadOnly: (call: Call) => boolean;
+  readonly #isRead: (call: Call) => boolean;
   readonly #silences = new Map<number, Silence>();
   /** The time since which each node has been starting while no fault was active. */
   readonly #startingSinceMs = new Map<number, number>();
   #expected: Expected = 'nothing';
 
-  constructor(cluster: Cluster, isReadOnly: (call: Call) => boolean) {
+  constructor(cluster: Cluster, isRead: (call: Call) => boolean) {
     this.#cluster = cluster;
-    this.#isReadOnly = isReadOnly;
+    this.#isRead = isRead;
   }
 
   /** Starts a new step of the final checks, in which earlier failures do not count. */
@@ -56,7 +56,7 @@ export class StallDetector {
     const { node } = call.lane;
     const { waiter } = this.#cluster;
     const isExpected =
-      this.#expected === 'all' || (this.#expected === 'reads' && this.#isReadOnly(call));
+      this.#expected === 'all' || (this.#expected === 'reads' && this.#isRead(call));
     if (!isExpected) return () => undefined;
     const sentMs = waiter.nowMs();
     const silence = this.#silences.get(node) ?? { sinceMs: sentMs, call, sentMs, failed: null };

@@ -18,6 +18,7 @@ import {
   hasTimedOut,
   progressWritesFor,
 } from '../shared/probes.ts';
+import type { Connections } from './connections.ts';
 import type { Cluster } from './cluster.ts';
 import type { StallDetector } from './stalls.ts';
 import type { WatchOptions } from '../../lab/run/watch.ts';
@@ -29,6 +30,8 @@ interface AnswerParts {
   readonly definition: ProcessDefinition;
   readonly cluster: Cluster;
   readonly stalls: StallDetector;
+  readonly connections: Connections;
+  readonly options: { readonly probesAs070?: boolean };
 }
 
 const FIRST_PAUSE_MS = 500;
@@ -95,6 +98,7 @@ export class AnswerWait {
         Math.max(0, Math.min(FIRST_PAUSE_MS + elapsedMs, dueMs - elapsedMs, leftMs())),
       );
       waitedMs = elapsedMs + afterMs;
+      if (!this.#parts.options.probesAs070) this.#parts.connections.reopenProbes();
       failed = await runProbes(driver, [first.retry ?? (() => first.operation)], {
         nodes: first.node + 1,
         afterMs,

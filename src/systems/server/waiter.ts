@@ -1,4 +1,4 @@
-// Owns the time of a cluster. It knows what linlab is waiting for, publishes the long waits, and ends
+// Owns the time of a cluster. It names the current waits, publishes the long waits, and ends
 // them all when a signal aborts. It never sets a timer of its own in the simulator, because each timer is
 // part of a run's trace.
 

@@ -67,7 +67,7 @@ export class SimulatedRun {
   commitsOnEveryFsync = false;
   isSupervised = true;
   awaitsSlowNodes = false;
-  readsInTurn = false;
+  probesAs070 = false;
   readonly #definition: ProcessDefinition;
   readonly #scenario: Scenario;
   readonly #options: FollowUpOptions;
@@ -128,7 +128,7 @@ export class SimulatedRun {
       onStart,
       isSupervised: this.isSupervised,
       awaitsSlowNodes: this.awaitsSlowNodes,
-      readsInTurn: this.readsInTurn,
+      probesAs070: this.probesAs070,
     });
     // A node that fails to restart, although no fault is active, is not excused either.
     for (const [
@@ -162,7 +162,7 @@ export class SimulatedRun {
 
   /** The behaviors of the releases that may have run this case differently, the latest first. */
   get earlierBehaviors(): Partial<SimulatedRun>[] {
-    const { faults, observer, driver } = this.#started ?? {};
+    const { faults, observer, driver, connections } = this.#started ?? {};
     const supervisors = faults?.effects.supervisors ?? [];
     const unsupervised = { awaitsSlowNodes: true, isSupervised: false };
     const hasRestarts = supervisors.some(({ hasIntervened }) => hasIntervened);
@@ -172,9 +172,12 @@ export class SimulatedRun {
       ...(hasRestarts || observer?.hasSlowNodes ? [unsupervised] : []),
       { ...unsupervised, isLegacy: true },
     ].map((behavior) => ({ ...behavior, commitsOnEveryFsync: true }));
-    return [...(driver?.hasProbedTogether ? [{}] : []), ...older].map((behavior) => ({
+    return [
+      ...(driver?.hasProbedTogether || connections?.hasReopenedProbes ? [{}] : []),
+      ...older,
+    ].map((behavior) => ({
       ...behavior,
-      readsInTurn: true,
+      probesAs070: true,
     }));
   }
 

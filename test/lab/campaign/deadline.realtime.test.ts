@@ -21,7 +21,7 @@ const stallsInCase3 = () =>
     (scenario, execute, { signal, onWait }: WatchOptions = {}) =>
       scenario.provenance?.case === 3 && signal
         ? new Promise<RunOutcome>((resolve) => {
-            onWait?.('waits for ever');
+            onWait?.('waits for a node');
             signal.addEventListener('abort', () => resolve(asUnfinished(EMPTY_OUTCOME, signal)));
           })
         : execute(scenario),
@@ -42,7 +42,7 @@ describe.concurrent('a case that outlasts the deadline', { timeout: 200_000 }, (
     );
     expect(result.verdicts).toMatchObject({ linearizable: 3, unknown: 1 });
     expect(result.vacuous).toContain("case 3 had not finished at the campaign's deadline");
-    const waiting = reports.filter((progress) => progress.waiting === 'case 3 waits for ever');
+    const waiting = reports.filter((progress) => progress.waiting === 'case 3 waits for a node');
     expect(waiting.length).toBeGreaterThan(3);
   });
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { RunOutcome, Scenario, SystemUnderTest } from '../../../src/index.ts';
-import { checkRun } from '../../../src/index.ts';
+import { Aborted, checkRun } from '../../../src/index.ts';
 import type { InternalRequest } from '../../../src/lab/campaign/request.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
@@ -155,6 +155,25 @@ describe('the final reads of a server that does not answer', () => {
     const { outcome } = await runOn('sim', system, { ...scenario, expected } as never);
     expect(outcome.traceHash).toBe(expected.traceHash);
   });
+});
+
+it('a connection that refuses forever is no stall if a new one works', async () => {
+  let opened = 0;
+  const system = fragile('plain', {
+    strict: true,
+    setup: () => void (opened = 0),
+    connect: () => ++opened,
+    perform({ client }) {
+      // The first connection belongs to the scenario's client, and the second to the final read.
+      if (client === 2) throw new Aborted('channel closed');
+      return null;
+    },
+  });
+  const { judgement } = await runOn('sim', system, {
+    ...around([]),
+    clients: [{ operations: [get()] }],
+  });
+  expect(judgement.verdict).toBe('linearizable');
 });
 
 it('a signal ends a simulated wait without a verdict, and keeps the logs', async () => {
