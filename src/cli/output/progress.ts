@@ -53,7 +53,7 @@ const activityParts = ({ phase, waiting }: Progress): string[] => [
 export function shortProgressLine(progress: Progress, left = secondsLeft(progress)): string {
   const { phase, cases, casesMax, seconds, secondsMax, verdicts, findings } = progress;
   const byCases = casesMax === null ? 0 : cases / casesMax;
-  const byTime = secondsMax === null ? 0 : seconds / secondsMax;
+  const byTime = secondsMax === null || phase === 'starting' ? 0 : seconds / secondsMax;
   const fractionDone = Math.min(1, Math.max(byCases, byTime));
   const hasLimit = casesMax !== null || secondsMax !== null;
   const limitText = casesMax === null ? '' : ` of ${casesMax.toLocaleString('en')}`;
