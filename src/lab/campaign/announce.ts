@@ -70,9 +70,14 @@ export class Announcer {
   /** Announces the result of a case that is still running. */
   readonly early = ({ case: index, scenario, judged }: EarlyCase): void => {
     const { signature, explanation } = judged.judgement;
-    if (signature === null) this.suspicion(index, explanation, scenario);
-    else if (!this.#announced.has(signature))
+    if (signature === null) return this.suspicion(index, explanation, scenario);
+    if (this.#announced.has(signature)) return;
+    try {
       this.failure({ case: index, signature, judged }, scenario);
+    } catch {
+      // The exception must not reach the run. The listener can throw it again when the case has ended.
+      this.#announced.delete(signature);
+    }
   };
 
   /** Call this when the cases have their verdicts. `unsettled` lists those that have not passed. */

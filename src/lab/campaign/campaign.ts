@@ -220,8 +220,11 @@ async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tall
     queue.end();
     cleanup();
     request.onState(checkpointOf(tally));
-    reporter.report('stopping');
-    await backend.stop();
+    try {
+      reporter.report('stopping');
+    } finally {
+      await backend.stop();
+    }
   }
   return tally;
 }

@@ -23,6 +23,8 @@ export class ProgressReporter {
   readonly #waits = new Map<number | null, string>();
   #phase: Progress['phase'] = 'starting';
   #reportedAt = 0;
+  /** The exception of a report during a run. The next ordinary report throws it. */
+  #thrown: { readonly error: unknown } | null = null;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(listener: Listener, tally: Tally) {
@@ -31,6 +33,7 @@ export class ProgressReporter {
   }
 
   report(phase = this.#phase, hint?: string): void {
+    if (this.#thrown !== null) throw this.#thrown.error;
     this.#phase = phase;
     this.#reportedAt = performance.now();
     const [waiting] = this.#waits.values();
@@ -51,11 +54,19 @@ export class ProgressReporter {
     const subject = index === null ? 'a run' : `case ${String(index)}`;
     if (phrase === null) this.#waits.delete(index);
     else this.#waits.set(index, `${subject} ${phrase}`);
-    if (isNew) this.report();
+    if (isNew) this.#reportDuringRun();
+  }
+
+  #reportDuringRun(): void {
+    try {
+      this.report();
+    } catch (error) {
+      this.#thrown = { error };
+    }
   }
 
   #beat(): void {
-    if (performance.now() - this.#reportedAt >= HEARTBEAT_MS) this.report();
+    if (performance.now() - this.#reportedAt >= HEARTBEAT_MS) this.#reportDuringRun();
   }
 
   /** Reports during runs too. The listener must not be called inside the virtual time of an object. */

@@ -35,6 +35,8 @@ export interface FollowUpOptions extends WatchOptions {
   readonly isPatient?: boolean;
   /** Waits for a backlog even if the programs only poll, as linlab did up to 0.6.0. */
   readonly ignoresStillness?: boolean;
+  /** With `isImpatient`, gives up only when the final reads have had all of their time. */
+  readonly awaitsFinalReads?: boolean;
   /** Leaves the cluster alone for a whole deadline before this turn and each later one. */
   readonly restsFromTurn?: number;
 }
@@ -95,7 +97,7 @@ export interface Run extends Actors {
 }
 
 function actorsOf(prepared: Prepared): Actors {
-  const { definition, cluster, connections, scenario, options } = prepared;
+  const { definition, cluster, connections, scenario, options, waits } = prepared;
   const clock = new RunClock();
   const sequencer = new Sequencer(scenario, clock.nowMs);
   const triggers = new Triggers();
@@ -110,6 +112,7 @@ function actorsOf(prepared: Prepared): Actors {
   const failovers = new FailoverWatch(scenario.faults, faults.periods, sequencer);
   const stalls = new StallDetector(
     cluster,
+    Math.max(waits.stall, options.awaitsFinalReads ? waits.finalReads + 2 * waits.finalRead : 0),
     ({ operation }) => definition.operations.isReadOnly(operation) || isRead(definition, operation),
   );
   const clients = new ProcessClients({

@@ -34,14 +34,16 @@ const roundedDuration = (ms: number): string => formatDuration(100 * Math.round(
 
 export class StallDetector {
   readonly #cluster: Cluster;
+  readonly #stallMs: number;
   readonly #isRead: (call: Call) => boolean;
   readonly #silences = new Map<number, Silence>();
   /** The time since which each node has been starting while no fault was active. */
   readonly #startingSinceMs = new Map<number, number>();
   #expected: Expected = 'nothing';
 
-  constructor(cluster: Cluster, isRead: (call: Call) => boolean) {
+  constructor(cluster: Cluster, stallMs: number, isRead: (call: Call) => boolean) {
     this.#cluster = cluster;
+    this.#stallMs = stallMs;
     this.#isRead = isRead;
   }
 
@@ -87,7 +89,7 @@ export class StallDetector {
       const isOverdue = sentMs !== null && nowMs - sentMs >= waits.operation;
       const silentMs = (isOverdue ? nowMs : (failed?.atMs ?? sinceMs)) - sinceMs;
       const { name, isDamaged } = this.#cluster.nodeAt(node);
-      if (silentMs < waits.stall || isDamaged) continue;
+      if (silentMs < this.#stallMs || isDamaged) continue;
       const note = failed === null ? '' : `: ${failed.note}`;
       const detail = `${formatOperationCall(call.operation)} at ${name} has not succeeded for ${roundedDuration(silentMs)}${note}`;
       const isRejection = failed !== null && !hasTimedOut(failed);
@@ -101,7 +103,7 @@ export class StallDetector {
     supervisors: readonly Supervisor[],
     hasActiveFaults: boolean,
   ): Stall | null {
-    const { waits, waiter, startupMs } = this.#cluster;
+    const { waiter, startupMs } = this.#cluster;
     const nowMs = waiter.nowMs();
     for (const [index, { exits }] of supervisors.entries()) {
       const { name, program, isDamaged } = this.#cluster.nodeAt(index);
@@ -111,7 +113,7 @@ export class StallDetector {
       }
       const sinceMs = this.#startingSinceMs.get(index) ?? nowMs;
       this.#startingSinceMs.set(index, sinceMs);
-      if (nowMs - sinceMs < waits.stall + 2 * startupMs) continue;
+      if (nowMs - sinceMs < this.#stallMs + 2 * startupMs) continue;
       // The full wait gives a node that cannot restart the same origin, and thus the same signature.
       const error = exits.at(-1)?.error ?? quoteError(program.output);
       const origin = originOfOutput(error);

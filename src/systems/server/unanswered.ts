@@ -150,13 +150,20 @@ export async function judgeUnanswered(
   scenario: Scenario,
   { unanswered, ...outcome }: ServerOutcome,
   operations: Operations,
-  execute: (control: Scenario, options: WatchOptions) => Promise<ServerOutcome>,
+  execute: (
+    control: Scenario,
+    options: WatchOptions & { awaitsFinalReads: boolean },
+  ) => Promise<ServerOutcome>,
 ): Promise<RunOutcome> {
   if (unanswered === undefined || outcome.failures.length > 0) return outcome;
   // A deadlock needs no fault, and an adapter that rejects a response causes no timeout.
   const faults = unanswered.hasTimedOut ? null : [];
   const run = (control: Scenario): Promise<ServerOutcome> =>
-    execute(control, { isImpatient: true, callSites: false });
+    execute(control, {
+      isImpatient: true,
+      awaitsFinalReads: !outcome.mayCatchUp,
+      callSites: false,
+    });
   if (await passesControls(scenario, operations, faults, run, outcome.mayCatchUp))
     return { ...outcome, failures: [unanswered.failure] };
   const reason = outcome.undecided?.replace(DAMAGE_ADVICE, '') ?? unanswered.failure.detail;

@@ -157,6 +157,38 @@ describe('the final reads of a server that does not answer', () => {
   });
 });
 
+it('a server that is slow after every start still gets its stall reported', async () => {
+  let isWarm = false;
+  const system = fragile('deaf', {
+    strict: true,
+    timeoutMs: 1000,
+    setup() {
+      isWarm = false;
+      setTimeout(() => (isWarm = true), 8000);
+    },
+    async perform({ url, signal }, { kind }) {
+      while (kind === 'get' && !isWarm) await new Promise((resume) => setTimeout(resume, 100));
+      return (await fetch(`${url}/x${kind === 'put' ? '/a' : ''}`, { signal })).json();
+    },
+  });
+  const { judgement } = await runOn('sim', system, around([CRASH]));
+  expect(judgement.anomaly).toBe('liveness');
+});
+
+it('an exception from a listener during a run rejects the campaign', async () => {
+  const misreading = fragile('plain', {
+    // The second read keeps the run waiting after the first has returned a wrong result.
+    perform({ clientId = 0 }, { kind }) {
+      if (clientId > 0) return new Promise(() => undefined);
+      return kind === 'get' ? 'never written' : null;
+    },
+  });
+  const onFailure = () => {
+    throw new Error('from the listener');
+  };
+  await expect(campaignOn(misreading, { onFailure })).rejects.toThrow('from the listener');
+});
+
 it('a connection that refuses forever is no stall if a new one works', async () => {
   let opened = 0;
   const system = fragile('plain', {
