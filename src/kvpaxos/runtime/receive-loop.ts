@@ -16,7 +16,9 @@ export async function receiveAll(
   try {
     while (!socket.closed) onFrames(await socket.receive());
   } catch (error) {
-    // Closing the socket rejects a pending receive with EAGAIN.
-    if (!socket.closed || (error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+    // Closing the socket rejects a pending receive with EAGAIN. In a long backlog, zeromq.js postpones
+    // a receive to the next turn of the event loop, and that one fails with ENOTSOCK.
+    const { code } = error as NodeJS.ErrnoException;
+    if (!socket.closed || (code !== 'EAGAIN' && code !== 'ENOTSOCK')) throw error;
   }
 }

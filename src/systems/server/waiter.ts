@@ -95,9 +95,9 @@ export class Waiter {
   }
 
   /**
-   * Returns the result of the work that `begin` starts. If `signal` aborts first, or `inspect` returns a reason, this abandons
-   * the cluster and rejects with an `Interruption`. `inspect` is called about once a second, outside of
-   * any simulated process.
+   * Returns the result of the work that `begin` starts. If `signal` aborts first, or `inspect` returns a
+   * reason, this abandons the cluster and rejects with an `Interruption`. `inspect` is called about once a
+   * second, outside of any simulated process.
    */
   attend<T>(
     begin: () => Promise<T>,
