@@ -47,9 +47,9 @@ it('a cut keeps a correct read before the wrong one', () => {
   expect(cut(runWith(['a', 'a']))?.scenario.clients).toEqual(SCENARIO.clients);
 });
 
-it('a violation that only the final checks show is not cut', () => {
-  const { outcome } = runWith(['a', 'b']);
-  const complained = { ...outcome, complaint: { anomaly: 'rule:x', sentence: '', core: [] } };
+it('a violation that the system itself reports is not cut at a wrong result', () => {
+  const { outcome } = runWith(['dirty', 'b']);
+  const complained = { ...outcome, complaint: { anomaly: 'write-skew', sentence: '', core: [] } };
   expect(cut({ outcome: complained, judgement: checkRun(complained) })).toBeNull();
 });
 
