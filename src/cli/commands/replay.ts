@@ -296,7 +296,8 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
       updated ?? displayedRun.scenario,
     );
     if (flags.times !== undefined) {
-      print(io, `reproduced in ${describeRate(rate)}`);
+      // An interrupt may have ended the only run.
+      if (rate.runs > 0) print(io, `reproduced in ${describeRate(rate)}`);
       const { signature: shown, anomaly } = displayedRun.judgement;
       for (const [signature, runs] of signatures)
         print(
