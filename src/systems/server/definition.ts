@@ -42,7 +42,7 @@ export interface TargetNode extends NodeAddress {
   readonly signal: AbortSignal;
   /**
    * A name such as `run3` that no earlier run on these servers had. Add it to the names of queues or
-   * tables. Every callback except `ready` receives it, and `setup` receives that of the first run.
+   * tables. `command` and `ready` do not receive it, and `setup` receives that of the first run.
    */
   readonly runId?: string;
 }
