@@ -170,6 +170,9 @@ const observationFields = {
   waitedMs: z
     .exactOptional(z.number())
     .describe('How long the run waited for the system to settle.'),
+  hasLateReads: z
+    .exactOptional(z.literal(true))
+    .describe('Whether the results of the final reads outlasted a wait for late writes.'),
   expiredWaits: z
     .exactOptional(
       z.array(

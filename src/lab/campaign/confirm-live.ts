@@ -79,7 +79,9 @@ export async function confirmLive(
     ...(waitedMs < (settleMs ?? Infinity) && { waitMsMax: waitedMs + WAIT_MARGIN_MS }),
   };
   const liveMs = Math.ceil(
-    Math.max(record.virtualMs, ...faultPeriods.map(({ toMs }) => toMs ?? 0)) + waitedMs,
+    Math.max(record.virtualMs, ...faultPeriods.map(({ toMs }) => toMs ?? 0)) +
+      (scenario.quietMs ?? 0) +
+      waitedMs,
   );
   const ordered = withRecordedOrder(scenario, {
     history: record.history,

@@ -108,8 +108,13 @@ function* operationGaps(sum: CaseStatistics, evidence: Evidence): Iterable<Evide
   }
 }
 
-function* hostGaps({ ineffectiveFaults, uncaughtError }: Evidence): Iterable<EvidenceGap> {
+/** One of these faults with an effect shows that the nodes' traffic passes through linlab. */
+const PEER_FAULTS: readonly string[] = ['partition', 'drop', 'delay'];
+
+function* hostGaps({ faults, ineffectiveFaults, uncaughtError }: Evidence): Iterable<EvidenceGap> {
+  const hasSeenPeers = PEER_FAULTS.some((kind) => (faults[kind] ?? 0) > 0);
   for (const [kind, explanation] of Object.entries(ineffectiveFaults)) {
+    if (hasSeenPeers && PEER_FAULTS.includes(kind)) continue;
     yield gap(`the fault ${kind} had no effect`, explanation);
   }
   if (uncaughtError !== null) {

@@ -90,7 +90,7 @@ export interface FaultTiming {
 }
 
 /** A fault that affects one replica. */
-export interface ReplicaFaultFields extends FaultTiming {
+export interface ReplicaFaultFields extends FaultTiming, TurnField {
   readonly target: Target;
 }
 
@@ -98,7 +98,7 @@ export interface ReplicaFaultFields extends FaultTiming {
  * A fault that affects messages. Without `links`, it applies to all links, including those of
  * clients.
  */
-interface LinkFaultFields extends FaultTiming {
+interface LinkFaultFields extends FaultTiming, TurnField {
   readonly links?: readonly Link[];
   /** Restricts the fault to messages of this kind. */
   readonly message?: string;
@@ -182,13 +182,13 @@ interface PointField {
 
 interface TurnField {
   /**
-   * For servers: the fault lasts until the other nodes have passed the final checks, in place of `forMs`.
+   * For a fault on one server: it lasts until the other nodes have passed the final checks, in place of `forMs`.
    * Turn 0 starts at `atMs`. Higher turns ignore it, and follow each other after all other faults have ended.
    */
   readonly turn?: number;
 }
 
-interface CrashFields extends ReplicaFaultFields, PointField, TurnField {}
+interface CrashFields extends ReplicaFaultFields, PointField {}
 
 /** The fields of each fault kind. A system adds its own kinds through declaration merging. */
 export interface Faults {
@@ -264,7 +264,6 @@ export interface Faults {
   readonly 'disk-full': { readonly io?: true } & ReplicaFaultFields;
   /** The replica is paused. Incoming messages are queued until it resumes. */
   readonly pause: ReplicaFaultFields &
-    TurnField &
     PointField & {
       /** For servers: the fault waits from `atMs` until the target has sent this statement to a database. */
       readonly statement?: string;
@@ -333,6 +332,12 @@ export const CRASH_KINDS: readonly FaultKind[] = kindsWith({
   process: ['crashes'],
   disk: ['kept', 'unsynced', 'erased'],
 });
+
+/** Returns whether a fault of this kind stops its target, or cuts it off from the other nodes. */
+export const silencesNode = (kind: FaultKind): boolean =>
+  kind === 'partition' ||
+  kind === 'pause' ||
+  hasTraits(kind, { process: ['crashes', 'terminates'] });
 
 /** Returns whether a fault of this kind may discard a server's unsynced writes. */
 export const cutsPower = (kind: string): boolean => hasTraits(kind, { disk: ['unsynced'] });

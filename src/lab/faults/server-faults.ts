@@ -94,11 +94,10 @@ const momentOf = ({ point: at }: { readonly point?: CrashPoint }, { nameOf } = R
 /** Lets a fault of the network wait for a call of any node. */
 const withNetworkPoint = <Kind extends 'partition' | 'client-link'>(
   base: FaultDescriptor<Kind>,
-  fields = {},
 ): FaultDescriptor<Kind> => ({
   ...base,
   schema: base.schema
-    .extend({ point: networkPoint, ...fields })
+    .extend({ point: networkPoint })
     .describe(
       base.schema.description ?? 'Links between nodes are cut.',
     ) as unknown as typeof base.schema,
@@ -123,11 +122,11 @@ const idle: FaultDescriptor<'idle'> = {
   label: () => 'idle',
 };
 
-export const SERVER_FAULTS = {
+const DESCRIPTORS = {
   ...COMMON_FAULTS,
-  partition: withNetworkPoint(COMMON_FAULTS.partition, { turn }),
+  partition: withNetworkPoint(COMMON_FAULTS.partition),
   crash: defineReplicaFault('crash', COMMON_FAULTS.crash.bit, 'The node is killed and restarts.', {
-    fields: { point, turn },
+    fields: { point },
     state: 'down',
     tell: (fault, targetName) => `${targetName} crashes${momentOf(fault)}`,
   }),
@@ -139,7 +138,6 @@ export const SERVER_FAULTS = {
       ...PAUSE,
       fields: {
         point: z.exactOptional(laterPointSchema).describe(point.description ?? ''),
-        turn,
         statement: z
           .exactOptional(z.string().endsWith('`'))
           .describe('Wait from `atMs` until the target has sent this statement to a database.'),
@@ -155,7 +153,6 @@ export const SERVER_FAULTS = {
     {
       fields: {
         point,
-        turn,
         silent: z.exactOptional(z.literal(true)).describe('Leave the connections half open.'),
         seed,
         lost: z.exactOptional(diskLossSchema).describe(LOST),
@@ -179,7 +176,6 @@ export const SERVER_FAULTS = {
     {
       fields: {
         point,
-        turn,
         seed,
         lost: z.exactOptional(z.strictObject({ sectors })).describe(LOST),
         zeros,
@@ -195,7 +191,7 @@ export const SERVER_FAULTS = {
     NO_BIT,
     'A crash that leaves the connections half open.',
     {
-      fields: { point, turn },
+      fields: { point },
       isWorseCrash: true,
       state: 'down',
       tell: (fault, targetName) =>
@@ -268,3 +264,22 @@ export const SERVER_FAULTS = {
     },
   ),
 } as const satisfies { [Kind in ServerFaultKind]: FaultDescriptor<Kind> };
+
+function withTurn<Kind extends ServerFaultKind>(
+  base: FaultDescriptor<Kind>,
+): FaultDescriptor<Kind> {
+  const { description } = base.schema;
+  const schema = base.schema.extend({ turn });
+  return {
+    ...base,
+    schema: (description ? schema.describe(description) : schema) as unknown as typeof base.schema,
+  };
+}
+
+/** Every fault that strikes a node can last for a turn. */
+export const SERVER_FAULTS = Object.fromEntries(
+  Object.entries(DESCRIPTORS).map(([kind, descriptor]) => [
+    kind,
+    kind === 'idle' ? descriptor : withTurn(descriptor as FaultDescriptor<ServerFaultKind>),
+  ]),
+) as typeof DESCRIPTORS;

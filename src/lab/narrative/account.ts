@@ -2,7 +2,7 @@
 // terminal, test runners, CI files and reports all show this one account.
 
 import { operationsOf } from 'linlab/porcupine';
-import { formatTime, pluralize } from '../../base/numbers.ts';
+import { formatDuration, formatTime, pluralize } from '../../base/numbers.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
@@ -100,6 +100,9 @@ function describeSetup(record: NarratedRun, story: readonly Line[]): string[] {
   return [
     `${system} on ${host}: ${members}${noise ?? ''}.`,
     ...describeSettings(record),
+    ...(scenario.quietMs
+      ? [`The final checks start ${formatDuration(scenario.quietMs)} after the end of all faults.`]
+      : []),
     ...describeLivenessCheck(record),
     ...(finalReader === undefined
       ? []

@@ -28,6 +28,7 @@ import { lastingEntries, turnEntries, withTurns } from './turns.ts';
 import type { Tolerance } from './turns.ts';
 import { longCases } from './long-cases.ts';
 import { keylessEntries } from './keyless.ts';
+import { QuietCases, withQuiet } from './quiet.ts';
 
 /** An observation takes effect this many cases after its own, so that other workers need not wait. */
 const LAG = 3;
@@ -67,6 +68,8 @@ export interface PlannerSettings extends CaseSettings, Doubts, Pick<PlanSettings
   /** Further cases that follow the opening table's outage of all nodes. Default: none. */
   readonly outages?: readonly Entry[];
   readonly tolerances: readonly Tolerance[];
+  /** The `quietMs` of the cases that wait for the recovery. Default: none waits. */
+  readonly quietMs?: number | undefined;
   /** The faults that the cluster is spared, each with a remedy. */
   readonly gaps: readonly string[];
 }
@@ -107,6 +110,7 @@ export class Planner {
   /** On real servers, each storm may be part of a long case. */
   readonly #storms: readonly Entry[];
   readonly #ledger = new WorkLedger();
+  readonly #quiet = new QuietCases();
   #sites: FileSites | null = null;
   /** The cases at file operations, which run only if the catch-up storms miss their sites. */
   readonly #reserve: Entry[] = [];
@@ -270,6 +274,17 @@ export class Planner {
     };
   }
 
+  /** The data of a system without peers may be meant to expire, unless it allows long faults. */
+  #withQuiet(planned: PlannedCase): PlannedCase {
+    const { kind, entry, scenario } = planned;
+    const { stage, quietMs } = this.settings;
+    if (scenario === undefined || kind === 'point' || quietMs === undefined) return planned;
+    const mayWait = this.#hasPeers || (stage.replicas > 1 && allowsLongFaults(this.#pointSettings));
+    return mayWait && this.#quiet.selects(entry?.fault)
+      ? { ...planned, scenario: () => withQuiet(scenario(), quietMs) }
+      : planned;
+  }
+
   /** Chooses the kind that is furthest below its share. The opening table supplies the first cases. */
   next(): PlannedCase {
     const { isFinished, settings } = this;
@@ -286,7 +301,7 @@ export class Planner {
     const chosen = CASE_KINDS.flatMap((kind) => this.#candidateOf(kind) ?? []).reduce(
       (least, other) => (useOf(other) < useOf(least) ? other : least),
     );
-    const planned = isEarly ? chosen : this.#withTurns(chosen);
+    const planned = this.#withQuiet(isEarly ? chosen : this.#withTurns(chosen));
     const { kind, cost, entry } = planned;
     this.#assigned[kind].push(...this.#queues[kind].splice(0, 1));
     const isMeasured = this.#ledger.charge(kind, cost) && settings.hasProbes;

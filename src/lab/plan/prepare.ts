@@ -173,7 +173,8 @@ export async function plannerFor(
       hasRoom && asked.hasServerFaults
         ? withRotations(stormsOf(settings, planSeed), settings, planSeed, guarantees)
         : [],
-    tolerances: tolerancesOf(stage, system.toleratedFailures),
+    tolerances: tolerancesOf(stage, system.toleratedFailures, system.toleratedFaults),
+    quietMs: system.quietMs,
     gaps,
     doubts: trial?.doubts,
   });

@@ -4,7 +4,7 @@ import type { Fault, FaultKind } from '../faults/fault.ts';
 import type { Dice } from '../generate/dice.ts';
 import { formsOf } from '../generate/forms.ts';
 import type { Stage } from '../generate/stage.ts';
-import { allowsKind, crashKindsOf, firstNodes, roleOf } from '../generate/stage.ts';
+import { allowsKind, crashKindsOf, firstNodes, roleOf, takesDown } from '../generate/stage.ts';
 import { WARM_MS } from '../generate/steady-load.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { CaseSettings, Entry } from './entry.ts';
@@ -12,37 +12,56 @@ import { LOAD_COST } from './entry.ts';
 import { PlanWorkload } from './workload.ts';
 import { scripted } from './opening.ts';
 import { pick } from '../generate/pick.ts';
-import { targetOf } from '../faults/fault.ts';
+import { silencesNode, targetOf } from '../faults/fault.ts';
+import { kindsWith } from '../faults/traits.ts';
 
 /** The nodes of one role, of which `count` may be out. */
 export interface Tolerance {
   readonly nodes: readonly number[];
   readonly count: number;
+  /** The custom faults that take a node out. Default: none. */
+  readonly customKinds?: readonly FaultKind[];
 }
 
 /** Returns the statements of a definition, given that of each node's role. */
 export function tolerancesOf(
   stage: Stage,
   stated: readonly (number | undefined)[] = [],
+  customKinds: readonly FaultKind[] = [],
 ): Tolerance[] {
   return stated.flatMap((count, first) => {
     const nodes = firstNodes(stage.replicas).filter((node) => roleOf(stage, node) === first);
-    return count === undefined || nodes.length === 0 ? [] : { nodes, count };
+    return count === undefined || nodes.length === 0 ? [] : { nodes, count, customKinds };
   });
 }
 
-/** Returns the enabled ways to take `total` nodes out in one case. A restart may repair a node, so it comes later. */
+/**
+ * Returns the enabled ways to take `total` nodes out in one case. A restart may repair a node, so it comes
+ * later. A node that is only slow, or unreachable in one direction, has not failed as `toleratedFailures`
+ * means it, and may disrupt the others in a correct cluster.
+ */
 function absenceKinds(
   stage: Stage,
-  { nodes, count }: Tolerance,
+  { nodes, count, customKinds = [] }: Tolerance,
   total = nodes.length,
 ): FaultKind[] {
   const [node = 0] = nodes;
-  const crashes = total <= stage.downMax ? crashKindsOf(stage, node) : [];
-  const kinds = new Set(['partition', crashes[0], crashes.at(-1), 'pause'] as const);
-  return [...kinds].flatMap((kind) =>
-    count > 0 && kind && allowsKind(stage, kind, node) ? kind : [],
-  );
+  const crashes = crashKindsOf(stage, node);
+  // Only one custom fault is active at a time, and a rolling restart stops one node at a time.
+  const singles: FaultKind[] = count === 1 ? ['restart', ...customKinds] : [];
+  const cut = allowsKind(stage, 'partition', node) ? 'partition' : 'drop';
+  const kinds = new Set([
+    cut,
+    crashes[0],
+    crashes.at(-1),
+    'pause',
+    ...kindsWith({ disk: ['failing'] }),
+    ...singles,
+  ] as const);
+  const mayStrike = (kind: FaultKind): boolean =>
+    allowsKind(stage, kind, node) &&
+    (total <= stage.downMax || !(takesDown(kind) || customKinds.includes(kind)));
+  return [...kinds].flatMap((kind) => (count > 0 && kind && mayStrike(kind) ? kind : []));
 }
 
 interface Absence extends Tolerance {
@@ -51,11 +70,19 @@ interface Absence extends Tolerance {
   readonly first: number;
 }
 
+/** Returns the faults that take one node out. */
+function absenceOf(kind: FaultKind, target: number, atMs: number): Fault[] {
+  const forms = formsOf(kind, target, { atMs, forMs: 0 });
+  return forms.slice(0, 1).flatMap((form): Fault[] => {
+    if (form.kind !== 'drop') return [form];
+    return (['in', 'out'] as const).map((direction) => ({ ...form, only: { target, direction } }));
+  });
+}
+
 const faultsOf = ({ nodes, count, kind, first }: Absence, turn: number, atMs = 0): Fault[] =>
-  firstNodes(count).map(
-    (nth) =>
-      ({ ...formsOf(kind, pick(nodes, first + nth, 0), { atMs, forMs: 0 })[0], turn }) as Fault,
-  );
+  firstNodes(count)
+    .flatMap((nth) => absenceOf(kind, pick(nodes, first + nth, 0), atMs))
+    .map((fault) => ({ ...fault, turn }) as Fault);
 
 const eachInTurn = (absence: Absence): Fault[] =>
   absence.nodes.flatMap((_, nth) => faultsOf({ ...absence, first: absence.first + nth }, nth + 1));
@@ -71,7 +98,7 @@ export function turnsFavoring(
 ): Fault[] {
   const { count = 1 } = tolerances.find(({ nodes }) => nodes.includes(node)) ?? {};
   const others = { nodes: firstNodes(stage.servers).toSpliced(node, 1), count: Math.min(1, count) };
-  const [kind] = absenceKinds(stage, others, stage.servers);
+  const [kind] = absenceKinds(stage, others, stage.servers).filter(silencesNode);
   if (kind === undefined) return [];
   return firstNodes(ELECTIONS).flatMap((first) => faultsOf({ ...others, kind, first }, first + 1));
 }
@@ -104,7 +131,9 @@ export function turnEntries(
 ): Entry[] {
   const assumed = { nodes: firstNodes(stage.servers), count: Number(stage.servers > 2) };
   return (tolerances.length > 0 ? tolerances : [assumed]).flatMap((role) => {
-    const [kind] = absenceKinds(stage, role);
+    const [kind] = absenceKinds(stage, role).filter(
+      (each) => role !== assumed || silencesNode(each),
+    );
     if (kind === undefined) return [];
     const scenario: Entry['scenario'] = () =>
       complete({

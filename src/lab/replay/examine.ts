@@ -11,6 +11,8 @@ import { failureRate } from '../run/rate.ts';
 import { withExpectation } from '../run/record.ts';
 import type { RunningSystem } from '../run/system.ts';
 import type { WatchOptions } from '../run/watch.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { withFullFaults } from './full-faults.ts';
 import { buildCheckedRecord } from './execute.ts';
 import { checkInterruptibly } from '../run/interruptible-check.ts';
 
@@ -21,18 +23,32 @@ interface SavedFailure extends Pick<
   readonly repeats: NonNullable<Examination['repeats']>;
 }
 
-/** Returns the first failing run and the number of runs so far, or null if the budget runs out. */
+interface FailingRun {
+  readonly scenario: Scenario;
+  readonly judged: CheckedRun;
+  readonly signature: string;
+  /** The number of runs so far. */
+  readonly runs: number;
+}
+
+/** Returns the first failing run, or null if the budget runs out. */
 async function findFailingRun(
   running: RunningSystem,
-  { scenario, guarantees, signal, repeats }: SavedFailure,
-): Promise<[run: CheckedRun, signature: string, runs: number] | null> {
+  saved: SavedFailure,
+): Promise<FailingRun | null> {
+  const { scenario, guarantees, signal, repeats } = saved;
   const deadlineMs = performance.now() + repeats.msMax;
   for (let runs = 1; runs <= Math.min(repeats.times, repeats.runsMax); runs++) {
     if (signal.aborted || performance.now() > deadlineMs) break;
     const options: WatchOptions = { endsAtViolationOf: guarantees };
     const outcome = await running.execute(scenario, options);
     const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario));
-    if (judgement.signature !== null) return [{ outcome, judgement }, judgement.signature, runs];
+    const { signature } = judgement;
+    if (signature !== null) return { scenario, judged: { outcome, judgement }, signature, runs };
+    const full = withFullFaults(scenario, outcome);
+    const failed =
+      full && runs === 1 && (await findFailingRun(running, { ...saved, scenario: full }));
+    if (failed) return failed;
   }
   return null;
 }
@@ -53,12 +69,12 @@ async function repeatOther(
 /** Returns at most one finding, and none if the scenario does not fail. */
 export async function examineSavedFailure(saved: SavedFailure): Promise<ExaminationResult> {
   const { system, host, repeats } = saved;
-  const { expected: _, ...scenario } = saved.scenario;
   const hosts = await startHosts(system, host);
   try {
     const failed = await findFailingRun(hosts.running, saved);
     if (failed === null) return { findings: [], others: [] };
-    const [judged, signature, runs] = failed;
+    const { judged, signature, runs } = failed;
+    const { expected: _, ...scenario } = failed.scenario;
     const result = await examineFailure({
       ...saved,
       ...hosts,

@@ -2,7 +2,7 @@
 
 import type { Verdict } from '../run/check-run.ts';
 import { downgradeToUnknown } from '../run/check-run.ts';
-import type { RunOutcome } from '../run/outcome.ts';
+import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import type { RunLog } from '../run/log.ts';
 import type { Rate } from '../run/rate.ts';
 import { isReproduced, measureRate } from '../run/rate.ts';
@@ -10,6 +10,8 @@ import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem } from '../run/system.ts';
 import { capabilitiesOf, HostError, waitsToSettle } from '../run/system.ts';
 import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from './execute.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { withFullFaults } from './full-faults.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
 import { isPass, isSavedFailure, searchVariations } from './search.ts';
 import { mayStrikeElsewhere } from './substitutes.ts';
@@ -96,13 +98,34 @@ async function explain(
   return withCause({ system, running, record, signal });
 }
 
+/** Repeats a pass whose faults were shortened. If that passes too, a saved trace keeps the first run. */
+async function runInFull(
+  { system, host, guarantees, statesMax }: ReplayRequest,
+  running: RunningSystem,
+  scenario: Scenario,
+  options: RunOptions,
+): Promise<{ readonly outcome: RunOutcome; readonly record: RunRecord }> {
+  const run = async (given: Scenario) => {
+    const outcome = await running.execute(given, options);
+    return {
+      outcome,
+      record: buildCheckedRecord(system, host, given, outcome, guarantees, statesMax),
+    };
+  };
+  const first = await run(scenario);
+  const full = withFullFaults(scenario, first.outcome);
+  if (full === null || !isPass(first.record.judgement.verdict)) return first;
+  const second = await run(full);
+  return scenario.expected && isPass(second.record.judgement.verdict) ? first : second;
+}
+
 /** Runs only the saved schedule. Rejects with the last HostError if no run completes. */
 export async function replayExactly(
   request: ReplayRequest,
   running: RunningSystem,
 ): Promise<ReplayResult> {
-  const { system, host, guarantees, statesMax, stepsMax, times = 1, signal } = request;
-  const scenario = withGuarantees(system, request.scenario, guarantees);
+  const { system, guarantees, stepsMax, times = 1, signal } = request;
+  let scenario = withGuarantees(system, request.scenario, guarantees);
   const options = {
     trace: request.needsTrace ?? times === 1,
     deviations: scenario.overrides.length > 0,
@@ -117,8 +140,9 @@ export async function replayExactly(
   let seen: Doubts = {};
   const runOnce = async (): Promise<boolean | null> => {
     try {
-      const outcome = await running.execute(scenario, options);
-      const record = buildCheckedRecord(system, host, scenario, outcome, guarantees, statesMax);
+      const { outcome, record } = await runInFull(request, running, scenario, options);
+      // Further runs need not try the shortened faults again.
+      if (record.scenario.backgroundMs !== scenario.backgroundMs) scenario = record.scenario;
       const { signature, verdict } = record.judgement;
       const reproduced = isReproduced(record.judgement, scenario.expected?.signature ?? null);
       const kind = reproduced ? 'reproduced' : verdict;

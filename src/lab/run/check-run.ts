@@ -28,6 +28,7 @@ import type { AnyModel, Operation as OperationInput } from './operations.ts';
 import { NO_REPLICA } from './observations.ts';
 import { isWriteLost, LOST_WRITE_NOTE } from './lost-write.ts';
 import { MESSAGE_STORM } from './storm.ts';
+import { AT_STEP_LIMIT } from './outcome.ts';
 import { signatureOf } from './signature.ts';
 import type { CustomViolation } from './custom-violation.ts';
 
@@ -271,11 +272,10 @@ function checkRunHistory(
  * a later write hides the loss, and both outcomes belong to one finding.
  */
 function nameLostWrite(
-  { history, traceHash, nodeNames, model = kvModel }: CheckableOutcome,
+  { history, hasLateReads, model = kvModel }: CheckableOutcome,
   result: RunCheckResult,
 ): RunCheckResult {
-  const hasServers = traceHash === null || nodeNames !== undefined;
-  if (!hasServers || result.anomaly !== 'stale-read' || !isWriteLost(model, history, result.core))
+  if (!hasLateReads || result.anomaly !== 'stale-read' || !isWriteLost(model, history, result.core))
     return result;
   return {
     ...result,
@@ -358,13 +358,15 @@ export type CheckableOutcome = Pick<
   RunOutcome,
   'history' | 'failures' | 'isCutShort' | 'undecided' | 'model' | 'witness' | 'complaint'
 > &
-  Partial<Pick<RunOutcome, 'steps' | 'traceHash' | 'property' | 'nodeNames' | 'eventual'>>;
+  Partial<
+    Pick<RunOutcome, 'steps' | 'traceHash' | 'property' | 'nodeNames' | 'eventual' | 'hasLateReads'>
+  >;
 
 /**
  * Returns the reason why a run without a violation still cannot count as a pass, or null if it can.
  */
 function undecidedReason({ isCutShort, undecided, steps = 0 }: CheckableOutcome): string | null {
-  if (isCutShort !== true) return undecided ?? null;
+  if (isCutShort !== true || undecided?.startsWith(AT_STEP_LIMIT)) return undecided ?? null;
   return `the run reached its limit of ${formatDecimal(steps)} steps; no violation was found up to that point`;
 }
 

@@ -3,7 +3,7 @@
 
 /** An observation that a pass leaves open. With `strict: true`, it is a finding or an error. */
 export interface Doubt {
-  /** `durability`, `availability`, `results`, `exit:ROLE`, `rule:NAME` or `invariant:NAME`. A list has one doubt for each ID. */
+  /** `durability`, `availability`, `results`, `silent-node`, `exit:ROLE`, `rule:NAME` or `invariant:NAME`. A list has one doubt for each ID. */
   readonly id: string;
   readonly observation: string;
   /** Names the line of the definition that settles the doubt. */

@@ -1,6 +1,6 @@
 // Distinguishes a lost write from a read that was only temporarily stale.
 
-import { operationsOf } from 'linlab/porcupine';
+import { operationsOf, pairEvents } from 'linlab/porcupine';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { AnyModel } from './operations.ts';
 import type { RunOutcome } from './outcome.ts';
@@ -28,13 +28,18 @@ export function isWriteLost(
     readonly process: number;
     readonly input?: unknown;
   }): boolean => process >= FIRST_PROBE_PROCESS && isSame(input, stale.input);
-  const readers = new Set(history.filter(isSameRead).map(({ process }) => process));
-  const results = operations.filter(isSameRead);
+  const reads = pairEvents(history).filter(({ input, invokeIndex }) =>
+    isSameRead({ process: history[invokeIndex]?.process ?? 0, input }),
+  );
+  const lastReads = new Map(reads.map((read) => [history[read.invokeIndex]?.process, read]));
   return (
-    readers.size > 0 &&
-    results.length === readers.size &&
-    results.every((read) => read.return !== null && isSame(read.output, stale.output))
+    reads.length > 0 &&
+    [...lastReads.values()].every(({ outcome }) => outcome === 'ok') &&
+    operations
+      .filter(isSameRead)
+      .every((read) => read.return !== null && isSame(read.output, stale.output))
   );
 }
 
-export const LOST_WRITE_NOTE = 'The write is lost: no node returned it after all faults had ended.';
+export const LOST_WRITE_NOTE =
+  'The write is lost: no node returned it after all faults had ended, even after a wait.';

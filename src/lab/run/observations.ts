@@ -43,6 +43,11 @@ export interface Observations extends Doubts {
   readonly property?: string;
   /** How long the run waited for the system to settle after all faults had ended. */
   readonly waitedMs?: number;
+  /**
+   * Present if the final reads followed a wait for late writes, or gave the same results after such a wait.
+   * Without it, a write that they miss is not called lost.
+   */
+  readonly hasLateReads?: true;
   /** The operations that stopped waiting for their event. Absent if there are none. */
   readonly expiredWaits?: readonly ExpiredWait[];
 }
@@ -54,6 +59,7 @@ const FIELDS = [
   'stateChanges',
   'property',
   'waitedMs',
+  'hasLateReads',
   'expiredWaits',
   'doubts',
 ] as const;

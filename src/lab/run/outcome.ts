@@ -301,6 +301,9 @@ export interface RunOptions {
   readonly stepsMax?: number;
 }
 
+/** Starts an `undecided` that explains why a run was cut short. */
+export const AT_STEP_LIMIT = 'the run reached its step limit';
+
 /** Ends `undecided` if `mayBeDamaged` is set. */
 export const DAMAGE_ADVICE =
   ' (a crash may have damaged its data; set `progressWithinMs` to get a shrunk finding)';

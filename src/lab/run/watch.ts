@@ -30,7 +30,7 @@ export interface WatchOptions extends RunOptions, Attention {
   readonly onEarlyResult?: ((result: EarlyResult) => void) | undefined;
 }
 
-/** The fields of an outcome whose run has ended early. They are never saved. */
+/** The fields of an outcome whose run or faults have ended early. They are never saved. */
 export interface WatchedOutcome extends RunOutcome {
   /** Present if `signal` ended the run or one of its control runs. Such a run never passes. */
   readonly isUnfinished?: true;
@@ -38,6 +38,8 @@ export interface WatchedOutcome extends RunOutcome {
   readonly isSuspected?: true;
   /** Present if `endsAtViolationOf` shortened the run. */
   readonly hasSkippedWaits?: true;
+  /** Present if a fault ended before its time, because the clients had finished. */
+  readonly hasShortenedFault?: true;
 }
 
 /** The `undecided` of an outcome with `hasSkippedWaits`. A saved run has only this. */

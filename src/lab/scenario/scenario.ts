@@ -218,6 +218,11 @@ export interface Scenario {
    */
   readonly backgroundMs?: number;
   /**
+   * For servers: leaves the cluster alone for this many milliseconds between the end of all faults and
+   * the final checks, so that it can finish its recovery. Default: `0`.
+   */
+  readonly quietMs?: number;
+  /**
    * For servers that are often unavailable: linlab asks for the leader at this interval, and a client
    * that every node refuses waits for up to this long. A fault on `leader` then waits for no election.
    * By default, these times are 150 ms and 50 ms.

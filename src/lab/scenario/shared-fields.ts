@@ -127,5 +127,8 @@ export const SHARED_FIELDS = {
         'For servers: faults keep their schedule after the clients have finished, and wait this much longer for their points.',
       ),
     ),
+    quietMs: z.exactOptional(
+      ms('For servers: the pause between the end of all faults and the final checks. Default: 0.'),
+    ),
   },
 };

@@ -54,12 +54,13 @@ function withStartedParts(scenario: Scenario, outcome: RunOutcome): [Scenario, R
     list.flatMap((each) =>
       kept.includes(each.fault) ? { ...each, fault: kept.indexOf(each.fault) } : [],
     );
+  const { quietMs: _, ...rest } = scenario;
   const clients = scenario.clients.map((plan, client) => ({
     ...plan,
     operations: plan.operations.slice(0, spans[client]?.length),
   }));
   return [
-    { ...scenario, clients, faults: scenario.faults.filter((_, index) => kept.includes(index)) },
+    { ...rest, clients, faults: scenario.faults.filter((_, index) => kept.includes(index)) },
     {
       ...outcome,
       faultsBegun: kept.length,

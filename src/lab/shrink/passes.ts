@@ -50,6 +50,12 @@ export async function removeNoise(state: ShrinkState): Promise<void> {
   }
 }
 
+/** Tries to start the final checks at once, which makes all later runs faster. */
+export async function removeQuiet(state: ShrinkState): Promise<void> {
+  const { quietMs, ...rest } = state.current;
+  if (quietMs !== undefined) await tryCandidate(state, rest);
+}
+
 /** Tries to remove all faults at once, then one kind at a time. */
 export async function dropFaultKinds(state: ShrinkState): Promise<void> {
   if (state.current.faults.length === 0) return;

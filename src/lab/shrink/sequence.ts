@@ -28,6 +28,7 @@ import {
   removeIdleClients,
   removeNoise,
   removeParts,
+  removeQuiet,
   removeWithOtherSeeds,
   resetFirstReplicas,
   resetRunOptions,
@@ -87,6 +88,7 @@ async function removeProps(state: ShrinkState): Promise<void> {
 
 /** The first cuts run once. Odds need few runs, but delta debugging leaves better starting points. */
 const CUTS: readonly Step[] = [
+  [removeQuiet, always],
   [focus, ifExpensive],
   [removeNoise, ifIdentical],
   [removeByOdds, ifExpensive],
@@ -129,6 +131,7 @@ const PASSES: readonly Step[] = [
   [resetFirstReplicas, inVirtualTime],
   [reduceKeys, inVirtualTime],
   [resetRunOptions, inVirtualTime],
+  [removeQuiet, inVirtualTime],
   [replaceTimesWithTriggers, ifWorthwhile],
   [removeAndAdjustTriggers, ifWorthwhile],
   [simplifyValues, inVirtualTime],

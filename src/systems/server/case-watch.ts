@@ -54,7 +54,7 @@ export class CaseWatch {
     const isOverdue = loadEndedMs !== null && atMs - loadEndedMs >= cluster.waits.afterViolation;
     this.#hasViolation ||= this.#findViolation(atMs, isOverdue);
     if (this.#hasViolation)
-      return isOverdue
+      return isOverdue && this.#run.lateReads !== 'pending'
         ? new EarlyEnd(SKIPPED_WAITS, {
             hasSkippedWaits: true,
           })
@@ -107,11 +107,13 @@ export class CaseWatch {
   }
 
   #onStall({ sinceMs, failure, isRejection }: Stall, suspicion: string): EarlyEnd | null {
-    const { cluster, options, answers } = this.#run;
+    const { definition, scenario, cluster, options, answers } = this.#run;
     if (options.isImpatient) {
+      const kind = answers.awaited;
+      const hasControls = definition.strict === true && scenario.progressWithinMs === null;
       const guess =
-        isRejection && answers !== null
-          ? { unanswered: { failure, hasTimedOut: false } }
+        hasControls && (isRejection || kind === 'write')
+          ? { unanswered: { failure, kind, hasTimedOut: false } }
           : { failures: [failure] };
       return new EarlyEnd(suspicion, { ...guess, mayCatchUp: true, mayBeDamaged: true });
     }

@@ -15,7 +15,8 @@ import { toJsonValue } from '../shared/clients.ts';
 import { Results } from '../shared/results.ts';
 import type { Connections } from './connections.ts';
 import { formatError } from './connections.ts';
-import { types } from 'node:util';
+import type { Contact } from './answers/contacts.ts';
+import { ANSWERED, contactOf, isConnectionRefused } from './answers/contacts.ts';
 
 /** A client waits whenever every node has rejected its operation. The delay grows to its limit in steps. */
 const RETRY_DELAY = { steps: 5, maxMs: 50 } as const;
@@ -28,17 +29,6 @@ const GIVEN_UP: CallOutcome = {
   note: 'not sent, because the server kept failing without a fault',
   isSkipped: true,
 };
-
-/**
- * Returns whether the connection was refused, which means that no part of the operation was sent.
- */
-function isConnectionRefused(error: unknown): boolean {
-  if (!types.isNativeError(error)) return false;
-  if ('code' in error && error.code === 'ECONNREFUSED') return true;
-  if ('errors' in error && Array.isArray(error.errors))
-    return error.errors.every(isConnectionRefused);
-  return isConnectionRefused(error.cause);
-}
 
 /** A call, with the number of times that `perform` has received it. */
 interface Delivery extends Call {
@@ -57,6 +47,8 @@ export interface ClientSettings {
   readonly pollMs: number | undefined;
   /** Called when linlab sends an operation of its own. The returned function receives the outcome. */
   readonly onProbe: (call: Call) => (outcome: CallOutcome) => void;
+  /** Whether a probe that has failed gets new connections. */
+  readonly reopensProbes: boolean;
   readonly onResponse: (outcome: CallOutcome) => void;
   readonly isUnderFault: () => boolean;
   /** The active idle periods, which operations wait for. */
@@ -68,6 +60,10 @@ export class ProcessClients implements ClientHost {
   probeTimeoutMs: number;
   /** The nodes that a refused operation does not move on to. */
   avoided: readonly number[] = [];
+  /** The nodes that a refused operation tries only after all others. */
+  lastResort: readonly number[] = [];
+  /** The result of the latest probe that has reached each node, by scenario index. */
+  readonly contacts = new Map<number, Contact>();
   readonly #settings: ClientSettings;
   readonly #results = new Results();
   /** The time that each client has spent on failed operations outside of faults. */
@@ -136,6 +132,9 @@ export class ProcessClients implements ClientHost {
       if (outcome.type !== 'ok' && !wasUnderFault && !call.lane.isOneShot)
         this.#stalledMs.set(client, (this.#stalledMs.get(client) ?? 0) + this.nowMs() - startedMs);
       onProbed?.(outcome);
+      // A stall must recur with a new client.
+      if (onProbed && outcome.type !== 'ok' && this.#settings.reopensProbes)
+        this.#settings.connections.reopen(call.lane.firstProcess);
       complete(outcome);
       this.#settings.onResponse(outcome);
       const toMs = spanOf(call.planned)?.toMs;
@@ -176,21 +175,26 @@ export class ProcessClients implements ClientHost {
     }
   }
 
+  #routeFrom(first: number): number[] {
+    const size = this.#settings.cluster.mainCount;
+    const rankOf = (node: number): number => Number(this.lastResort.includes(node));
+    return Array.from({ length: size }, (_, nth) => (first + nth) % size)
+      .filter((node) => !this.avoided.includes(node))
+      .sort((left, right) => rankOf(left) - rankOf(right));
+  }
+
   /** Sends an operation to the lane's node. An ordinary client then tries each node in turn until one accepts it. */
   async #send({ lane, operation, attempts }: Delivery): Promise<CallOutcome> {
     const { definition, cluster, connections, prefix, pollMs = RETRY_DELAY.maxMs } = this.#settings;
     const { perform } = definition;
-    const signal = AbortSignal.timeout(
-      lane.client >= FIRST_PROBE_PROCESS ? this.probeTimeoutMs : cluster.waits.operation,
-    );
+    const isProbe = lane.client >= FIRST_PROBE_PROCESS;
+    const staysAtNode = lane.isOneShot === true || lane.staysAtNode === true;
+    const signal = AbortSignal.timeout(isProbe ? this.probeTimeoutMs : cluster.waits.operation);
     // Every attempt listens to the signal.
     setMaxListeners(0, signal);
     const { key } = operation;
     const request = typeof key === 'string' ? { ...operation, key: prefix + key } : operation;
-    const size = cluster.mainCount;
-    const route = Array.from({ length: size }, (_, nth) => (lane.node + nth) % size).filter(
-      (node) => !this.avoided.includes(node),
-    );
+    const route = this.#routeFrom(lane.node);
     for (let attempt = 0; ; attempt++) {
       const node = route[attempt % route.length] ?? 0;
       const { program } = cluster.nodeAt(node);
@@ -203,8 +207,10 @@ export class ProcessClients implements ClientHost {
           (target) =>
             perform({ ...target, clientId: lane.firstProcess, attempt: ++attempts.count }, request),
         );
+        if (isProbe) this.contacts.set(node, ANSWERED);
         return { type: 'ok', output: toJsonValue(result), node };
       } catch (error) {
+        if (isProbe) this.contacts.set(node, contactOf(error, signal.aborted));
         // If the node died during the call, the refusal may answer the client library's own retry.
         const mayHaveArrived =
           group !== null && program.group !== group && !this.isReadOnly(operation);
@@ -213,9 +219,9 @@ export class ProcessClients implements ClientHost {
         if (isRefusal(error) && error.name === 'Aborted')
           return { type: 'fail', note: formatError(error) };
         const rounds = (attempt + 1) / route.length;
-        if (Number.isInteger(rounds) && !lane.isOneShot)
+        if (Number.isInteger(rounds) && !staysAtNode)
           await cluster.waiter.sleep(Math.min((rounds * pollMs) / RETRY_DELAY.steps, pollMs));
-        if (lane.isOneShot || signal.aborted || cluster.describeUnexpectedExit() !== null)
+        if (staysAtNode || signal.aborted || cluster.describeUnexpectedExit() !== null)
           return {
             type: 'fail',
             note: isRefusal(error) ? formatError(error) : `Refused: ${formatError(error)}`,

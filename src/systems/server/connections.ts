@@ -1,6 +1,5 @@
 // Manages the connections that a definition's `connect` opens: one for each client and node.
 
-import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import { isRefusal } from '../definition.ts';
 import type { ConnectedNode, NodeAddress, ProcessDefinition } from './definition.ts';
 import { Refused } from './definition.ts';
@@ -32,10 +31,19 @@ export function formatError(error: unknown): string {
     : String(error);
 }
 
+/** A failure of `connect` refuses the operation, because no request was sent. */
+export class ConnectFailure extends Refused {
+  readonly reason: unknown;
+
+  constructor(reason: unknown) {
+    super(`could not connect: ${formatError(reason)}`);
+    this.reason = reason;
+  }
+}
+
 export class Connections {
   /** The number of requests, except those of the observer. */
   requestCount = 0;
-  hasReopenedProbes = false;
   #isAbandoned = false;
   readonly #definition: ProcessDefinition;
   readonly #shared: SharedFields;
@@ -73,7 +81,7 @@ export class Connections {
     if (this.#open.get(key)?.group !== node.program.group) this.#close(key);
     const connection = this.#open.get(key) ?? this.#connect(key, node);
     const client = await Promise.race([connection.client, abort]).catch((error: unknown) => {
-      throw new Refused(`could not connect: ${formatError(error)}`);
+      throw new ConnectFailure(error);
     });
     try {
       return await Promise.race([request({ ...target, client }), abort]);
@@ -113,11 +121,9 @@ export class Connections {
     if (closed !== undefined) this.#closing.push(closed.catch(() => undefined));
   }
 
-  /** Makes the probes connect again. A refusal keeps its connection, which may be the cause of the next one. */
-  reopenProbes(): void {
-    const keys = [...this.#open.keys()].filter((key) => parseInt(key) >= FIRST_PROBE_PROCESS);
-    this.hasReopenedProbes ||= keys.length > 0;
-    for (const key of keys) this.#close(key);
+  /** Makes `owner` connect again. A refusal keeps its connection, which may be the cause of the next one. */
+  reopen(owner: number): void {
+    for (const key of [...this.#open.keys()]) if (parseInt(key) === owner) this.#close(key);
   }
 
   /** Closes all connections. Later requests are never sent and never settle, which stops their callers. */

@@ -19,13 +19,36 @@ const FRAMES_MAX = 6;
 const UNCAUGHT_NOTE =
   '. `exitsOnPurpose` permits no uncaught exception. To give up, catch the error and call `process.exit`';
 
+export interface BusyLoop {
+  readonly node: string;
+  /** The receiver of the loop's requests, or null if it sends none. */
+  readonly peer: string | null;
+  /** The iterations per second, before the loop was slowed. */
+  readonly rate: number;
+  /** A phrase such as `in poll (worker.js:12)`, or null. */
+  readonly place: string | null;
+  /** Whether the loop has shown no sign of work, such as a new message or a changed file. */
+  readonly isRepeating: boolean;
+}
+
 export interface ServerOutcome extends WatchedOutcome {
   /** A node that its supervisor has given up on, by its index in the scenario. */
   readonly deadNode?: { readonly replica: number; readonly failure: RunFailure };
   /** A turn in which the remaining nodes did not serve. It still needs a control run. */
   readonly stalledTurn?: { readonly turn: number; readonly failure: RunFailure };
-  /** In a strict run, a probe that kept failing for the whole wait. */
-  readonly unanswered?: { readonly failure: RunFailure; readonly hasTimedOut: boolean };
+  /** In a strict run, a request that kept failing for the whole wait. It still needs control runs. */
+  readonly unanswered?: {
+    readonly failure: RunFailure;
+    /** An `overwrite` is valid in every state. A server may reject any other `write` for a good reason. */
+    readonly kind: 'read' | 'overwrite' | 'write' | 'node';
+    readonly hasTimedOut: boolean;
+  };
+  /** A loop that was still running at the end of a simulated run. */
+  readonly busyLoop?: BusyLoop;
+  /** Present if the simulator has slowed a loop, which may have delayed the recovery. */
+  readonly hasSlowedLoop?: true;
+  /** Present if the final write kept failing, but the servers also reject such writes without faults. */
+  readonly rejectsWrites?: true;
 }
 
 /** Lists the program's innermost stack frames on one line. The node's log has the whole stack. */

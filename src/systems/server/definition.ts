@@ -210,6 +210,11 @@ export interface CustomFault<Context = unknown> {
    * `readyWithinMs` after all other faults have ended. Default: none.
    */
   readonly undo?: (tools: FaultTools<Context>) => unknown;
+  /**
+   * States that the fault only takes its own node out, so that it counts toward `toleratedFailures`.
+   * Some cases then keep it active until the other nodes have served. Default: `false`.
+   */
+  readonly isTolerated?: boolean;
 }
 
 /**
@@ -292,7 +297,8 @@ export interface ProcessDefinition<
   readonly retries?: number | Readonly<Partial<Record<I['kind'], number>>>;
   /**
    * For rules, convergence and delivery: the milliseconds without any change after which the final results
-   * count. It must exceed the system's longest retry, sync or visibility timeout. Default: 20 minutes
+   * count. It must exceed the system's longest retry, sync or visibility timeout. Some cases also wait
+   * this long before their final checks. Default: 20 minutes
    * in the simulator, or more if the program has long timers. Real processes get 10 seconds, after which a missing item gives `unknown`.
    */
   readonly settleMs?: number;
@@ -305,8 +311,8 @@ export interface ProcessDefinition<
    */
   readonly nodesDownMax?: number;
   /**
-   * The number of these nodes that may stay down or isolated. The cluster must then read and write within
-   * `progressWithinMs`, or else within at least a minute. Default: no such check, but three or more
+   * The number of these nodes that may stay down, isolated or with a failing disk. The cluster must then
+   * read and write within `progressWithinMs`, or else within at least a minute. Default: no such check, but three or more
    * nodes that stop whenever one is out get a doubt.
    */
   readonly toleratedFailures?: number;
@@ -431,7 +437,8 @@ export interface ProcessDefinition<
   readonly progressWithinMs?: number;
   /**
    * Turns each doubt into a finding or an error. Servers must then keep their data when all of them
-   * restart, keep running during faults, and answer again afterward. Default: `false`.
+   * restart, and keep running during faults. Afterward, every node must answer, and reads and writes must
+   * succeed again. Default: `false`.
    */
   readonly strict?: boolean;
   /**

@@ -5,6 +5,7 @@ import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import { exitFailures } from './dead-nodes.ts';
 import { describeNodes } from './describe-nodes.ts';
+import { hasReadLate } from './late-reads.ts';
 import { propertyField } from './options.ts';
 import type { Run } from './run-state.ts';
 
@@ -26,6 +27,8 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
     ...mergeDoubts(observed, judged),
     ...describeNodes(cluster, effects.supervisors),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
+    ...(hasReadLate(run) && { hasLateReads: true }),
+    ...(run.faults.hasShortenedFault && { hasShortenedFault: true }),
     traceHash: null,
     ...(cluster.nodes.some(({ program }) => program.exitReason !== null) && { hasExited: true }),
     steps: 0,
@@ -49,8 +52,8 @@ export function describeRun(run: Run): ServerOutcome {
     ...turns?.outcome,
     ...settling?.outcome,
     ...rules?.outcome,
-    ...answers?.outcome,
-    ...mergeDoubts(events, rules?.outcome, turns?.outcome),
+    ...answers.outcome,
+    ...mergeDoubts(events, rules?.outcome, turns?.outcome, answers.outcome),
   };
 }
 

@@ -35,6 +35,18 @@ const isSupported = (fault: Fault): fault is SupportedFault =>
 /** The faults that stop a node at once. */
 const STOPPING_KINDS: readonly FaultKind[] = kindsWith({ process: ['crashes', 'terminates'] });
 
+function requireOneNode(fault: Fault, customFaults: ProcessDefinition['customFaults']): void {
+  if (targetOf(fault) === null) {
+    const remedy = fault.kind === 'partition' ? 'the shape `isolate` or `one-way`' : '`only`';
+    throw new HostError('unsupported', `a ${fault.kind} with \`turn\` needs ${remedy}`);
+  }
+  if (fault.kind === 'custom' && customFaults?.[fault.name]?.isTolerated !== true)
+    throw new HostError(
+      'unsupported',
+      `the custom fault "${fault.name}" has \`turn\`, but the other nodes need not serve during it. Add \`isTolerated: true\` to its definition, or remove \`turn\``,
+    );
+}
+
 /**
  * Returns the faults unchanged, or throws a HostError if any cannot be injected into external
  * processes.
@@ -52,8 +64,7 @@ export function requireSupportedFaults(
         'unsupported',
         `${name} has no custom fault "${fault.name}". Add it to \`customFaults\`, or remove it from the scenario`,
       );
-    if (fault.kind === 'partition' && fault.turn !== undefined && fault.shape.kind !== 'isolate')
-      throw new HostError('unsupported', 'a partition with `turn` needs the shape `isolate`');
+    if (turnOf(fault) !== undefined) requireOneNode(fault, customFaults);
     requireTriggers([fault], ['answers', 'leads', 'marks']);
     if (fault.kind === 'disk-full' && fault.io === true) {
       throw new HostError(
@@ -80,12 +91,19 @@ function isolatesLeader(
 
 const LEADER_DURING_FAULT_MS = 200;
 
+interface LastingFault {
+  readonly index: number;
+  readonly kind: FaultKind;
+  readonly end: () => Promise<void>;
+}
+
 interface InjectorTarget {
   readonly definition: ProcessDefinition;
   readonly cluster: Cluster;
   /** Whether a program that exits by itself is restarted. */
   readonly isSupervised: boolean;
   readonly isImpatient: boolean;
+  readonly actsAs070: boolean;
 }
 
 export class FaultInjector {
@@ -93,8 +111,10 @@ export class FaultInjector {
   /** The first error from injecting a fault or recovering a node, or null. */
   firstError: string | null = null;
   readonly effects: FaultEffects;
+  /** Whether a fault has ended before its time, because the clients had finished. */
+  hasShortenedFault = false;
   /** The active faults that have a `turn`. */
-  readonly #lasting: { readonly index: number; readonly end: () => Promise<void> }[] = [];
+  readonly #lasting: LastingFault[] = [];
   readonly #cluster: Cluster;
   readonly #clientsDone = new AbortController();
   readonly #nowMs: () => number;
@@ -114,7 +134,7 @@ export class FaultInjector {
   readonly #leaders = new SeenLeaders((leader) => (leader + 1) % this.#cluster.nodes.length);
 
   constructor(
-    { definition, cluster, isSupervised, isImpatient }: InjectorTarget,
+    { definition, cluster, isSupervised, isImpatient, actsAs070 }: InjectorTarget,
     { seed, backgroundMs, pollMs }: Pick<Scenario, 'seed' | 'backgroundMs' | 'pollMs'>,
     nowMs: () => number,
     sequencer: Sequencer,
@@ -131,6 +151,7 @@ export class FaultInjector {
       isSimulated: cluster.isSimulated,
       isEnabled: isSupervised,
       isImpatient,
+      actsAs070,
       exitLoopMs: cluster.waits.exitLoop,
       nowMs,
       hasActiveFaults: () => this.isDisturbing,
@@ -163,12 +184,16 @@ export class FaultInjector {
     return this.#activeCount > 0;
   }
 
-  /** The nodes that the faults of the current turn have taken out. */
-  get absentNodes(): number[] {
+  /** Returns the nodes that the faults of the current turn have struck. */
+  absentNodes(isWanted: (kind: FaultKind) => boolean = () => true): number[] {
     const periods = this.periods.filter(({ fault }) =>
-      this.#lasting.some(({ index }) => index === fault),
+      this.#lasting.some(({ index, kind }) => index === fault && isWanted(kind)),
     );
     return [...new Set(periods.flatMap(({ replica }) => replica ?? []))];
+  }
+
+  get lastingKinds(): FaultKind[] {
+    return [...new Set(this.#lasting.map(({ kind }) => kind))];
   }
 
   async beginTurn(faults: readonly SupportedFault[], turn: number): Promise<void> {
@@ -194,7 +219,8 @@ export class FaultInjector {
    */
   windDown(): void {
     this.#triggers.close();
-    if (this.#backgroundMs === undefined) this.#sequencer.hurry(this.#cluster.waits.faultEnd);
+    if (this.#backgroundMs === undefined && this.#sequencer.hurry(this.#cluster.waits.faultEnd))
+      this.hasShortenedFault ||= this.isDisturbing;
     this.#clientsDone.abort();
     this.#countUnfinished(0);
   }
@@ -267,7 +293,7 @@ export class FaultInjector {
     const disturbances = Number(end !== null && kind !== 'idle');
     this.#activeCount += disturbances;
     if (end !== null && isLasting) {
-      this.#lasting.push({ index, end });
+      this.#lasting.push({ index, kind, end });
       return sequencer?.markDone(atMs + forMs);
     }
     if (end !== null && !sequencer?.isPaced) await this.#wait(forMs, this.#cluster.waits.faultEnd);
@@ -351,13 +377,17 @@ export class FaultInjector {
     await new Promise<void>((resolve) => {
       const shortenWait = (): void => {
         cancel();
-        cancel = waiter.after(Math.min(dueMs - performance.now(), graceMs), end);
+        cancel = endWithinGrace(dueMs - performance.now());
+      };
+      const endWithinGrace = (leftMs: number): (() => void) => {
+        this.hasShortenedFault ||= graceMs > 0 && leftMs > graceMs;
+        return waiter.after(Math.min(leftMs, graceMs), end);
       };
       const end = (): void => {
         signal.removeEventListener('abort', shortenWait);
         resolve();
       };
-      let cancel = waiter.after(signal.aborted ? Math.min(ms, graceMs) : ms, end);
+      let cancel = signal.aborted ? endWithinGrace(ms) : waiter.after(ms, end);
       signal.addEventListener('abort', shortenWait);
     });
   }

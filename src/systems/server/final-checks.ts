@@ -6,6 +6,9 @@ import { DAMAGE_ADVICE } from '../../lab/run/outcome.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { ProbeFailure } from '../shared/probes.ts';
 import { finalReadsFor, operationsIn, operationsToCheck, runProbes } from '../shared/probes.ts';
+import type { Demand } from './answers/wait.ts';
+import { demandOf, findFailingWrite, findHungWrite, findSilentNode } from './answers/demands.ts';
+import { needsLateReads, readLate } from './late-reads.ts';
 import type { Run } from './run-state.ts';
 
 async function settle({ cluster, scenario, waits, settling, rules }: Run): Promise<void> {
@@ -45,6 +48,7 @@ async function probeNodes(run: Run): Promise<ProbeFailure | null> {
   const failure = await waiter.during('finalReads', limitMs, runProbes(driver, reads, options));
   if (failure !== null) return failure;
   const leftMs = untilMs - clients.nowMs();
+  if (needsLateReads(run)) await readLate(run, reads);
   if (settling !== null || rules !== null) await settle(run);
   if (!hasDeadline) return null;
   untilMs = clients.nowMs() + leftMs;
@@ -52,19 +56,30 @@ async function probeNodes(run: Run): Promise<ProbeFailure | null> {
   return waiter.during('finalWrites', leftMs, runProbes(driver, run.writes, options));
 }
 
+const hasSettledWrongly = ({ settling, rules }: Run): boolean =>
+  settling?.outcome.eventual?.some(({ verdict }) => verdict === 'violation') === true ||
+  (rules?.outcome.complaint ?? rules?.outcome.suspicions) !== undefined;
+
+/** Returns a request that must succeed again, but has failed. Without `strict`, that is only a silent node. */
+async function findDemand(run: Run): Promise<Demand | null> {
+  const { definition, scenario, cluster, options, faults, settling, rules } = run;
+  const isAwaited = definition.strict === true && scenario.progressWithinMs === null;
+  const failed = run.failedProbe ?? settling?.failedRead ?? rules?.failedWrite ?? null;
+  if (failed !== null) return isAwaited ? demandOf(run, failed) : null;
+  if (options.actsAs070) return isAwaited ? findHungWrite(run) : null;
+  const isCase = scenario.guarantees?.length !== 0 && options.control === undefined;
+  const hasExit = faults.effects.isRecovering || cluster.describeUnexpectedExit() !== null;
+  if (!isCase || hasExit || hasSettledWrongly(run)) return null;
+  return (await findSilentNode(run)) ?? (isAwaited ? findFailingWrite(run) : null);
+}
+
 /** Returns false if the checks must start again, because a node has exited or has answered late. */
 export async function check(run: Run): Promise<boolean> {
-  const { cluster, faults, settling, rules, answers } = run;
+  const { cluster, faults, answers } = run;
   run.failedProbe = faults.firstError === null ? await probeNodes(run) : null;
-  if (answers !== null && faults.firstError === null) {
-    const unanswered =
-      run.failedProbe ??
-      settling?.failedRead ??
-      rules?.failedWrite ??
-      (await answers.findHungWrite());
-    const mustAnswer = unanswered !== null && !cluster.nodeAt(unanswered.node).isDamaged;
-    if (mustAnswer && (await answers.recovers(unanswered))) return false;
-  }
+  const demand = faults.firstError === null ? await findDemand(run) : null;
+  const mustAnswer = demand !== null && !cluster.nodeAt(demand.node).isDamaged;
+  if (mustAnswer && (await answers.recovers(demand))) return false;
   run.stalls.expect('nothing');
   run.checkedMs = run.clock.nowMs();
   return !faults.effects.isRecovering;

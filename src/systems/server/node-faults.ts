@@ -15,8 +15,10 @@ export const NO_EFFECT = {
   minority: 'a minority needs three nodes; raise `nodes`, or leave this fault out',
   clock:
     'the server has not loaded libfaketime; pass the environment on to it, or leave this fault out',
+  quiet:
+    'the nodes sent each other nothing while it lasted; run more cases, or leave this fault out',
   network:
-    'no traffic between nodes passed through linlab; give each node the peer addresses from `nodes` in `command`, set `network` to `namespaces` if the nodes discover each other, or leave this fault out',
+    'no traffic between nodes passed through linlab while it lasted; give each node the peer addresses from `nodes` in `command`, set `network` to `namespaces` if the nodes discover each other, or leave this fault out',
 } as const;
 
 /**
@@ -29,6 +31,7 @@ export class NodeFaultState {
   #crashes = 0;
   #pauses = 0;
   #diskFullFaults = 0;
+  #diskFaultsBegun = 0;
   /** Whether the last start with damaged data did not become ready. */
   #hasRefusedStart = false;
   /**
@@ -134,6 +137,7 @@ export class NodeFaultState {
   async #launch(signal: AbortSignal): Promise<boolean> {
     const { program } = this.#node;
     const isDisturbed = this.#settings.hasActiveFaults();
+    const diskFaultsBefore = this.#diskFaultsBegun;
     // A program that exited on its own may have left processes that are still terminating.
     await program.kill();
     program.isStarting = true;
@@ -154,7 +158,8 @@ export class NodeFaultState {
         this.#hasRefusedStart ||= this.#node.isDamaged && !signal.aborted;
         if (signal.aborted || this.#node.isDamaged) return true;
         if (program.untilDrained) await program.untilDrained();
-        if (this.supervisor.retriesStart(isDisturbed)) return false;
+        const hadDiskFault = this.#diskFaultsBegun > diskFaultsBefore;
+        if (this.supervisor.retriesStart(isDisturbed || hadDiskFault)) return false;
         const isHanging = this.#settings.isEnabled && program.group !== null;
         if (isHanging && rounds * waits.ready < waits.restart) continue;
         if (isHanging) this.supervisor.giveUpOnStart(waits.restart);
@@ -167,6 +172,7 @@ export class NodeFaultState {
   /** Fills the node's disk, or makes `call` fail. The program is allowed to exit while it cannot write. */
   async breakDisk(call?: 'write' | 'fsync'): Promise<void> {
     this.#diskFullFaults++;
+    if (!this.#settings.actsAs070) this.#diskFaultsBegun++;
     this.#node.program.mayExit = true;
     const [{ disks }, { id }] = [this.#cluster, this.#node.address];
     await (call === undefined ? disks?.fill(id) : disks?.fail?.(id, call));
@@ -176,6 +182,9 @@ export class NodeFaultState {
     if (--this.#diskFullFaults > 0) return;
     const { address, program } = this.#node;
     await this.#cluster.disks?.free(address.id);
+    // A start that the disk has ended would otherwise be awaited until its time limit.
+    if (program.isStarting && program.group === null && !this.#settings.actsAs070)
+      this.#startup.abort();
     // A program that is exiting because of the full disk closes its port before linlab sees the
     // exit.
     await this.#enqueue(async () => {

@@ -97,8 +97,9 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
       value !== null &&
       !Array.isArray(value) &&
       Object.entries(value).every(([name, fault]) => {
-        const { apply, undo = apply } = Object(fault) as Partial<CustomFault>;
-        return /^[\w-]+$/.test(name) && !isFunction(fault) && isFunction(apply) && isFunction(undo);
+        const { apply, undo = apply, isTolerated = false } = Object(fault) as Partial<CustomFault>;
+        const hasCallbacks = !isFunction(fault) && isFunction(apply) && isFunction(undo);
+        return /^[\w-]+$/.test(name) && hasCallbacks && typeof isTolerated === 'boolean';
       }),
   ],
   faults: [
@@ -201,8 +202,13 @@ export function validateOptions(definition: ProcessDefinition): void {
   }
 }
 
-export const customKindsOf = ({ customFaults = {} }: ProcessDefinition): FaultKind[] =>
-  Object.keys(customFaults).map(customKind);
+export const customKindsOf = (
+  { customFaults = {} }: ProcessDefinition,
+  isWanted: (fault: CustomFault) => boolean = () => true,
+): FaultKind[] =>
+  Object.entries(customFaults).flatMap(([name, fault]) =>
+    isWanted(fault) ? customKind(name) : [],
+  );
 
 export const hasRules = ({ rules = {} }: ProcessDefinition): boolean =>
   Object.keys(rules).length > 0;

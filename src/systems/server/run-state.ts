@@ -23,7 +23,7 @@ import { RulePhase } from './rules/phase.ts';
 import { Sequencer } from './sequencer.ts';
 import { StallDetector } from './stalls.ts';
 import { hasTurns, Turns } from './turns.ts';
-import { AnswerWait } from './unanswered.ts';
+import { AnswerWait } from './answers/wait.ts';
 import type { Waits } from './waits.ts';
 import { backoffMsOf, waitsOf } from './waits.ts';
 
@@ -39,6 +39,12 @@ export interface FollowUpOptions extends WatchOptions {
   readonly awaitsFinalReads?: boolean;
   /** Leaves the cluster alone for a whole deadline before this turn and each later one. */
   readonly restsFromTurn?: number;
+  /** Gives a busy loop a whole step limit at full speed, before it is slowed. */
+  readonly slowsLoopsLate?: boolean;
+  /** Sends no final write, unless it is valid in every state. */
+  readonly mayRejectWrites?: boolean;
+  /** Repeats the final reads after a wait if they miss a write, and always in the simulator. */
+  readonly confirmsLoss?: boolean;
 }
 
 export interface CaseOptions extends FollowUpOptions {
@@ -54,8 +60,11 @@ export interface CaseOptions extends FollowUpOptions {
   readonly isSupervised?: boolean;
   /** See `ClusterObserver.start`. Default: `false`. */
   readonly awaitsSlowNodes?: boolean;
-  /** Reads one key after another, and keeps a connection that refuses, as linlab did up to 0.7.0. Default: `false`. */
-  readonly probesAs070?: boolean;
+  /**
+   * Repeats a run of linlab up to 0.7.0. That read one key after another, kept a connection that refused,
+   * checked neither each node nor most writes, slowed no loop, and missed a start that a full disk had ended. Default: `false`.
+   */
+  readonly actsAs070?: boolean;
 }
 
 /** The parts that exist before a run's clock starts. */
@@ -82,8 +91,8 @@ export interface Run extends Actors {
   /** The checks that wait for the system. Each is null if the run does not need it. */
   readonly settling: SettlingPhase | null;
   readonly rules: RulePhase | null;
-  readonly answers: AnswerWait | null;
   readonly turns: Turns | null;
+  readonly answers: AnswerWait;
   /** The writes of the liveness check, whose values stay unique if the checks are repeated. */
   readonly writes: readonly Probe[];
   /** Resolves when every fault without a turn has ended, and its node is ready. */
@@ -94,6 +103,8 @@ export interface Run extends Actors {
   checkedMs: number;
   /** The probe that made the final checks fail, or null. */
   failedProbe: ProbeFailure | null;
+  /** The state of the final reads that follow a wait for missing writes. */
+  lateReads: 'none' | 'pending' | 'done';
 }
 
 function actorsOf(prepared: Prepared): Actors {
@@ -101,9 +112,9 @@ function actorsOf(prepared: Prepared): Actors {
   const clock = new RunClock();
   const sequencer = new Sequencer(scenario, clock.nowMs);
   const triggers = new Triggers();
-  const { isSupervised = true, isImpatient = false, prefix = '' } = options;
+  const { isSupervised = true, isImpatient = false, actsAs070 = false, prefix = '' } = options;
   const faults = new FaultInjector(
-    { definition, cluster, isSupervised, isImpatient: isImpatient && !cluster.isSimulated },
+    { ...prepared, isSupervised, actsAs070, isImpatient: isImpatient && !cluster.isSimulated },
     scenario,
     clock.nowMs,
     sequencer,
@@ -124,6 +135,7 @@ function actorsOf(prepared: Prepared): Actors {
     prefix,
     pollMs: scenario.pollMs,
     onProbe: (call) => stalls.onProbe(call),
+    reopensProbes: !actsAs070,
     onResponse({ type, node = 0 }) {
       triggers.record({ event: 'answers' }, clock.nowMs());
       if (type === 'ok') failovers.onSuccess(node);
@@ -132,8 +144,7 @@ function actorsOf(prepared: Prepared): Actors {
     idlePeriods: faults.effects.idlePeriods,
   });
   const driver = new ClientDriver(clients);
-  if (!options.probesAs070)
-    driver.probesTogether = cluster.isSimulated ? 'after-probe' : 'after-attempt';
+  if (!actsAs070) driver.probesTogether = cluster.isSimulated ? 'after-probe' : 'after-attempt';
   const observer = new ClusterObserver(definition, cluster, connections, triggers, clock);
   observer.onLeader = failovers.onLeader;
   faults.effects.onWipe = (index) => observer.forget(index);
@@ -185,8 +196,7 @@ export function newRun(prepared: Prepared): Run {
       hasRules(definition) && guarantees.length > 0
         ? new RulePhase(prepared, host, options.control)
         : null,
-    answers:
-      definition.strict && scenario.progressWithinMs === null ? new AnswerWait(actors, host) : null,
+    answers: new AnswerWait(actors, host),
     turns: hasTurns(scenario) ? new Turns({ ...actors, writes }, options.restsFromTurn) : null,
     writes,
     injection: Promise.resolve(),
@@ -194,6 +204,7 @@ export function newRun(prepared: Prepared): Run {
     healedMs: 0,
     checkedMs: 0,
     failedProbe: null,
+    lateReads: 'none',
   };
   return run;
 }

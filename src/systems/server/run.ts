@@ -56,16 +56,26 @@ async function load(run: Run): Promise<void> {
   faults.windDown();
 }
 
-/** Waits for the end of the faults. One that lasts for a turn ends after the other nodes have served. */
+/**
+ * Waits for the end of the faults, and then for `quietMs`. A fault that lasts for a turn ends after the
+ * other nodes have served.
+ */
 async function heal(run: Run): Promise<void> {
-  await run.injection;
+  const { waiter } = run.cluster;
+  const { faults, backgroundMs, quietMs = 0 } = run.scenario;
+  const leftMs = Math.max(0, ...faults.map(({ atMs, forMs }) => atMs + forMs - run.clock.nowMs()));
+  const limitMs = backgroundMs === undefined ? run.waits.faultEnd : leftMs;
+  await waiter.during('faultEnd', limitMs, run.injection);
   if (run.turns) await run.turns.finishTurn();
+  if (quietMs > 0) await waiter.during('quiet', quietMs, waiter.sleep(quietMs));
   run.healedMs = run.clock.nowMs();
 }
 
 /** Waits for the nodes that have exited by themselves, and forgets the verdict of earlier checks. */
-async function recover({ faults, answers, stalls }: Run): Promise<void> {
-  if (answers) answers.outcome = {};
+async function recover({ faults, answers, clients, stalls }: Run): Promise<void> {
+  answers.outcome = {};
+  answers.awaited = 'read';
+  clients.contacts.clear();
   stalls.expect('nothing');
   if (faults.effects.isRecovering) await faults.effects.untilRecovered();
 }

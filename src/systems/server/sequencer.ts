@@ -41,11 +41,13 @@ export class Sequencer {
     return this.#pendingTimes.length === 0;
   }
 
-  /** Fits the schedule up to `untilMs`, or all of it, into `withinMs` of real time. */
-  hurry(withinMs: number, untilMs = this.#pendingTimes[0] ?? 0): void {
+  /** Fits the schedule up to `untilMs`, or all of it, into `withinMs` of real time. Returns whether that shortens it. */
+  hurry(withinMs: number, untilMs = this.#pendingTimes[0] ?? 0): boolean {
     this.#advance();
+    const isShorter = (this.#clock?.delayUntil(untilMs) ?? 0) > withinMs;
     this.#clock?.hurry(untilMs, withinMs);
     this.#wake();
+    return isShorter;
   }
 
   /** Resolves when all events earlier than `ms` are done. */

@@ -21,6 +21,8 @@ export interface SupervisorSettings {
   readonly exitLoopMs: number;
   /** False for a scenario of a release up to 0.5.0, which retried only a start during a fault. */
   readonly isEnabled: boolean;
+  /** See `CaseOptions.actsAs070`. */
+  readonly actsAs070: boolean;
   /** See `RunOptions.isImpatient`. */
   readonly isImpatient: boolean;
   readonly nowMs: () => number;

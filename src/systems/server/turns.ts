@@ -3,7 +3,7 @@
 
 import { formatDuration } from '../../base/numbers.ts';
 import { joinWithAnd } from '../../lab/faults/describe.ts';
-import { turnOf } from '../../lab/faults/fault.ts';
+import { silencesNode, turnOf } from '../../lab/faults/fault.ts';
 import { describeDoubt } from '../../lab/run/doubts.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
@@ -55,7 +55,7 @@ export class Turns {
   /** Checks the nodes that the current turn has left, and then ends its faults. */
   async finishTurn(turn = 0): Promise<void> {
     const { cluster, faults, driver } = this.#parts;
-    const absent = faults.absentNodes;
+    const absent = faults.absentNodes();
     if (absent.length === 0 || faults.firstError !== null) return faults.endTurn();
     if (this.#hasDamage) {
       await this.#readDamaged(absent);
@@ -70,8 +70,12 @@ export class Turns {
     this.#hasServed ||= failed === null;
     if (failed !== null && hasOneRole) {
       if (absent.length === 1 && role === null) this.#indispensable.add(absent[0] as number);
+      const kinds = faults.lastingKinds;
       const names = joinWithAnd(absent.map((node) => cluster.nodeAt(node).name));
-      const detail = `the cluster stopped serving without ${names}, although \`toleratedFailures\` is ${String(toleratedFailures)}: ${this.#describe(failed)}`;
+      const state = kinds.every(silencesNode)
+        ? `without ${names}`
+        : `during a lasting ${joinWithAnd(kinds)} fault on ${names}`;
+      const detail = `the cluster stopped serving ${state}, although \`toleratedFailures\` is ${String(toleratedFailures)}: ${this.#describe(failed)}`;
       if (mustServe)
         this.#stall = { turn, failure: { kind: 'liveness', atMs: driver.nowMs(), detail } };
     }
@@ -145,7 +149,7 @@ export class Turns {
     absent: readonly number[],
     steps: readonly ('read' | 'write')[],
   ): Promise<ProbeFailure | null> {
-    const { cluster, clients, driver, waits } = this.#parts;
+    const { cluster, faults, clients, driver, waits } = this.#parts;
     const { probeTimeoutMs } = clients;
     let untilMs = driver.nowMs() + waits.turn;
     const options = {
@@ -154,14 +158,17 @@ export class Turns {
       onBatch: cluster.isSimulated ? undefined : () => void (untilMs = driver.nowMs() + waits.turn),
       shouldRetry: () => driver.nowMs() < untilMs && cluster.describeUnexpectedExit() === null,
     };
-    clients.avoided = absent;
+    // A leader may notice its failing disk only when a write reaches it.
+    const avoided = faults.absentNodes(silencesNode);
+    clients.avoided = avoided;
+    clients.lastResort = absent.filter((node) => !avoided.includes(node));
     clients.probeTimeoutMs = waits.operation;
     const endWait = cluster.waiter.begin('turn', waits.turn);
     let failed: ProbeFailure | null = null;
     for (const step of steps)
       failed ??= await (step === 'read' ? this.#read(options) : this.#write(options));
     endWait();
-    Object.assign(clients, { avoided: [], probeTimeoutMs });
+    Object.assign(clients, { avoided: [], lastResort: [], probeTimeoutMs });
     return failed;
   }
 

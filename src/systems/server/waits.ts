@@ -51,11 +51,13 @@ const MINUTE = 60 * SECOND;
 const answerMs = ({ readyWithinMs, failoverMs, settleMs = 0 }: Settings): number =>
   Math.max(MINUTE, 2 * readyWithinMs, 10 * failoverMs, settleMs);
 
+const recoveryMs = ({ failoverMs }: Settings): number => Math.max(5 * SECOND, 5 * failoverMs);
+
 /** A doubt decides no verdict, so its wait is shorter. A shrunk scenario may have lost its own deadline. */
 const turnMs = (settings: Settings, { progressWithinMs }: Schedule): number =>
   progressWithinMs ??
   settings.progressWithinMs ??
-  (settings.statesTolerance ? answerMs(settings) : Math.max(5 * SECOND, 5 * settings.failoverMs));
+  (settings.statesTolerance ? answerMs(settings) : recoveryMs(settings));
 
 /** A program that backs off exponentially may retry this long after an outage has ended. */
 export const backoffMsOf = ({ faults, backgroundMs }: Schedule): number =>
@@ -189,7 +191,7 @@ export const WAITS = {
     phase: 'heal',
     subject: 'the faults that outlast the clients',
     formula: 'Fixed, unless the scenario has `backgroundMs`',
-    atLimit: 'The faults end.',
+    atLimit: 'The faults end. A replay that passes runs again with their full length.',
     ms: () => 3 * SECOND,
   },
   statement: {
@@ -229,6 +231,14 @@ export const WAITS = {
     atLimit: 'The checks start again.',
     ms: () => SECOND,
   },
+  quiet: {
+    phase: 'recover',
+    subject: 'the cluster to finish its recovery',
+    formula:
+      "The scenario's `quietMs`. [Some cases](plan.md#quiet-endings) set it to `settleMs`, or else to 5 × `failoverMs` and at least 5 s",
+    atLimit: 'The final checks start.',
+    ms: (settings) => settings.settleMs ?? recoveryMs(settings),
+  },
   finalRead: {
     phase: 'check',
     subject: 'the result of one final read',
@@ -247,12 +257,26 @@ export const WAITS = {
     ms: ({ failoverMs }, schedule) =>
       schedule.progressWithinMs ?? Math.max(3 * SECOND, 3 * failoverMs, backoffMsOf(schedule)),
   },
+  lateWrite: {
+    phase: 'check',
+    subject: 'a missing write to appear',
+    formula: '3 × `failoverMs`, at least 3 s',
+    atLimit: 'The stale read is called `lost-write`.',
+    ms: ({ failoverMs }) => Math.max(3 * SECOND, 3 * failoverMs),
+  },
   finalWrites: {
     phase: 'check',
     subject: 'the final writes to succeed',
     formula: 'The part of `progressWithinMs` that the reads have left',
     atLimit: '`liveness`',
     ms: (_, { progressWithinMs }) => progressWithinMs ?? 0,
+  },
+  silentNode: {
+    phase: 'check',
+    subject: 'each node to answer',
+    formula: '3 × `failoverMs`, at least 3 s. A strict test has the next wait instead.',
+    atLimit: 'A doubt',
+    ms: ({ failoverMs }) => Math.max(3 * SECOND, 3 * failoverMs),
   },
   answer: {
     phase: 'check',

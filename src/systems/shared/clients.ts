@@ -38,6 +38,8 @@ export interface Lane {
   readonly stride: number;
   /** Whether each operation is sent only once, at its own time, and only to `node`. Default: `false`. */
   readonly isOneShot?: boolean;
+  /** Whether a refused operation fails at once, and does not move on to another node. Default: `false`. */
+  readonly staysAtNode?: boolean;
   /** Whether the lane stops once the other lanes and the host's schedule have ended. Default: `false`. */
   readonly isBackground?: boolean;
   /** Yields each operation, and receives its outcome. */
@@ -107,7 +109,6 @@ export class ClientDriver {
    * deadline, or after the last attempt of a probe. The latter leaves the traces of prompt runs unchanged.
    */
   probesTogether: 'never' | 'after-attempt' | 'after-probe' = 'never';
-  hasProbedTogether = false;
   readonly #host: ClientHost;
   /** The number of one-shot writes that are pending or indeterminate. */
   #openWrites = 0;

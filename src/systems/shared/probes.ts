@@ -80,6 +80,8 @@ export interface ProbeOptions {
   readonly absent?: readonly number[];
   /** The delay before each client's first probe. Default: `0`. */
   readonly afterMs?: number;
+  /** See `Lane.staysAtNode`. Default: `false`. */
+  readonly staysAtNode?: boolean;
   /** Returns whether to send a probe again after the attempt from `sentMs` has failed. */
   readonly shouldRetry: (sentMs: number) => boolean;
   /** Returns whether a node need not answer. Its client then stops at the first failure. Default: none. */
@@ -107,8 +109,10 @@ export const hasTimedOut = ({ note }: Pick<ProbeFailure, 'note'>): boolean =>
 export async function runProbes(
   driver: ClientDriver,
   probes: readonly Probe[],
-  { nodes, absent = [], afterMs = 0, shouldRetry, mayFail, onBatch }: ProbeOptions,
+  options: ProbeOptions,
 ): Promise<ProbeFailure | null> {
+  const { nodes, absent = [], afterMs = 0, staysAtNode = false } = options;
+  const { shouldRetry, mayFail, onBatch } = options;
   let failure: ProbeFailure | null = null;
   /** The probes that each node still lacks after one of them has failed slowly. */
   const postponed = new Map<number, readonly Probe[]>();
@@ -150,12 +154,12 @@ export async function runProbes(
     node,
     firstProcess: FIRST_PROBE_PROCESS + node + nth * nodes,
     stride: nodes * width,
+    staysAtNode,
     operations: attempts(node, own),
   });
   const present = [...Array(nodes).keys()].filter((node) => !absent.includes(node));
   await driver.runLanes(present.map((node) => laneOf(node, 0, 1, probes)));
   if (postponed.size === 0) return failure;
-  driver.hasProbedTogether = true;
   await driver.runLanes(
     [...postponed].flatMap(([node, rest]) => {
       const width = Math.min(rest.length, TOGETHER_MAX);

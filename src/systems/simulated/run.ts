@@ -24,10 +24,14 @@ import type { Learned } from './learned.ts';
 import { SimulatedPlatform } from './platform.ts';
 import type { Environment } from './process.ts';
 import { simulate } from './simulate.ts';
+import { BusyLoops } from './busy-loops.ts';
 import { Recorder } from './recording/recorder.ts';
 
 /** The default step limit, which takes about ten seconds. */
 const STEPS_MAX = 1_000_000;
+
+/** A busy loop is slowed after this many steps. */
+const LOOP_STEPS = { usual: 50_000, impatient: 10_000 } as const;
 
 /** Suggests real processes only if the program has contacted nothing outside the cluster. */
 function explainRefusal(refusal: Error | null, strayConnection: string | null): string | null {
@@ -67,7 +71,7 @@ export class SimulatedRun {
   commitsOnEveryFsync = false;
   isSupervised = true;
   awaitsSlowNodes = false;
-  probesAs070 = false;
+  actsAs070 = false;
   readonly #definition: ProcessDefinition;
   readonly #scenario: Scenario;
   readonly #options: FollowUpOptions;
@@ -75,6 +79,7 @@ export class SimulatedRun {
   #platform: SimulatedPlatform | null = null;
   #uncaughtError: string | null = null;
   #started: Run | null = null;
+  #loops: BusyLoops | null = null;
 
   constructor(
     definition: ProcessDefinition,
@@ -113,6 +118,7 @@ export class SimulatedRun {
       this.#started = run;
       if (leaderAtMs) samples = { leaderSamples: run.observer.sampleLeader(leaderAtMs) };
       environment.recorder?.start();
+      if (!this.actsAs070) this.#loops = environment.busyLoops = this.#watchLoops(environment, run);
       const messages = this.#options.trace === true ? [] : null;
       Object.assign(this.#platform?.network ?? {}, {
         startedMs: environment.world.nowMs,
@@ -128,7 +134,7 @@ export class SimulatedRun {
       onStart,
       isSupervised: this.isSupervised,
       awaitsSlowNodes: this.awaitsSlowNodes,
-      probesAs070: this.probesAs070,
+      actsAs070: this.actsAs070,
     });
     // A node that fails to restart, although no fault is active, is not excused either.
     for (const [
@@ -144,6 +150,18 @@ export class SimulatedRun {
     const files = keepsFiles && { nodeFiles: copyNodeFiles(cluster.nodes) };
     await cluster.stop();
     return { ...outcome, ...files, ...samples };
+  }
+
+  #watchLoops(environment: Environment, run: Run): BusyLoops {
+    const { isImpatient, slowsLoopsLate, stepsMax = STEPS_MAX } = this.#options;
+    const stepsMin = LOOP_STEPS[isImpatient ? 'impatient' : 'usual'];
+    const { faults } = run;
+    return new BusyLoops(environment, {
+      isWaiting: () =>
+        (run.loadEndedMs !== null || faults.effects.idlePeriods.size > 0) && !faults.isDisturbing,
+      stepsMin: slowsLoopsLate ? stepsMax : stepsMin,
+      slowsSilentLoops: this.#definition.strict === true,
+    });
   }
 
   /** The platform also sees an exception before the run, or one after which the node stays down. */
@@ -162,7 +180,7 @@ export class SimulatedRun {
 
   /** The behaviors of the releases that may have run this case differently, the latest first. */
   get earlierBehaviors(): Partial<SimulatedRun>[] {
-    const { faults, observer, driver, connections } = this.#started ?? {};
+    const { faults, observer } = this.#started ?? {};
     const supervisors = faults?.effects.supervisors ?? [];
     const unsupervised = { awaitsSlowNodes: true, isSupervised: false };
     const hasRestarts = supervisors.some(({ hasIntervened }) => hasIntervened);
@@ -172,17 +190,12 @@ export class SimulatedRun {
       ...(hasRestarts || observer?.hasSlowNodes ? [unsupervised] : []),
       { ...unsupervised, isLegacy: true },
     ].map((behavior) => ({ ...behavior, commitsOnEveryFsync: true }));
-    return [
-      ...(driver?.hasProbedTogether || connections?.hasReopenedProbes ? [{}] : []),
-      ...older,
-    ].map((behavior) => ({
-      ...behavior,
-      probesAs070: true,
-    }));
+    return [{}, ...older].map((behavior) => ({ ...behavior, actsAs070: true }));
   }
 
   async #simulate(purpose: Purpose, attempt = 1): Promise<Simulation<RunOutcome>> {
-    const [{ cwd }, { stepsMax = STEPS_MAX }] = [this.#definition, this.#options];
+    const { cwd } = this.#definition;
+    const stepsMax = (this.#options.stepsMax ?? STEPS_MAX) * (this.#options.slowsLoopsLate ? 3 : 1);
     const audits = purpose === 'trial' || purpose === 'audit';
     const journal = purpose === 'audit' || purpose === 'comparison' ? this.journal : null;
     const firstStart = new FirstStart(this.#scenario, this.#definition);
@@ -236,6 +249,7 @@ export class SimulatedRun {
         'unsupported',
         `${name}: a callback waits for something outside the simulation. Use --host live`,
       );
+    const busyLoop = this.#loops?.current;
     const finished = result?.status === 'fulfilled' ? result.value : EMPTY_OUTCOME;
     mixString(world.hash, JSON.stringify(finished.history));
     // An unfinished run may already have violated an invariant or returned a wrong result.
@@ -245,6 +259,8 @@ export class SimulatedRun {
       model,
       failures: this.#withCrash(outcome.failures),
       ...(storm && { complaint: storm }),
+      ...(busyLoop && { busyLoop }),
+      ...(this.#loops?.hasSlowed && { hasSlowedLoop: true }),
       traceHash: hashHex(world.hash),
       steps: world.steps,
       ...(environment.recorder && { recording: environment.recorder.finish() }),

@@ -8,12 +8,14 @@ import { withStart } from '../../../lab/run/system.ts';
 import { LINEARIZABLE } from '../../../lab/scenario/guarantee.ts';
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { ClientEvent } from '../../shared/clients.ts';
+import { withBusyLoops } from './busy-loop.ts';
 import type { Control } from './control.ts';
 import { stepsOf } from './control.ts';
 import { withPatience, withSavedEnd, withSavedWait } from './patience.ts';
 import type { Attention, WatchOptions } from '../../../lab/run/watch.ts';
 import { attentionOf } from '../../../lab/run/watch.ts';
 import { withInterruptions } from '../interruptions.ts';
+import { withLateReads } from '../late-reads.ts';
 import type { ServerOutcome } from '../dead-nodes.ts';
 import type { FollowUpOptions } from '../run-state.ts';
 
@@ -125,7 +127,10 @@ export function withFollowUps(system: SystemUnderTest, mainCount: number): Syste
   const mainNodes = Array.from({ length: mainCount }, (_, index) => index);
   return withStart(system, async (host, attention) => {
     const started = withInterruptions(await system.start(host, attention), system);
-    const running = withSavedEnd(withSavedWait(withPatience(started)));
+    const running = withLateReads(
+      withSavedEnd(withSavedWait(withPatience(started))),
+      host === 'sim',
+    );
     const judged: RunningSystem = {
       stop: () => running.stop(),
       async execute(scenario, options: WatchOptions = {}) {
@@ -136,6 +141,6 @@ export function withFollowUps(system: SystemUnderTest, mainCount: number): Syste
           : judgeSuspicions(running, scenario, outcome, mainNodes, attentionOf(options));
       },
     };
-    return withInterruptions(judged, system);
+    return withInterruptions(withBusyLoops(judged), system);
   });
 }

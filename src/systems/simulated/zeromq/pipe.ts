@@ -1,6 +1,7 @@
 // The link from a simulated ZeroMQ socket to one peer: its queue, handshake, reconnection and linger.
 
-import type { KeepAlive, Segment } from '../net/connection.ts';
+import type { KeepAlive } from '../net/connection.ts';
+import type { Segment } from '../net/packets.ts';
 import { Connection, DEFAULT_KEEP_ALIVE_MS } from '../net/connection.ts';
 import type { Address } from '../net/network.ts';
 import type { SimulatedProcess } from '../process.ts';

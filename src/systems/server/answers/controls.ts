@@ -1,0 +1,148 @@
+// Decides with further runs whether a request that kept failing is a finding. The adapter may reject a valid
+// response or keep a broken connection, and the servers may reject the request on purpose.
+
+import { pairEvents } from 'linlab/porcupine';
+import type { Fault } from '../../../lab/faults/fault.ts';
+import type { Operation, Operations } from '../../../lab/run/operations.ts';
+import { DAMAGE_ADVICE } from '../../../lab/run/outcome.ts';
+import type { ClientOperation, ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
+import { FIRST_PROBE_PROCESS } from '../../../lab/scenario/size.ts';
+import type { ClientEvent } from '../../shared/clients.ts';
+import { finalReadsFor, operationsIn } from '../../shared/probes.ts';
+import { wasSkipped } from '../../shared/results.ts';
+import type { ServerOutcome } from '../dead-nodes.ts';
+import type { ProcessDefinition } from '../definition.ts';
+import type { FollowUpOptions } from '../run-state.ts';
+import { finalWriteKindOf, finalWriteOf } from './demands.ts';
+import { SILENT_NODE_REMEDY } from './wait.ts';
+
+/** The parts of a scenario that a control run replaces. */
+type Control = Partial<Scenario>;
+
+type Execute = (control: Scenario) => Promise<ServerOutcome>;
+
+const inSequence = (operations: readonly Operation[], firstAfterMs = 0): ClientPlan => ({
+  operations: operations.map((operation, nth) => ({
+    afterMs: nth === 0 ? firstAfterMs : 0,
+    operation: operation as unknown as ClientOperation,
+  })),
+});
+
+const readsOf = (scenario: Scenario, operations: Operations): Operation[] =>
+  finalReadsFor(operationsIn(scenario), operations).map((read) => read());
+
+const onEmptyServers = (scenario: Scenario, operations: Operations): Control => ({
+  clients: [inSequence(readsOf(scenario, operations))],
+  faults: [],
+  quietMs: 0,
+});
+
+/** Reads from empty servers, and resets the connection of the second read. */
+function withResetConnection(scenario: Scenario, operations: Operations, node: number): Control {
+  const read = readsOf(scenario, operations).slice(0, 1);
+  const at = (fromMs: number): ClientPlan['operations'] =>
+    inSequence(read).operations.map((each) => ({ ...each, span: { fromMs, toMs: fromMs + 1 } }));
+  const link = { direction: 'in', connections: 'reset', most: 1 } as const;
+  return {
+    clients: [{ firstReplica: node, operations: [...at(0), ...at(20)] }],
+    faults: [{ kind: 'client-link', target: node, ...link, atMs: 10, forMs: 20 }],
+    quietMs: 0,
+  };
+}
+
+const hasEnded = ({ undecided, unanswered, isCutShort }: ServerOutcome): boolean =>
+  (undecided ?? unanswered ?? isCutShort) === undefined;
+
+/** Returns whether the final checks succeed on empty servers, and in a run with only `faults`. */
+export async function passesControls(
+  scenario: Scenario,
+  operations: Operations,
+  faults: readonly Fault[],
+  execute: Execute,
+): Promise<boolean> {
+  for (const control of [onEmptyServers(scenario, operations), { faults }])
+    if (!hasEnded(await execute({ ...scenario, ...control }))) return false;
+  return true;
+}
+
+/**
+ * Returns whether the servers accept every write of the final kind, both in the case without its faults
+ * and when no other operation makes room between those writes.
+ */
+async function acceptsAllWrites(
+  scenario: Scenario,
+  { history }: ServerOutcome,
+  operations: Operations,
+  execute: Execute,
+): Promise<boolean> {
+  const kind = finalWriteKindOf(operations) as string;
+  const writesIn = (events: ServerOutcome['history']) =>
+    pairEvents(events as unknown as readonly ClientEvent[]).filter(
+      ({ input, completeIndex }) => input.kind === kind && !wasSkipped(events[completeIndex ?? -1]),
+    );
+  const sent = writesIn(history).flatMap(({ input, invokeIndex }) =>
+    (history[invokeIndex]?.process ?? 0) < FIRST_PROBE_PROCESS ? input : [],
+  );
+  const writesAlone = { clients: [inSequence([...sent, finalWriteOf(operations, kind, 0)])] };
+  for (const control of [{}, writesAlone]) {
+    const result = await execute({ ...scenario, ...control, faults: [], noise: null, quietMs: 0 });
+    if (result.isCutShort || writesIn(result.history).some(({ outcome }) => outcome !== 'ok'))
+      return false;
+  }
+  return true;
+}
+
+const READS_RESPONSE = 'It also fails without faults, so check how `perform` reads the response';
+
+/**
+ * Lists the control runs that must succeed, each with the meaning of a failure. A guess needs only the run
+ * without faults, which keeps the shrinker from removing the cause.
+ */
+function controlsFor(
+  scenario: Scenario,
+  { operations, connect, nodes = 1 }: ProcessDefinition,
+  { kind, hasTimedOut }: NonNullable<ServerOutcome['unanswered']>,
+  isGuess: boolean,
+): [Control, string][] {
+  const empty = onEmptyServers(scenario, operations);
+  if (kind === 'node')
+    return isGuess ? [] : [[empty, `A node is also silent without faults. ${SILENT_NODE_REMEDY}`]];
+  // A deadlock needs no fault, and an adapter that rejects a response causes no timeout.
+  const faultless: [Control, string][] = hasTimedOut ? [] : [[{ faults: [] }, READS_RESPONSE]];
+  if (isGuess) return faultless;
+  // Without `connect`, linlab cannot give a request a new client.
+  const resets = Array.from({ length: connect ? 0 : nodes }, (_, node): [Control, string] => [
+    withResetConnection(scenario, operations, node),
+    'It also fails on empty servers once one connection has been reset, so the client may not reconnect. Open it in `connect`',
+  ]);
+  return [[empty, READS_RESPONSE], ...faultless, ...resets];
+}
+
+/** Turns a request that kept failing into a failure, unless a control run offers another explanation. */
+export async function judgeUnanswered(
+  scenario: Scenario,
+  { unanswered, ...outcome }: ServerOutcome,
+  definition: ProcessDefinition,
+  execute: (control: Scenario, options: FollowUpOptions) => Promise<ServerOutcome>,
+): Promise<ServerOutcome> {
+  if (unanswered === undefined || outcome.failures.length > 0) return outcome;
+  const isGuess = outcome.mayCatchUp === true;
+  const failed = { ...outcome, failures: [unanswered.failure] };
+  const run: Execute = (control) =>
+    execute(control, {
+      isImpatient: true,
+      awaitsFinalReads: !isGuess,
+      mayRejectWrites: true,
+      callSites: false,
+    });
+  if (unanswered.kind === 'write') {
+    const isFailure = await acceptsAllWrites(scenario, outcome, definition.operations, run);
+    return isFailure ? failed : { ...outcome, rejectsWrites: true };
+  }
+  for (const [control, meaning] of controlsFor(scenario, definition, unanswered, isGuess)) {
+    if (hasEnded(await run({ ...scenario, ...control }))) continue;
+    const reason = outcome.undecided?.replace(DAMAGE_ADVICE, '') ?? unanswered.failure.detail;
+    return { ...outcome, undecided: `${reason}. ${meaning}` };
+  }
+  return failed;
+}
