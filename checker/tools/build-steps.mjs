@@ -37,7 +37,9 @@ export function resetToDeclarations(root, tsconfig) {
   };
   for (const module of exportedModules(root)) visit(join(dist, module));
   rmSync(dist, { recursive: true });
-  for (const [module, text] of reachable) writeFile(`${module}.d.ts`, text);
+  // The compiler indents with four spaces, which are a large part of the declarations.
+  const withTabs = (text) => text.replace(/^(?: {4})+/gm, ({ length }) => '\t'.repeat(length / 4));
+  for (const [module, text] of reachable) writeFile(`${module}.d.ts`, withTabs(text));
 }
 
 /**

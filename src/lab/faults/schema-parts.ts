@@ -11,9 +11,11 @@ export const targetSchema = z
   .union([replica('Zero-based replica index.'), z.literal(['leader', 'old-leader'])], {
     error: `a replica index from 0 to ${String(NODES_MAX - 1)}, leader, or old-leader`,
   })
-  .describe(
-    'A zero-based replica index, the leader at the time the fault starts, or the previous leader.',
-  );
+  .meta({
+    id: 'target',
+    description:
+      'A zero-based replica index, the leader at the time the fault starts, or the previous leader.',
+  });
 
 const nth = boundedInt(
   1,
@@ -82,10 +84,11 @@ export const timingFields = {
   after: z
     .exactOptional(triggerSchema)
     .describe('Event that `atMs` is relative to. Default: the start of the run.'),
+  // Every kind of fault has these fields. With an ID, a published schema spells each of them out only once.
   atMs: ms(
     'Start time in virtual milliseconds, relative to the trigger or else to the start of the run.',
-  ),
-  forMs: ms('Duration in virtual milliseconds.'),
+  ).meta({ id: 'start-time' }),
+  forMs: ms('Duration in virtual milliseconds.').meta({ id: 'duration' }),
 };
 
 /** Validates the replica indexes in a fault and reports those that are outside the cluster. */

@@ -61,7 +61,7 @@ const point = z
 const turn = z.exactOptional(
   count(
     'For servers: last until the other nodes have passed the final checks. Turn 0 starts at `atMs`, and higher turns follow all other faults.',
-  ),
+  ).meta({ id: 'turn' }),
 );
 
 const laterPointSchema = crashPointSchema.omit({ firstStart: true });

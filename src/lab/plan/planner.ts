@@ -274,12 +274,13 @@ export class Planner {
     };
   }
 
-  /** The data of a system without peers may be meant to expire, unless it allows long faults. */
+  /** The data of a system without peers or a failover may be meant to expire, unless it allows long faults. */
   #withQuiet(planned: PlannedCase): PlannedCase {
     const { kind, entry, scenario } = planned;
     const { stage, quietMs } = this.settings;
     if (scenario === undefined || kind === 'point' || quietMs === undefined) return planned;
-    const mayWait = this.#hasPeers || (stage.replicas > 1 && allowsLongFaults(this.#pointSettings));
+    const allowsPauses = stage.hasLeader || allowsLongFaults(this.#pointSettings);
+    const mayWait = this.#hasPeers || (stage.replicas > 1 && allowsPauses);
     return mayWait && this.#quiet.selects(entry?.fault)
       ? { ...planned, scenario: () => withQuiet(scenario(), quietMs) }
       : planned;

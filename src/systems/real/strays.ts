@@ -8,6 +8,7 @@ import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import type { ServerOutcome } from '../server/dead-nodes.ts';
 
 /** A write that may still take effect. */
 export type Stray = NonNullable<RunOutcome['history'][number]['input']>;
@@ -15,10 +16,14 @@ export type Stray = NonNullable<RunOutcome['history'][number]['input']>;
 /** No client of a scenario and no probe has a process number this high. */
 const FIRST_STRAY_PROCESS = 1_000_000;
 
-/** Lists the indeterminate operations of a run, and those with an indeterminate attempt. */
-export const straysOf = ({ history }: RunOutcome): Stray[] =>
-  pairEvents(history).flatMap(({ input, completeIndex }) => {
+/**
+ * Lists the indeterminate operations of a run, those with an indeterminate attempt, and a last write whose
+ * job may still be running.
+ */
+export const straysOf = ({ history, endsUnsettled }: ServerOutcome): Stray[] =>
+  pairEvents(history).flatMap(({ input, completeIndex }, nth, { length }) => {
     const { type, note } = history[completeIndex ?? -1] ?? {};
+    if (endsUnsettled && nth === length - 1) return input;
     return type === 'info' || (type === 'ok' && note !== undefined) ? input : [];
   });
 

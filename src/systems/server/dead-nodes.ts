@@ -43,6 +43,10 @@ export interface ServerOutcome extends WatchedOutcome {
     readonly kind: 'read' | 'overwrite' | 'write' | 'node';
     readonly hasTimedOut: boolean;
   };
+  /** Present if the requests of the final checks have failed for a whole wait, whichever one it was. */
+  readonly hasStalledClient?: true;
+  /** Present if the history ends with a write that follows the wait for the system to settle. */
+  readonly endsUnsettled?: true;
   /** A loop that was still running at the end of a simulated run. */
   readonly busyLoop?: BusyLoop;
   /** Present if the simulator has slowed a loop, which may have delayed the recovery. */

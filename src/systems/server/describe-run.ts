@@ -53,6 +53,7 @@ export function describeRun(run: Run): ServerOutcome {
     ...settling?.outcome,
     ...rules?.outcome,
     ...answers.outcome,
+    ...((settling ?? rules) && answers.writeCount > 0 && { endsUnsettled: true }),
     ...mergeDoubts(events, rules?.outcome, turns?.outcome, answers.outcome),
   };
 }

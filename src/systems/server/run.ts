@@ -97,6 +97,7 @@ async function stop(run: Run): Promise<ServerOutcome> {
   return {
     ...outcome,
     failures: [...outcome.failures, ...stall],
+    ...((stall[0] ?? outcome.unanswered ?? outcome.stalledTurn) && { hasStalledClient: true }),
     virtualMs: run.loadEndedMs ?? 0,
     ...((settling ?? rules) && { waitedMs: Math.round(run.checkedMs - run.healedMs) }),
     ...problem,

@@ -153,8 +153,8 @@ export class SimulatedRun {
   }
 
   #watchLoops(environment: Environment, run: Run): BusyLoops {
-    const { isImpatient, slowsLoopsLate, stepsMax = STEPS_MAX } = this.#options;
-    const stepsMin = LOOP_STEPS[isImpatient ? 'impatient' : 'usual'];
+    const { isImpatient, awaitsFinalReads, slowsLoopsLate, stepsMax = STEPS_MAX } = this.#options;
+    const stepsMin = LOOP_STEPS[isImpatient && !awaitsFinalReads ? 'impatient' : 'usual'];
     const { faults } = run;
     return new BusyLoops(environment, {
       isWaiting: () =>

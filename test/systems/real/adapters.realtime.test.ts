@@ -5,6 +5,7 @@ import { narrateRun, renderRunReport } from '../../../src/builtin/reports.ts';
 import { Refused, runRecord } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
+import { withFollowUps } from '../../../src/systems/server/rules/follow-up.ts';
 import { appState, appSystem, DB, performOnApp, runOnce } from '../server/app.ts';
 import { command, during, executeAndCheck, get, put, scenario, STORE } from '../server/store.ts';
 
@@ -229,7 +230,9 @@ describe('triggers', () => {
 });
 
 it('an acknowledged write that no node has after a crash is reported as a lost write', async () => {
-  const running = await processSystem({ ...STORE, command: command() }).start('live');
+  const running = await withFollowUps(processSystem({ ...STORE, command: command() }), STORE).start(
+    'live',
+  );
   const wipe: Fault = { kind: 'wipe', target: 0, atMs: 20, forMs: 10 };
   const { judgement } = await executeAndCheck(
     running,

@@ -10,6 +10,7 @@ import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { ProcessDefinition } from '../../../src/systems/server/definition.ts';
 import { Refused } from '../../../src/systems/server/definition.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
+import { withFollowUps } from '../../../src/systems/server/rules/follow-up.ts';
 import { command, during, get, executeAndCheck, put, scenario, STORE } from '../server/store.ts';
 
 const runningSystems: RunningSystem[] = [];
@@ -18,7 +19,10 @@ afterEach(async () => {
 });
 
 async function start(changes: Partial<ProcessDefinition> = {}): Promise<RunningSystem> {
-  const running = await processSystem({ ...STORE, ...changes }).start('live');
+  const running = await withFollowUps(processSystem({ ...STORE, ...changes }), {
+    ...STORE,
+    ...changes,
+  }).start('live');
   runningSystems.push(running);
   return running;
 }

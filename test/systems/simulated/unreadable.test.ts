@@ -12,7 +12,7 @@ it.each([
   const { failures } = await checkUnreadable(
     scenarioWith([], { faults: [{ kind: 'crash', target: 0, atMs: 1, forMs: 1 }] }),
     outcome,
-    { operations: { kinds: [] } as unknown as Operations },
+    { kinds: [] } as unknown as Operations,
     async ({ faults }) => (faults.length === 0 ? EMPTY_OUTCOME : outcome),
   );
   expect(failures).toHaveLength(count);

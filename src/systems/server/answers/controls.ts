@@ -21,6 +21,8 @@ type Control = Partial<Scenario>;
 
 type Execute = (control: Scenario) => Promise<ServerOutcome>;
 
+const CONTROL_OPTIONS = { isImpatient: true, mayRejectWrites: true, callSites: false } as const;
+
 const inSequence = (operations: readonly Operation[], firstAfterMs = 0): ClientPlan => ({
   operations: operations.map((operation, nth) => ({
     afterMs: nth === 0 ? firstAfterMs : 0,
@@ -100,7 +102,7 @@ const READS_RESPONSE = 'It also fails without faults, so check how `perform` rea
  */
 function controlsFor(
   scenario: Scenario,
-  { operations, connect, nodes = 1 }: ProcessDefinition,
+  operations: Operations,
   { kind, hasTimedOut }: NonNullable<ServerOutcome['unanswered']>,
   isGuess: boolean,
 ): [Control, string][] {
@@ -109,40 +111,61 @@ function controlsFor(
     return isGuess ? [] : [[empty, `A node is also silent without faults. ${SILENT_NODE_REMEDY}`]];
   // A deadlock needs no fault, and an adapter that rejects a response causes no timeout.
   const faultless: [Control, string][] = hasTimedOut ? [] : [[{ faults: [] }, READS_RESPONSE]];
-  if (isGuess) return faultless;
-  // Without `connect`, linlab cannot give a request a new client.
-  const resets = Array.from({ length: connect ? 0 : nodes }, (_, node): [Control, string] => [
-    withResetConnection(scenario, operations, node),
-    'It also fails on empty servers once one connection has been reset, so the client may not reconnect. Open it in `connect`',
-  ]);
-  return [[empty, READS_RESPONSE], ...faultless, ...resets];
+  return isGuess ? faultless : [[empty, READS_RESPONSE], ...faultless];
 }
 
 /** Turns a request that kept failing into a failure, unless a control run offers another explanation. */
 export async function judgeUnanswered(
   scenario: Scenario,
   { unanswered, ...outcome }: ServerOutcome,
-  definition: ProcessDefinition,
+  operations: Operations,
   execute: (control: Scenario, options: FollowUpOptions) => Promise<ServerOutcome>,
 ): Promise<ServerOutcome> {
   if (unanswered === undefined || outcome.failures.length > 0) return outcome;
   const isGuess = outcome.mayCatchUp === true;
   const failed = { ...outcome, failures: [unanswered.failure] };
   const run: Execute = (control) =>
-    execute(control, {
-      isImpatient: true,
-      awaitsFinalReads: !isGuess,
-      mayRejectWrites: true,
-      callSites: false,
-    });
+    execute(control, { ...CONTROL_OPTIONS, awaitsFinalReads: !isGuess });
   if (unanswered.kind === 'write') {
-    const isFailure = await acceptsAllWrites(scenario, outcome, definition.operations, run);
+    const isFailure = await acceptsAllWrites(scenario, outcome, operations, run);
     return isFailure ? failed : { ...outcome, rejectsWrites: true };
   }
-  for (const [control, meaning] of controlsFor(scenario, definition, unanswered, isGuess)) {
+  for (const [control, meaning] of controlsFor(scenario, operations, unanswered, isGuess)) {
     if (hasEnded(await run({ ...scenario, ...control }))) continue;
     const reason = outcome.undecided?.replace(DAMAGE_ADVICE, '') ?? unanswered.failure.detail;
     return { ...outcome, undecided: `${reason}. ${meaning}` };
   }
   return failed;
+}
+
+/**
+ * Withdraws a stall if the adapter's own client does not survive a reset of its connection. Only `connect`
+ * lets linlab repeat a request with a new client.
+ */
+export async function judgeClient(
+  scenario: Scenario,
+  { hasStalledClient, ...outcome }: ServerOutcome,
+  { operations, connect, nodes = 1 }: ProcessDefinition,
+  execute: (control: Scenario, options: FollowUpOptions) => Promise<ServerOutcome>,
+): Promise<ServerOutcome> {
+  const stall = outcome.failures.find(({ kind }) => kind === 'liveness');
+  if (!hasStalledClient || stall === undefined || connect !== undefined) return outcome;
+  const { expected: _, ...rest } = scenario;
+  const stalls = async (control: Control): Promise<boolean> => {
+    const result = await execute(
+      { ...rest, ...control },
+      { ...CONTROL_OPTIONS, awaitsFinalReads: true },
+    );
+    return result.mayBeDamaged === true || result.failures.some(({ kind }) => kind === 'liveness');
+  };
+  for (let node = 0; node < nodes; node++) {
+    if (!(await stalls(withResetConnection(scenario, operations, node)))) continue;
+    if (await stalls(onEmptyServers(scenario, operations))) break;
+    return {
+      ...outcome,
+      failures: outcome.failures.filter((failure) => failure !== stall),
+      undecided: `${stall.detail}. It also fails on empty servers once one connection has been reset, so the client may not reconnect. Open it in \`connect\``,
+    };
+  }
+  return outcome;
 }

@@ -2,9 +2,13 @@
 // wait can end. A failure of that wait counts only if neither the load nor the slowing explains it.
 
 import { formatDecimal } from '../../../base/numbers.ts';
+import type { RunCheckResult } from '../../../lab/run/check-run.ts';
+import { checkVerdict } from '../../../lab/run/check-run.ts';
+import { sessionMapping } from '../../../lab/run/guarantees.ts';
 import { AT_STEP_LIMIT } from '../../../lab/run/outcome.ts';
 import type { RunningSystem } from '../../../lab/run/system.ts';
 import { attentionOf } from '../../../lab/run/watch.ts';
+import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { BusyLoop, ServerOutcome } from '../dead-nodes.ts';
 import type { FollowUpOptions } from '../run-state.ts';
 
@@ -24,10 +28,14 @@ const problemsOf = ({ eventual = [], complaint, failures }: ServerOutcome): stri
   ...failures.flatMap(({ kind, detail }) => (kind === 'liveness' ? detail : [])),
 ];
 
-const hasPassed = (outcome: ServerOutcome): boolean =>
-  problemsOf(outcome).length === 0 &&
-  (outcome.undecided ?? outcome.isCutShort) === undefined &&
-  (outcome.eventual ?? []).every(({ verdict }) => verdict === 'holds');
+const judgementOf = (scenario: Scenario, outcome: ServerOutcome): RunCheckResult =>
+  checkVerdict(outcome, scenario.guarantees, sessionMapping(scenario));
+
+const signatureOf = (scenario: Scenario, outcome: ServerOutcome): string | null =>
+  judgementOf(scenario, outcome).signature;
+
+const hasPassed = (scenario: Scenario, outcome: ServerOutcome): boolean =>
+  ['linearizable', 'holds'].includes(judgementOf(scenario, outcome).verdict);
 
 /** Appends a sentence to each of those failures. */
 function withNote(outcome: ServerOutcome, note: string): ServerOutcome {
@@ -65,40 +73,60 @@ function asUndecided({ complaint: _, ...outcome }: ServerOutcome, reason: string
   };
 }
 
+/** Names the loop in a failure of the final wait, unless the case without its faults shows that it is only load. */
+async function judgeLoop(
+  running: RunningSystem,
+  scenario: Scenario,
+  outcome: ServerOutcome,
+  options: FollowUpOptions,
+): Promise<ServerOutcome> {
+  const { busyLoop, hasSlowedLoop, isCutShort } = outcome;
+  if (busyLoop === undefined && !hasSlowedLoop) return outcome;
+  const loop = busyLoop ? describeLoop(busyLoop) : 'a node was in a busy loop';
+  const [problem] = problemsOf(outcome);
+  if (problem === undefined)
+    return isCutShort ? asUndecided(outcome, `${AT_STEP_LIMIT}, and ${loop}`) : outcome;
+  if (!hasSlowedLoop && (!busyLoop?.isRepeating || options.isImpatient)) return outcome;
+  const { expected: _, ...rest } = scenario;
+  const faultless = { ...rest, faults: [] };
+  const quickly = { ...attentionOf(options), hash: false, callSites: false, isImpatient: true };
+  const control: ServerOutcome = await running.execute(faultless, quickly);
+  if (hasPassed(faultless, control))
+    // A loop that also runs in a correct case has not caused the failure.
+    return control.busyLoop?.node === busyLoop?.node
+      ? outcome
+      : withNote(outcome, `Meanwhile, ${loop}. The same case passes without faults`);
+  if (!hasSlowedLoop) return outcome;
+  const reason = `${loop}, so linlab slowed it. The case then fails even without faults, so the load may be too high for that speed. Make the loop pause when it has no work. The suspicion: ${problem}`;
+  return asUndecided(outcome, reason);
+}
+
 export function withBusyLoops(running: RunningSystem): RunningSystem {
   /** The trace of the latest failure that has recurred at full speed. Its repetitions need no such run. */
   let confirmed: string | null = null;
+  const atFullSpeed = async (
+    scenario: Scenario,
+    slowed: ServerOutcome,
+    options: FollowUpOptions,
+  ): Promise<ServerOutcome> => {
+    if (options.isImpatient) return { ...slowed, mayCatchUp: true };
+    if (slowed.traceHash === null || slowed.traceHash === confirmed) return slowed;
+    const { expected: _, ...rest } = scenario;
+    const late: FollowUpOptions = { ...options, slowsLoopsLate: true, onEarlyResult: undefined };
+    const faster: ServerOutcome = await running.execute(rest, late);
+    // The slowed run is much cheaper to repeat, so it stands for a failure that both have.
+    const isSame = faster.hasSlowedLoop && signatureOf(rest, faster) === signatureOf(rest, slowed);
+    if (!isSame || problemsOf(faster).length === 0) return faster;
+    confirmed = slowed.traceHash;
+    return slowed;
+  };
   return {
     stop: () => running.stop(),
     async execute(scenario, options: FollowUpOptions = {}) {
-      const outcome: ServerOutcome = await running.execute(scenario, options);
-      const { busyLoop, hasSlowedLoop, traceHash } = outcome;
-      if (busyLoop === undefined && !hasSlowedLoop) return outcome;
-      const loop = busyLoop ? describeLoop(busyLoop) : 'a node was in a busy loop';
-      const [problem] = problemsOf(outcome);
-      if (problem === undefined)
-        return outcome.isCutShort ? asUndecided(outcome, `${AT_STEP_LIMIT}, and ${loop}`) : outcome;
-      if (!hasSlowedLoop && !busyLoop?.isRepeating) return outcome;
-      const { expected: _, ...rest } = scenario;
-      const quietly = { ...attentionOf(options), hash: false, callSites: false, isImpatient: true };
-      const control: ServerOutcome = await running.execute({ ...rest, faults: [] }, quietly);
-      // A loop that also runs in a correct case has not caused the failure.
-      const isInnocent = control.busyLoop?.node === busyLoop?.node || !hasPassed(control);
-      const named = isInnocent
-        ? outcome
-        : withNote(outcome, `Meanwhile, ${loop}. The same case passes without faults`);
-      if (!hasSlowedLoop) return named;
-      if (!hasPassed(control)) {
-        const reason = `${loop}, so linlab slowed it. The case then fails even without faults, so the load may be too high for that speed. Make the loop pause when it has no work. The suspicion: ${problem}`;
-        return asUndecided(outcome, reason);
-      }
-      if (options.isImpatient) return { ...named, mayCatchUp: true };
-      if (traceHash !== null && traceHash === confirmed) return named;
-      const late: FollowUpOptions = { ...options, slowsLoopsLate: true, onEarlyResult: undefined };
-      const faster: ServerOutcome = await running.execute(rest, late);
-      if (problemsOf(faster).length === 0) return faster;
-      confirmed = traceHash;
-      return named;
+      const first: ServerOutcome = await running.execute(scenario, options);
+      const isInDoubt = first.hasSlowedLoop && !first.isSuspected && !hasPassed(scenario, first);
+      const outcome = isInDoubt ? await atFullSpeed(scenario, first, options) : first;
+      return judgeLoop(running, scenario, outcome, options);
     },
   };
 }

@@ -17,6 +17,8 @@ import { attentionOf } from '../../../lab/run/watch.ts';
 import { withInterruptions } from '../interruptions.ts';
 import { withLateReads } from '../late-reads.ts';
 import type { ServerOutcome } from '../dead-nodes.ts';
+import type { ProcessDefinition } from '../definition.ts';
+import { judgeClient } from '../answers/controls.ts';
 import type { FollowUpOptions } from '../run-state.ts';
 
 const CONTROL_OPTIONS = { hash: false, callSites: false } as const;
@@ -123,8 +125,11 @@ async function judgeStalledTurn(
   };
 }
 
-export function withFollowUps(system: SystemUnderTest, mainCount: number): SystemUnderTest {
-  const mainNodes = Array.from({ length: mainCount }, (_, index) => index);
+export function withFollowUps(
+  system: SystemUnderTest,
+  definition: ProcessDefinition,
+): SystemUnderTest {
+  const mainNodes = Array.from({ length: definition.nodes ?? 1 }, (_, index) => index);
   return withStart(system, async (host, attention) => {
     const started = withInterruptions(await system.start(host, attention), system);
     const running = withLateReads(
@@ -135,7 +140,12 @@ export function withFollowUps(system: SystemUnderTest, mainCount: number): Syste
       stop: () => running.stop(),
       async execute(scenario, options: WatchOptions = {}) {
         const first = await running.execute(scenario, options);
-        const outcome = await judgeStalledTurn(running, scenario, first, options);
+        const stalled = await judgeStalledTurn(running, scenario, first, options);
+        const outcome = options.isImpatient
+          ? stalled
+          : await judgeClient(scenario, stalled, definition, (control, brief) =>
+              running.execute(control, { ...attentionOf(options), ...brief }),
+            );
         return outcome.suspicions === undefined
           ? outcome
           : judgeSuspicions(running, scenario, outcome, mainNodes, attentionOf(options));

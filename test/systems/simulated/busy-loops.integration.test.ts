@@ -1,0 +1,78 @@
+// Tests the verdicts of workers that loop without a pause while linlab waits for their jobs.
+
+import { models } from 'linlab/porcupine';
+import { expect, it } from 'vitest';
+import { defineSystem, fresh } from '../../../src/index.ts';
+import type { fragile } from '../server/fragile.ts';
+import { around, runOn } from '../server/fragile.ts';
+import { clientStep } from '../server/store.ts';
+
+const entry = new URL('fixtures/spinner.mjs', import.meta.url);
+
+const spinner = (mode: string, strict = true) =>
+  defineSystem({
+    name: 'spinner',
+    strict,
+    model: models.setall,
+    guarantees: ['at-least-once'],
+    settleMs: 100_000,
+    operations: { add: { element: fresh() }, read: {} },
+    node: { entry, args: ({ port }) => [mode, port] },
+    roles: {
+      worker: {
+        listens: false,
+        node: { entry, args: ({ nodes, dir }) => [mode, nodes[0]?.url ?? '', dir] },
+      },
+    },
+    async perform({ url, signal }, operation) {
+      const path = operation.kind === 'add' ? `add/${operation.element}` : 'read';
+      return (await fetch(`${url}/${path}`, { signal })).json();
+    },
+  }) as unknown as ReturnType<typeof fragile>;
+
+/** The worker crashes while it holds the claim on the only job. */
+const scenario = {
+  ...around([{ kind: 'crash', target: 1, atMs: 100, forMs: 50 }]),
+  clients: [{ operations: [clientStep({ kind: 'add', element: 'a' })] }],
+  backgroundMs: 0,
+};
+
+const judge = async (system: ReturnType<typeof spinner>, stepsMax = 120_000) =>
+  (await runOn('sim', system, scenario, { stepsMax, trace: false })).judgement;
+
+it('a worker that repeats one request forever loses its job, and the finding has the line', async () => {
+  expect(await judge(spinner('blocked'))).toMatchObject({
+    anomaly: 'lost',
+    explanation: expect.stringMatching(
+      /worker0 is in a busy loop: it sends n0 the same requests.* work \(.*spinner\.mjs:55\)/,
+    ),
+  });
+});
+
+it('a loop without requests is a finding only in a strict test', async () => {
+  const loop = /worker0 is in a busy loop: it runs a callback.* idle \(.*spinner\.mjs:43\)/;
+  const explanation = expect.stringMatching(loop);
+  expect(await judge(spinner('yields'))).toMatchObject({ anomaly: 'lost', explanation });
+  expect(await judge(spinner('yields', false))).toMatchObject({ verdict: 'unknown', explanation });
+});
+
+it.for([
+  ['waits for a claim to expire', 'expires'],
+  ['needs many attempts, which slowing would spread beyond the wait', 'counts'],
+  ['reads many different pages', 'rebuilds'],
+])('a worker passes if it %s', async ([, mode = '']) => {
+  expect((await judge(spinner(mode))).verdict).toBe('holds');
+});
+
+it('work that outlasts the step limit has no verdict, and no advice to wait less', async () => {
+  const { verdict, explanation } = await judge(spinner('rebuilds'), 20_000);
+  expect(verdict).toBe('unknown');
+  expect(explanation).toMatch(/step limit, and worker0 is in a busy loop: it sends n0 a request/);
+  expect(explanation).not.toContain('settleMs');
+});
+
+it('a loop that also runs without faults is not blamed for a loss', async () => {
+  const { anomaly, explanation } = await judge(spinner('eager'), 60_000);
+  expect(anomaly).toBe('lost');
+  expect(explanation).not.toContain('busy loop');
+});
