@@ -20,6 +20,9 @@ const SHRINK_SECONDS_MIN = 10;
 /** The earliest deadline lets a short test finish a case, also one that needs the wait of a strict test. */
 const FLOOR_SECONDS = { virtual: 50, live: 90 } as const;
 
+/** The time for the rest of a case that needs the wait of a strict test. */
+const CASE_SECONDS = 30;
+
 /** After an interrupt, a run may continue for this long, so that a short one still gets its verdict. */
 const INTERRUPT_GRACE_MS = 1500;
 
@@ -43,7 +46,9 @@ export function deadlineSecondsOf(limits: TimeLimits): number {
   if (host !== 'live') return Math.max(FLOOR_SECONDS.virtual, seconds);
   // Even a correct case waits for `settleMs`, and again after a write that linlab adds.
   const settleMs = waitsToSettle(system, guarantees) ? (system.eventual?.settleMs ?? 0) : 0;
-  return Math.max(FLOOR_SECONDS.live, seconds) + (2 * settleMs) / 1000;
+  const { answerWaitMs = 0, quietMs = 0, nodes = 1 } = system;
+  const floor = Math.max(FLOOR_SECONDS.live, answerWaitMs / 1000 + CASE_SECONDS);
+  return Math.max(floor, seconds) + (2 * settleMs + (nodes > 1 ? quietMs : 0)) / 1000;
 }
 
 export class Deadline {

@@ -39,7 +39,8 @@ const RECOVERIES_MAX = 3;
 export const SILENT_NODE_REMEDY =
   'If a standby accepts no connections on purpose, catch that error in `connect` or `perform`, and throw `Refused`';
 
-function describeStall({ kind, subject, note }: Demand, duration: string): string {
+function describeStall({ kind, subject, note: error }: Demand, duration: string): string {
+  const note = error.replace(/\.$/, '');
   if (kind === 'node')
     return `${subject} never answered again: every request to it failed for ${duration} without a fault: ${note}. If it needs longer, raise \`readyWithinMs\``;
   const problem = kind === 'read' || hasTimedOut({ note }) ? 'answered' : 'accepted a write';
