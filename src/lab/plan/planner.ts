@@ -28,6 +28,7 @@ import { lastingEntries, turnEntries, withTurns } from './turns.ts';
 import type { Tolerance } from './turns.ts';
 import { longCases } from './long-cases.ts';
 import { keylessEntries } from './keyless.ts';
+import type { QuietSettings } from './quiet.ts';
 import { QuietCases, withQuiet } from './quiet.ts';
 
 /** An observation takes effect this many cases after its own, so that other workers need not wait. */
@@ -68,8 +69,8 @@ export interface PlannerSettings extends CaseSettings, Doubts, Pick<PlanSettings
   /** Further cases that follow the opening table's outage of all nodes. Default: none. */
   readonly outages?: readonly Entry[];
   readonly tolerances: readonly Tolerance[];
-  /** The `quietMs` of the cases that wait for the recovery. Default: none waits. */
-  readonly quietMs?: number | undefined;
+  /** The settings of the cases that wait for the recovery. Default: none waits. */
+  readonly quiet?: QuietSettings | undefined;
   /** The faults that the cluster is spared, each with a remedy. */
   readonly gaps: readonly string[];
 }
@@ -277,12 +278,12 @@ export class Planner {
   /** The data of a system without peers or a failover may be meant to expire, unless it allows long faults. */
   #withQuiet(planned: PlannedCase): PlannedCase {
     const { kind, entry, scenario } = planned;
-    const { stage, quietMs } = this.settings;
-    if (scenario === undefined || kind === 'point' || quietMs === undefined) return planned;
+    const { stage, quiet } = this.settings;
+    if (scenario === undefined || kind === 'point' || quiet === undefined) return planned;
     const allowsPauses = stage.hasLeader || allowsLongFaults(this.#pointSettings);
     const mayWait = this.#hasPeers || (stage.replicas > 1 && allowsPauses);
     return mayWait && this.#quiet.selects(entry?.fault)
-      ? { ...planned, scenario: () => withQuiet(scenario(), quietMs) }
+      ? { ...planned, scenario: () => withQuiet(scenario(), quiet) }
       : planned;
   }
 

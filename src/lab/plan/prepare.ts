@@ -16,6 +16,7 @@ import { LOAD_COST } from './entry.ts';
 import { Planner } from './planner.ts';
 import { allowsRotations, generateRotation } from '../generate/rotations.ts';
 import { isEventual } from '../scenario/guarantee.ts';
+import type { QuietSettings } from './quiet.ts';
 import { tolerancesOf } from './turns.ts';
 import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
@@ -113,6 +114,16 @@ const checksEachKey = (
   guarantees.every((name) => name === 'linearizable') &&
   ![0, operations.kinds.length].includes(readKindsOf(operations).length);
 
+function quietSettingsOf(
+  { quietMs, model, operations }: SystemUnderTest,
+  guarantees: readonly Guarantee[],
+): QuietSettings | undefined {
+  // A linearizability check would have to try every order of a long backlog.
+  const isDrained = model?.name === 'queue' && guarantees.every(isEventual);
+  const drained = isDrained && operations?.kinds.includes('enq') ? operations : null;
+  return quietMs === undefined ? undefined : { quietMs, drained };
+}
+
 interface PlanRequest {
   readonly system: SystemUnderTest;
   readonly host: HostName;
@@ -174,7 +185,7 @@ export async function plannerFor(
         ? withRotations(stormsOf(settings, planSeed), settings, planSeed, guarantees)
         : [],
     tolerances: tolerancesOf(stage, system.toleratedFailures, system.toleratedFaults),
-    quietMs: system.quietMs,
+    quiet: quietSettingsOf(system, guarantees),
     gaps,
     doubts: trial?.doubts,
   });

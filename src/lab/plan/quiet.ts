@@ -3,7 +3,8 @@
 // early drain of a queue would even rescue the items.
 
 import { CRASH_KINDS } from '../faults/fault.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { Operation, Operations } from '../run/operations.ts';
+import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 
 /** The wait costs real time on real processes, and could hide a wrong result during the recovery. */
 const QUIET_EVERY = 4;
@@ -25,8 +26,33 @@ export class QuietCases {
   }
 }
 
+/** Numbers the `fresh()` values of the added items, apart from those of other operations. */
+const FIRST_VALUE = 70_000;
+
+/** Turns each dequeue into an enqueue, so that both sides of a partition still hold items when it heals. */
+function withoutConsumers(scenario: Scenario, operations: Operations): Scenario {
+  let nth = FIRST_VALUE;
+  const replace = (planned: PlannedOperation): PlannedOperation =>
+    (planned.operation as Operation).kind === 'deq'
+      ? { ...planned, operation: operations.draw('enq', 0, nth++) as unknown as ClientOperation }
+      : planned;
+  const clients = scenario.clients.map((client) => ({
+    ...client,
+    operations: client.operations.map(replace),
+  }));
+  return { ...scenario, clients };
+}
+
+export interface QuietSettings {
+  readonly quietMs: number;
+  /** The operations of a queue that the final checks drain, or null for any other system. */
+  readonly drained: Operations | null;
+}
+
 /** Returns the scenario unchanged if it has neither a partition nor a crash. */
-export const withQuiet = (scenario: Scenario, quietMs: number): Scenario =>
-  scenario.faults.some(({ kind }) => groupOf(kind) !== 'other')
-    ? { ...scenario, quietMs }
-    : scenario;
+export function withQuiet(scenario: Scenario, { quietMs, drained }: QuietSettings): Scenario {
+  const groups = scenario.faults.map(({ kind }) => groupOf(kind));
+  if (groups.every((group) => group === 'other')) return scenario;
+  const keepsItems = drained !== null && groups.includes('partition');
+  return { ...(keepsItems ? withoutConsumers(scenario, drained) : scenario), quietMs };
+}

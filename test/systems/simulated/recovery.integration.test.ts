@@ -5,6 +5,8 @@ import { checkRun, Refused, runCampaign } from '../../../src/index.ts';
 import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { examineSavedFailure } from '../../../src/lab/replay/examine.ts';
 import { withExpectation } from '../../../src/lab/run/record.ts';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
+import { intercept } from '../../lab/campaign/map-system.ts';
 import { straysOf } from '../../../src/systems/real/strays.ts';
 import type { TargetNode } from '../../../src/systems/server/definition.ts';
 import { around, AT, fragile, runOn } from '../server/fragile.ts';
@@ -36,6 +38,21 @@ describe('a case with `quietMs`', () => {
       expect(findings[0]?.scenario.quietMs).toBe(ms);
     },
   );
+
+  it('leaves the items of a partitioned queue to the drain, unlike the next such case', async () => {
+    const options = { ...QUEUE, guarantees: ['at-least-once'], faults: ['partition'] };
+    const seen: Scenario[] = [];
+    const system = intercept(recovering('plain', options), (scenario, execute) => {
+      if (scenario.provenance) seen[scenario.provenance.case] = scenario;
+      return execute(scenario);
+    });
+    await runCampaign({ system, seed: 1, casesMax: 12, allowInconclusive: true });
+    const summary = seen
+      .filter(({ faults }) => faults.length > 0)
+      .map(({ quietMs, clients }) => [quietMs, JSON.stringify(clients).includes('deq')]);
+    expect(summary[0]).toEqual([5000, false]);
+    expect(summary.slice(1)).toContainEqual([undefined, true]);
+  });
 
   it('loses the wait in shrinking if the failure does not need it', async () => {
     const system = { ...recovering('errors', { faults: ['crash'] }), hosts: ['sim'] };
