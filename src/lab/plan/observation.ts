@@ -8,6 +8,7 @@ import { CRASH_KINDS } from '../faults/fault.ts';
 import type { SeenCall, SeenRequest } from '../run/activity.ts';
 import type { Operation } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
+import type { WatchedOutcome } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { idlePollsOf } from './polls.ts';
 import { shapeOf } from './workload.ts';
@@ -169,7 +170,7 @@ export const strikeKeyOf = (
 /** Observes a case that is not a probe. */
 export function observeFiles(
   { faults }: Scenario,
-  { activity, faultPeriods, steps }: RunOutcome,
+  { activity, faultPeriods, steps, quietSteps = 0 }: WatchedOutcome,
 ): Observation {
   const files = (activity?.calls ?? []).flatMap(({ replica, call, stack, timesMs, unsynced }) => {
     const later = unsynced?.filter((_, nth) => (timesMs[nth] ?? 0) > 0) ?? [];
@@ -184,7 +185,9 @@ export function observeFiles(
     if (point === undefined || wanted?.stack === undefined) return [];
     return strikeKeyOf(point, lost && { ...lost, ...(zeros && { zeros }) });
   });
-  return { ...NO_OBSERVATION, events: steps, ...(files.length > 0 && { files, struck }) };
+  // The first cases stand for the cost of their kind, but few of the later ones wait.
+  const events = steps - quietSteps;
+  return { ...NO_OBSERVATION, events, ...(files.length > 0 && { files, struck }) };
 }
 
 /** A planned case exists for its first fault. */

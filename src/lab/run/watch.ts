@@ -30,7 +30,7 @@ export interface WatchOptions extends RunOptions, Attention {
   readonly onEarlyResult?: ((result: EarlyResult) => void) | undefined;
 }
 
-/** The fields of an outcome whose run or faults have ended early. They are never saved. */
+/** The fields of an outcome that tell how its waits have ended. They are never saved. */
 export interface WatchedOutcome extends RunOutcome {
   /** Present if `signal` ended the run or one of its control runs. Such a run never passes. */
   readonly isUnfinished?: true;
@@ -40,6 +40,8 @@ export interface WatchedOutcome extends RunOutcome {
   readonly hasSkippedWaits?: true;
   /** Present if a fault ended before its time, because the clients had finished. */
   readonly hasShortenedFault?: true;
+  /** The part of `steps` that the wait for `quietMs` took. Default: `0`. */
+  readonly quietSteps?: number;
 }
 
 /** The `undecided` of an outcome with `hasSkippedWaits`. A saved run has only this. */

@@ -101,6 +101,7 @@ export interface Run extends Actors {
   loadEndedMs: number | null;
   healedMs: number;
   checkedMs: number;
+  quietSteps: number;
   /** The probe that made the final checks fail, or null. */
   failedProbe: ProbeFailure | null;
   /** The state of the final reads that follow a wait for missing writes. */
@@ -203,6 +204,7 @@ export function newRun(prepared: Prepared): Run {
     loadEndedMs: null,
     healedMs: 0,
     checkedMs: 0,
+    quietSteps: 0,
     failedProbe: null,
     lateReads: 'none',
   };

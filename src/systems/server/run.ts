@@ -67,7 +67,9 @@ async function heal(run: Run): Promise<void> {
   const limitMs = backgroundMs === undefined ? run.waits.faultEnd : leftMs;
   await waiter.during('faultEnd', limitMs, run.injection);
   if (run.turns) await run.turns.finishTurn();
+  const stepsBefore = run.cluster.steps;
   if (quietMs > 0) await waiter.during('quiet', quietMs, waiter.sleep(quietMs));
+  run.quietSteps = run.cluster.steps - stepsBefore;
   run.healedMs = run.clock.nowMs();
 }
 
@@ -98,6 +100,7 @@ async function stop(run: Run): Promise<ServerOutcome> {
     ...outcome,
     failures: [...outcome.failures, ...stall],
     ...((stall[0] ?? outcome.unanswered ?? outcome.stalledTurn) && { hasStalledClient: true }),
+    ...(run.quietSteps > 0 && { quietSteps: run.quietSteps }),
     virtualMs: run.loadEndedMs ?? 0,
     ...((settling ?? rules) && { waitedMs: Math.round(run.checkedMs - run.healedMs) }),
     ...problem,
