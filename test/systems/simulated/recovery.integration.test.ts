@@ -144,7 +144,8 @@ describe('writes after a recovery', () => {
     ['work on only one node', 'followers', {}],
     ['fail in a test without `strict`', 'errors', { strict: false }],
   ] as const)('pass if they %s', async ([, mode, options]) => {
-    expect((await judge('sim', recovering(mode, options), scenario)).verdict).toBe('linearizable');
+    const { outcome, judgement } = await runOn('sim', recovering(mode, options), scenario);
+    expect([judgement.verdict, outcome.doubts]).toEqual(['linearizable', undefined]);
   });
 
   it('are not added if a client has written since the faults', async () => {
