@@ -24,6 +24,7 @@ interface Tested {
   readonly system: string;
   readonly host: string;
   readonly cases: number;
+  readonly verdicts: { readonly unknown: number };
 }
 
 /**
@@ -33,8 +34,10 @@ interface Tested {
 export function listUntested(campaigns: readonly Tested[]): string[] {
   const ran = (name: string, ...hosts: HostName[]): boolean =>
     campaigns.some(
-      ({ system, host, cases }) =>
-        system === name && cases > 0 && (hosts.length === 0 || hosts.some((each) => each === host)),
+      ({ system, host, cases, verdicts }) =>
+        system === name &&
+        cases > verdicts.unknown &&
+        (hosts.length === 0 || hosts.some((each) => each === host)),
     );
   if (!ran(DEFAULT_SYSTEM) && !ran(DEPLOYED.name)) return [];
   const deployed = `--system ${DEPLOYED.name}`;

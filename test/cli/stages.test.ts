@@ -55,14 +55,15 @@ describe('the code that a campaign did not run', () => {
   ])('is named for %s', (stages, expected) => {
     const campaigns = stages.split(', ').map((stage) => {
       const [system = '', host = ''] = stage.split(' ');
-      return { system, host, cases: 1 };
+      return { system, host, cases: 1, verdicts: { unknown: 0 } };
     });
     expect(listUntested(campaigns)).toEqual(expected.map((text) => expect.stringMatching(text)));
   });
 
   it('includes a stage that finished no case', () => {
-    const own = { system: 'kvpaxos', host: 'zeromq', cases: 5 };
-    expect(listUntested([own, { ...SIM, cases: 0 }])).toEqual(listUntested([own]));
+    const own = { system: 'kvpaxos', host: 'zeromq', cases: 5, verdicts: { unknown: 0 } };
+    const interrupted = { ...SIM, cases: 1, verdicts: { unknown: 1 } };
+    expect(listUntested([own, interrupted])).toEqual(listUntested([own]));
   });
 });
 
