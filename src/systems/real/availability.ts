@@ -98,7 +98,7 @@ export async function probeFaults(
   if (kinds.includes('delay') && starter.needsNamespaces === true)
     impossible.push({
       fault: 'delay',
-      why: 'the nodes discover each other and bypass the proxies, so they run in network namespaces, which cannot delay packets',
+      why: 'the nodes bypass the proxies or need their ports, so they run in network namespaces, which cannot delay packets',
     });
   return { impossible, prepared, cluster };
 }

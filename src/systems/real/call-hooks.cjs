@@ -9,8 +9,9 @@ const { join, relative } = require('node:path');
 const { fileURLToPath } = require('node:url');
 const { isMainThread } = require('node:worker_threads');
 const { countCall } = require('./call-points.cjs');
+const { listenBehindProxies } = require('./own-entry.cjs');
 
-const { folder, cwd, framesMax } = JSON.parse(process.env.LINLAB_CALLS ?? '{}');
+const { folder, cwd, framesMax, proxiedPorts } = JSON.parse(process.env.LINLAB_CALLS ?? '{}');
 /** Node.js implements some of these functions with the others, and so does this file. */
 let isNested = false;
 
@@ -164,6 +165,7 @@ if (folder !== undefined) {
   attempt(() => fs.appendFileSync(join(folder, 'seen'), ''));
   hookFileHandles();
   hookBackPressure();
+  listenBehindProxies(proxiedPorts);
   forEachFunction((call, name) => {
     for (const [owner, form] of [
       [fs, name],

@@ -27,7 +27,7 @@ export interface ProgramOptions {
   /** Returns the stack of the uncaught exception that has ended the program, if that is known. */
   readonly takeCrashStack?: () => string | null;
   /** Called with each complete line of output. */
-  readonly onLine?: (line: string) => void;
+  readonly onLine?: ((line: string) => void) | undefined;
 }
 
 /** SIGKILL, directly or through a shell, and a shell's codes for a command that it cannot run. */

@@ -100,7 +100,7 @@ export class NodeFaultState {
   recover(): Promise<void> | null {
     if (this.supervisor.death !== null || !this.supervisor.restartsRunning()) return null;
     this.#node.program.isStarting = true;
-    return this.#cluster.leaveNode().then(() => this.#start(true));
+    return this.#cluster.nextEvent().then(() => this.#start(true));
   }
 
   /** A crash ends the delay. */

@@ -31,20 +31,20 @@ function toCommonJs(file) {
   const meta = { url: pathToFileURL(file).href, filename: file, dirname: dirname(file) };
   const text = readFileSync(file, 'utf8');
   const isModule = !file.endsWith('.cts') && /^\s*(?:import|export)\b/m.test(text);
-  return esbuild().transformSync(text, {
+  const { code } = esbuild().transformSync(text, {
     ...optionsFor(file),
     format: 'cjs',
     supported: { 'dynamic-import': false },
     banner: isModule ? "'use strict';" : '',
     define: { 'import.meta': JSON.stringify(meta) },
-  }).code;
+  });
+  return project.applyInterop(file, code);
 }
 
 /** A file that `require` and `import` both load must run once, so such a program stays CommonJS if it can. */
 function staysCommonJs(entry) {
   try {
-    if (project.isNativeModule(entry) || !project.surveyImports(entry).requiresTypeScript)
-      return false;
+    if (project.isNativeModule(entry) || !project.surveyImports(entry).needsCommonJs) return false;
     toCommonJs(entry);
     return true;
   } catch {

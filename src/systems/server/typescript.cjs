@@ -3,7 +3,7 @@
 'use strict';
 
 const { existsSync, readFileSync, realpathSync, statSync } = require('node:fs');
-const { createRequire } = require('node:module');
+const { createRequire, isBuiltin } = require('node:module');
 const { dirname, join, resolve } = require('node:path');
 const { createPathsMatcher, getTsconfig } = require('get-tsconfig');
 
@@ -24,6 +24,27 @@ function packageTypeOf(directory) {
 
 const isNativeModule = (file) =>
   /\.m[jt]s$/.test(file) || (!/\.c[jt]s$/.test(file) && packageTypeOf(dirname(file)) === 'module');
+
+/** Whether TypeScript compiles `import * as name` to a plain `require`, whose result may be a function. */
+function requiresNamespaces(file) {
+  if (configOf(file) === null || isNativeModule(file)) return false;
+  const { esModuleInterop, module: format = 'commonjs' } = compilerOptionsOf(file);
+  return esModuleInterop !== true && format.toLowerCase() === 'commonjs';
+}
+
+/** esbuild names the variables of all other imports `import_…`. */
+const COMPILED_NAMESPACE = /^var (?!import_)([\w$]+) = __toESM\((require\(".+?"\))\);$/gm;
+
+/**
+ * Corrects esbuild's CommonJS, which ignores `esModuleInterop`. A file that reads the `default` of a
+ * namespace was written for a runner that ignores it too.
+ */
+function applyInterop(file, code) {
+  if (!requiresNamespaces(file)) return code;
+  return code.replace(COMPILED_NAMESPACE, (statement, name, load) =>
+    code.includes(`${name}.default`) ? statement : `var ${name} = ${load};`,
+  );
+}
 
 function resolveTypeScript(specifier, parent) {
   const config = configOf(parent);
@@ -52,20 +73,28 @@ function resolveFile(specifier, parent) {
 const CODE_LINE = /^(?!\s*(?:\/\/|\/?\*)).*$/gm;
 const SPECIFIER = /\b(?:(require)\s*\(|from|import\s*\(?)\s*['"]([^'"]+)['"]/g;
 
-/** Follows the literal imports of a program outside its packages, and returns how it loads TypeScript. */
+const NAMESPACE_IMPORT = /\bimport\s*\*\s*as\s+[\w$]+\s+from\s*['"]([^'"]+)/g;
+
+/**
+ * Follows the literal imports of a program outside its packages. Returns whether it has TypeScript, and
+ * whether that depends on `require`.
+ */
 function surveyImports(entry) {
   const files = new Set([entry]);
-  let requiresTypeScript = false;
+  let needsCommonJs = false;
   for (const file of files) {
     const code = readFileSync(file, 'utf8').match(CODE_LINE)?.join('\n') ?? '';
+    const namespaces = [...code.matchAll(NAMESPACE_IMPORT)];
+    if (namespaces.some(([, name]) => !isBuiltin(name)) && requiresNamespaces(file))
+      needsCommonJs = true;
     for (const [, isRequire, specifier] of code.matchAll(SPECIFIER)) {
       const target = resolveFile(specifier, file);
       if (target === null || !/\.[cm]?[jt]sx?$/.test(target)) continue;
       if (!target.includes('node_modules')) files.add(target);
-      if (isRequire && isTypeScript(target)) requiresTypeScript = true;
+      if (isRequire && isTypeScript(target)) needsCommonJs = true;
     }
   }
-  return { hasTypeScript: [...files].some(isTypeScript), requiresTypeScript };
+  return { hasTypeScript: [...files].some(isTypeScript), needsCommonJs };
 }
 
 function emitWithMetadata(file, text) {
@@ -101,6 +130,7 @@ function emitWithMetadata(file, text) {
 }
 
 module.exports = {
+  applyInterop,
   compilerOptionsOf,
   emitWithMetadata,
   isNativeModule,

@@ -32,7 +32,7 @@ export class Interruption extends HostError {
   }
 }
 
-type Clockwork = Pick<Platform, 'isSimulated' | 'nowMs' | 'startTicks' | 'leaveNode'>;
+type Clockwork = Pick<Platform, 'isSimulated' | 'nowMs' | 'startTicks' | 'nextEvent'>;
 
 export class Waiter {
   /** Whether the cluster's work has been ended early. The rest of that work must have no effect. */
@@ -113,7 +113,7 @@ export class Waiter {
       };
       const interrupt = (reason: Interruption): void => {
         finish();
-        void (this.#platform.leaveNode?.() ?? Promise.resolve()).then(() => {
+        void (this.#platform.nextEvent?.() ?? Promise.resolve()).then(() => {
           // The work may have ended in the meantime.
           if (isSettled) return;
           this.abandon();

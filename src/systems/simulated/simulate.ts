@@ -14,6 +14,7 @@ import type { Learned } from './learned.ts';
 import { loaderOf } from './loader/modules.ts';
 import type { Environment } from './process.ts';
 import { CLIENT_MACHINE, SimulatedProcess, currentProcess } from './process.ts';
+import { enforceOwnership } from './runtime/ownership.ts';
 import { SharedObjects } from './runtime/shared-objects.ts';
 import { World } from './world.ts';
 
@@ -105,7 +106,7 @@ export function simulate<T>(
       main(environment).then((value) => finish({ status: 'fulfilled', value }), first.crash);
     });
     const { globalAgent } = http;
-    const undo = [captureUncaughtErrors(), auditRealWork(audits)];
+    const undo = [captureUncaughtErrors(), auditRealWork(audits), enforceOwnership(world)];
     try {
       await runToEnd(world, () => {
         http.globalAgent = globalAgent;

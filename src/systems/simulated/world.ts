@@ -100,6 +100,8 @@ export class World {
   readonly #seed: number;
   readonly #stepsMax: number;
   readonly #heap: Event[] = [];
+  /** The calls that `handOver` has queued. */
+  readonly #handovers: { readonly actor: Actor; readonly run: () => void }[] = [];
   #order = 0;
   #pids = 100;
   /** Identifies the current call of `run`, so that the immediates of an earlier call do nothing. */
@@ -163,6 +165,14 @@ export class World {
     return event;
   }
 
+  /**
+   * Calls `run` in another process, once the current event and its promise callbacks have ended. Unlike
+   * an event, this leaves no trace.
+   */
+  handOver(actor: Actor, run: () => void): void {
+    this.#handovers.push({ actor, run });
+  }
+
   hasWorkFor(actor: Actor): boolean {
     const isWork = (event: Event): boolean =>
       event.actor === actor && event.run !== null && event.hasRef?.() !== false;
@@ -184,6 +194,11 @@ export class World {
   /** Runs the next event. Returns false if the run has ended. */
   #step(): boolean {
     while (!this.isOver && this.refusal === null && !this.isCutShort) {
+      const handover = this.#handovers.shift();
+      if (handover !== undefined) {
+        this.#runIn(handover.actor, handover.run);
+        return true;
+      }
       const event = pop(this.#heap);
       if (event === undefined) break;
       const { atMs, actor, run } = event;
@@ -199,17 +214,21 @@ export class World {
       this.steps++;
       mix(this.hash, Math.round(this.nowMs * 1000) + (actor?.pid ?? 0));
       if (this.journal !== null) this.#note(actor, 'ran a callback');
-      running = this.lastActor = actor;
-      try {
-        actor?.enter();
-        run();
-      } catch (error) {
-        if (actor === null) throw error;
-        actor.onUncaught(error);
-      }
+      this.#runIn(actor, run);
       return true;
     }
     return false;
+  }
+
+  #runIn(actor: Actor | null, run: () => void): void {
+    running = this.lastActor = actor;
+    try {
+      actor?.enter();
+      run();
+    } catch (error) {
+      if (actor === null) throw error;
+      actor.onUncaught(error);
+    }
   }
 
   #ring({ atMs, ring }: NonNullable<World['alarm']>): void {

@@ -57,6 +57,14 @@ const REFUSED: Readonly<Record<string, RegExp | null>> = {
   'zeromq options': /^(?:plain|curve|vmci|socks|tcpAccept|probe|conflate|manual|welcome|interface)/,
 };
 
+const ANSWERS: Readonly<Record<string, string>> = {
+  resolve: '["127.0.0.1"]',
+  resolve4: '["127.0.0.1"]',
+  resolve6: '["::1"]',
+  resolveSrv: 'ENODATA',
+  resolveTxt: 'ENODATA',
+};
+
 it.each(Object.entries(REFUSED))(
   'each member of %s is faithful or refused by name',
   async (subject, refused) => {
@@ -66,8 +74,7 @@ it.each(Object.entries(REFUSED))(
     for (const name of all.filter((member) => refused?.test(member))) {
       const outcome = run(simulated, 'members', [{ subject, names: [name] }]);
       // The real functions would ask a name server.
-      if (/^resolve4?$/.test(name))
-        expect(JSON.stringify(await outcome)).toContain('["127.0.0.1"]');
+      if (name in ANSWERS) expect(JSON.stringify(await outcome)).toContain(ANSWERS[name]);
       else await expect(outcome, name).rejects.toThrow(`${name}, which linlab cannot simulate`);
     }
   },

@@ -1,9 +1,9 @@
 // Connects a native HTTP/2 session, which accepts only a native stream, to a simulated socket.
 
-import http2 from 'node:http2';
 import type { TcpHandle } from '../net/tcp-handle.ts';
-import { refuse } from '../process.ts';
-import { bindingOf, symbolOf } from '../runtime/bindings.ts';
+import type { SimulatedProcess } from '../process.ts';
+import { bindingOf } from '../runtime/bindings.ts';
+import { FrameReader } from './http2-frames.ts';
 
 /** Node's native stream whose methods are written in JavaScript. */
 interface JsStream {
@@ -19,43 +19,19 @@ export interface Bridge {
   finishWrite(status?: number): void;
 }
 
-const PREFACE_BYTES = 24;
-/** A frame's header starts with the length of its payload, and its type. */
-const HEADER = { lengthBytes: 3, type: 3, bytes: 9 } as const;
-const RST_STREAM = 3;
-/** nghttp2 limits the rate of any further resets by the real clock. */
-const RESETS_MAX = 1000;
 /** Only the length of this buffer matters, which limits a read. */
 const SCRATCH = Buffer.alloc(65_536);
 
-/** Returns a function that takes the bytes of a read, and returns how many are left in their frame or its header. */
-function frameSplitter(isServer: boolean): (bytes: Buffer) => number {
-  let [header, payloadBytes, resets] = [Buffer.alloc(0), isServer ? PREFACE_BYTES : 0, 0];
-  return (bytes) => {
-    if (payloadBytes > 0) payloadBytes -= bytes.length;
-    else header = Buffer.concat([header, bytes]);
-    if (header.length === HEADER.bytes) {
-      if (isServer && header[HEADER.type] === RST_STREAM && ++resets > RESETS_MAX)
-        refuse(`more than ${String(RESETS_MAX)} canceled streams on one HTTP/2 connection`);
-      [header, payloadBytes] = [Buffer.alloc(0), header.readUIntBE(0, HEADER.lengthBytes)];
-    }
-    return payloadBytes || HEADER.bytes - header.length;
-  };
-}
-
-export function bridgeTo(socket: TcpHandle, session: object): Bridge {
+export function bridgeTo(process: SimulatedProcess, socket: TcpHandle, session: object): Bridge {
   const stream = new (bindingOf<{ JSStream: new () => JsStream }>('js_stream').JSStream)();
-  const { type } = Reflect.get(session, symbolOf(session, 'owner_symbol')) as http2.Http2Session;
-  const split = frameSplitter(type === http2.constants.NGHTTP2_SESSION_SERVER);
+  const frames = new FrameReader(process, session, (bytes) => stream.readBuffer(bytes));
   const passToSocket = socket.onread.bind(socket);
   // A real session runs the pending ticks between frames. The socket does so between its reads.
-  socket.useUserBuffer(SCRATCH.subarray(0, split(Buffer.alloc(0))));
+  socket.useUserBuffer(SCRATCH.subarray(0, frames.missingBytes));
   socket.onread = (data) => {
     if (data === undefined) return passToSocket();
-    const bytes = Buffer.from(data);
-    const next = SCRATCH.subarray(0, split(bytes));
-    stream.readBuffer(bytes);
-    return next;
+    frames.read(Buffer.from(data));
+    return SCRATCH.subarray(0, frames.missingBytes);
   };
   let pending: object | null = null;
   const finishWrite = (status = 0): void => {

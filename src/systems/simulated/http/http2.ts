@@ -2,17 +2,17 @@
 // defers some of its work to real immediates. Those of its JavaScript become virtual ones. Those of its
 // native code cannot be replaced, so the simulation waits for them after each event of the process.
 
-import { createHook, executionAsyncResource } from 'node:async_hooks';
 import http2 from 'node:http2';
 import type net from 'node:net';
 import { TcpHandle } from '../net/tcp-handle.ts';
 import type { SimulatedProcess } from '../process.ts';
-import { currentProcess, refuse } from '../process.ts';
-import { claimResources, enableWithoutPromises } from '../runtime/audit.ts';
+import { refuse } from '../process.ts';
+import { claimResources } from '../runtime/audit.ts';
 import { ORIGINAL, forEachName, patch } from '../runtime/patch.ts';
 import type { World } from '../world.ts';
 import type { Bridge } from './http2-bridge.ts';
 import { bridgeTo } from './http2-bridge.ts';
+import { replaceIdleTimers } from './http2-timers.ts';
 
 type Acknowledge = (isAcknowledged: boolean, ms: number, ...rest: unknown[]) => void;
 
@@ -36,9 +36,6 @@ const ignore = (): undefined => undefined;
 
 /** The native HTTP/2 objects of one run. */
 class NativeWork {
-  readonly #users = new Set<SimulatedProcess>();
-  /** The process of each native object, by its async ID. */
-  readonly #owners = new Map<number, SimulatedProcess>();
   readonly #sessions: SessionHandle[] = [];
   readonly #streams: { destroy(): void }[] = [];
   readonly #requests: object[] = [];
@@ -46,37 +43,19 @@ class NativeWork {
   #isOver = false;
 
   constructor(world: World) {
-    let isAdopted = false;
-    const hook = createHook({
-      before: (id) => {
-        const owner = currentProcess() === null ? this.#owners.get(id) : undefined;
-        if (owner !== undefined) {
-          isAdopted = true;
-          world.adopt(owner);
-        } else if (isAdopted && '_onImmediate' in executionAsyncResource()) {
-          // The native immediates of a turn of the event loop precede all others.
-          isAdopted = false;
-          world.release();
-        }
-      },
-    });
-    enableWithoutPromises(hook);
-    world.cleanups.push(() => {
-      hook.disable();
-      this.#destroy();
-    });
+    world.cleanups.push(() => this.#destroy());
   }
 
   add(process: SimulatedProcess): void {
-    if (this.#users.has(process)) return;
-    this.#users.add(process);
+    if (process.hasNativeWork) return;
+    process.hasNativeWork = true;
     const { realJobs } = process.world;
     // Even an empty job gives the real event loop a turn before the next event.
     process.afterEvent.add(() => realJobs.length > 0 || realJobs.push(() => Promise.resolve()));
-    claimResources(process, (id, type, resource) => this.#claim(process, id, type, resource));
+    claimResources(process, (type, resource) => this.#claim(process, type, resource));
   }
 
-  #claim(process: SimulatedProcess, id: number, type: string, resource: object): boolean {
+  #claim(process: SimulatedProcess, type: string, resource: object): boolean {
     if (type === 'Immediate') {
       const { _onImmediate: run, _argv: args = [] } = resource as RealImmediate;
       Object.assign(resource, { _onImmediate: ignore });
@@ -84,7 +63,6 @@ class NativeWork {
       return true;
     }
     if (!NATIVE_RESOURCE.test(type)) return false;
-    this.#owners.set(id, process);
     if (type === 'HTTP2SESSION') this.#confine(process, resource as SessionHandle);
     else if (type === 'HTTP2STREAM') this.#streams.push(resource as never);
     else if (type.endsWith('WRAP')) this.#requests.push(resource);
@@ -107,7 +85,7 @@ class NativeWork {
       return native.ping.call(session, payload ?? time, timed(done));
     };
     session.consume = (stream) => {
-      const bridge = stream instanceof TcpHandle ? bridgeTo(stream, session) : null;
+      const bridge = stream instanceof TcpHandle ? bridgeTo(process, stream, session) : null;
       if (bridge !== null) this.#bridges.push(bridge);
       native.consume.call(session, bridge?.stream ?? stream);
     };
@@ -169,6 +147,7 @@ function replaceResponses(stream: http2.ServerHttp2Stream): void {
 }
 
 export function replaceHttp2(): void {
+  replaceIdleTimers();
   const { connect, createServer } = http2;
   patch(http2, {
     connect: (process, ...args: Parameters<typeof connect>) =>

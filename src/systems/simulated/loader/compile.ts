@@ -140,7 +140,8 @@ function toCommonJs(
       footer: isAsync ? '})();' : '',
     });
   try {
-    const { code, map } = transform(text, false);
+    const { code: emitted, map } = transform(text, false);
+    const code = project.applyInterop(file, emitted);
     recordCompiled(file, map);
     const restored = code
       .replaceAll(HIDDEN_AWAIT, 'await'.padEnd(HIDDEN_AWAIT.length))

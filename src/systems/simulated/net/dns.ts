@@ -4,7 +4,8 @@ import dns from 'node:dns';
 import process from 'node:process';
 import type { NativeRequest } from '../runtime/bindings.ts';
 import { bindingOf, replaceBinding } from '../runtime/bindings.ts';
-import { LOOPBACK, networkOf, refuseClient } from './network.ts';
+import { LOOPBACK, networkOf } from './network.ts';
+import type { Replacement } from '../runtime/patch.ts';
 import { ORIGINAL, patch } from '../runtime/patch.ts';
 import { refuse } from '../process.ts';
 import { outside } from '../world.ts';
@@ -24,10 +25,23 @@ export function withInstantLookups<T>(action: () => T): T {
   }
 }
 
-const PUBLIC_NAMES: Readonly<Record<string, string>> = {
-  queryAaaa: 'resolve6',
-  getHostByAddr: 'reverse',
-};
+const describeQuery = (name: string): string =>
+  `dns.${name === 'getHostByAddr' ? 'reverse' : name.replace('query', 'resolve')}`;
+
+/** Answers a query about a host of the cluster. `recordsOf` receives the host's IPv4 address. */
+const answerWith =
+  (recordsOf: (address: string) => string[]): Replacement =>
+  (caller, request: NativeRequest, name: string) => {
+    // A name such as `_grpc_config.localhost` belongs to its host.
+    const records = recordsOf(networkOf(caller).resolveHost(name.replace(/^(?:_\w+\.)+/, '')));
+    const lifetimes = records.map(() => 0);
+    caller.after(LOOKUP_MS, () =>
+      records.length > 0
+        ? request.oncomplete(0, records, lifetimes)
+        : request.oncomplete('ENODATA'),
+    );
+    return 0;
+  };
 
 export function replaceDns(): void {
   const binding = bindingOf<{ ChannelWrap: { prototype: object } }>('cares_wrap');
@@ -65,18 +79,13 @@ export function replaceDns(): void {
       return 0;
     },
   });
-  replaceBinding(
-    binding.ChannelWrap.prototype,
-    (name) => `dns.${PUBLIC_NAMES[name] ?? name.replace('query', 'resolve')}`,
-    {
-      getServers: () => ORIGINAL,
-      querySrv: (caller, _: NativeRequest, name: string) =>
-        refuseClient('dns.resolveSrv', caller, [name.replace(/^(?:_\w+\.)+/, '')]),
-      queryA(caller, request: NativeRequest, host: string) {
-        const address = networkOf(caller).resolveHost(host);
-        caller.after(LOOKUP_MS, () => request.oncomplete(0, [address], [0]));
-        return 0;
-      },
-    },
-  );
+  replaceBinding(binding.ChannelWrap.prototype, describeQuery, {
+    getServers: () => ORIGINAL,
+    // No query reaches those servers.
+    setServers: () => ORIGINAL,
+    queryA: answerWith((address) => [address]),
+    queryAaaa: answerWith((address) => (address === LOOPBACK ? ['::1'] : [])),
+    querySrv: answerWith(() => []),
+    queryTxt: answerWith(() => []),
+  });
 }

@@ -28,7 +28,7 @@ export function enableWithoutPromises(hook: asyncHooks.AsyncHook): void {
 }
 
 /** Returns true if it has taken control of a new resource, which the audit then accepts. */
-type Claim = (asyncId: number, type: string, resource: object) => boolean;
+type Claim = (type: string, resource: object) => boolean;
 
 const claims = new WeakMap<SimulatedProcess, Claim>();
 
@@ -38,9 +38,9 @@ export const claimResources = (process: SimulatedProcess, claim: Claim): void =>
 /** Audits the nodes, and optionally the adapter. Returns a function that stops the audit. */
 export function auditRealWork(includesAdapter: boolean): () => void {
   const hook = asyncHooks.createHook({
-    init(asyncId, type, _, resource) {
+    init(_id, type, _trigger, resource) {
       const current = currentProcess();
-      if (current === null || claims.get(current)?.(asyncId, type, resource)) return;
+      if (current === null || claims.get(current)?.(type, resource)) return;
       if (!isRealWork(type)) return;
       if (!includesAdapter && current.machine.id === CLIENT_MACHINE) return;
       try {

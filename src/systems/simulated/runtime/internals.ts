@@ -16,7 +16,7 @@ type Done = (error?: Error | null) => void;
 const idleTimers = new WeakMap<net.Socket, NodeJS.Timeout>();
 
 /** Looking for the program in the stack of each of Node's own timers would be slow. */
-function asInternalTimer<T>(caller: SimulatedProcess, start: () => T): T {
+export function asInternalTimer<T>(caller: SimulatedProcess, start: () => T): T {
   caller.setsInternalTimer = true;
   const timer = start();
   caller.setsInternalTimer = false;
