@@ -190,8 +190,9 @@ export async function checkSources(
   const limits = { ...request.limits, signal: observer.signal };
   const withPage = async (report: CheckReport, diagnosis: FileCheck): Promise<CheckReport> => {
     const content = { title: request.name, model, operations, faults, limits, ...diagnosis };
+    const { warnings } = report.output;
     return request.wantsPage
-      ? { ...report, page: await renderCheckReport({ ...content, doubt }) }
+      ? { ...report, page: await renderCheckReport({ ...content, doubt, warnings }) }
       : report;
   };
   if (doubt) return withPage(withdraw(verdict, doubt), decision);

@@ -18,6 +18,7 @@ interface ReportInput {
   readonly faults: readonly Fault[];
   readonly limits: CheckOptions;
   readonly doubt: VerdictDoubt | undefined;
+  readonly warnings: readonly string[];
 }
 
 /**

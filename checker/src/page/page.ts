@@ -40,6 +40,8 @@ export interface PageInput<S, I, O> {
    * Default: `[]`.
    */
   readonly faults?: readonly PageFault[];
+  /** Warnings to show below the verdict, such as those of `checkFile()`. Default: `[]`. */
+  readonly warnings?: readonly string[];
 }
 
 /**
@@ -70,7 +72,7 @@ export async function renderPage<S, I, O>(input: PageInput<S, I, O>): Promise<st
 </head>
 <body>
 <main>
-${renderHeadline(input)}
+${renderHeadline(input)}${renderWarnings(input.warnings ?? [])}
 ${renderExplanation(input)}
 ${renderTimeline(input, data.parts.length)}
 </main>
@@ -107,6 +109,10 @@ function renderHeadline<S, I, O>({
     `<h1 class="verdict ${result.verdict}">${escapeHtml(heading)}</h1>` +
     `<p class="soft">${escapeHtml(`${title}: ${counts}`)}</p>`
   );
+}
+
+function renderWarnings(warnings: readonly string[]): string {
+  return warnings.map((text) => `<p><strong>Warning:</strong> ${escapeHtml(text)}</p>`).join('');
 }
 
 /** The generic anomaly name for a violation that fits no specific category. */
