@@ -15,7 +15,8 @@ const write = (name: string, text: string): string => join(cli.folder, cli.write
 
 const HEADER = 'op,value,start,end,error\n';
 const AMBIGUOUS = `${HEADER}write,1,0,1,\nread,,2,3,E42`;
-const PATHS = 'op,path,value,start,end\nwrite,a,1,0,1\nwrite,b,2,2,3\nread,a,2,4,5';
+const PATHS = 'client,op,path,value,start,end\n0,write,a,1,0,1\n0,write,b,2,2,3\n0,read,a,2,4,5';
+const STALE = PATHS.replace('read,a,2', 'read,a,1');
 const LOST = `0 :invoke :write 1\n0 :ok :write 1\n${['1', 'nil'].map((value) => `0 :invoke :read nil\n0 :ok :read ${value}\n`).join('')}`;
 
 describe.each([
@@ -32,8 +33,10 @@ describe.each([
     [2, 'has no operations. Check that', '[]', ['--json']],
     [2, 'has no operations. Check that', '{"format":"lin-hist/1","model":"register"}', []],
     [2, 'has no operations. Check that', '{"format":"linlab/history@1","events":[]}', []],
-    [2, 'depends on whether the column "path"', PATHS, []],
-    [0, 'linearizable', PATHS, ['--no-independent']],
+    [0, 'whether the column "path"', PATHS, []],
+    [0, 'whether the column \\"path\\"', PATHS, ['--json', '--strict']],
+    [2, 'depends on whether the column "path"', STALE, []],
+    [1, 'stale-read', STALE, ['--no-independent']],
     [2, '--initial 0', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, []],
     [0, 'linearizable', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', '0']],
     [1, 'value-never-written', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', 'null']],
@@ -52,9 +55,35 @@ describe.each([
   });
 });
 
-it('linlab gives no verdict on a weaker guarantee while a column could be the key', async () => {
-  const result = await cli.run('check', write('history', PATHS), '--guarantee', 'sequential');
-  expect(result).toMatchObject({ code: 2, stdout: expect.stringContaining('may depend') });
+it.each([
+  [0, 'warning: the history was read as one object', PATHS],
+  [2, 'may depend', STALE],
+  [1, 'violation', PATHS.replace('read,a,2', 'read,a,3')],
+])(
+  'linlab exits with %i for a weaker guarantee and a possible key',
+  async (code, message, text) => {
+    const result = await cli.run('check', write('history', text), '--guarantee', 'sequential');
+    expect(result).toMatchObject({ code, stdout: expect.stringContaining(message) });
+  },
+);
+
+it('porcupine-ts keeps a failed final read when it tries a key for --eventual', async () => {
+  const text = [
+    'client,op,path,value,start,end,status',
+    '0,add,a,1,0,1,ok',
+    '1,add,b,2,2,3,ok',
+    '1,read,b,2,4,5,ok',
+    '0,read,a,0,6,7,ok',
+    '0,read,a,,8,9,fail',
+  ].join('\n');
+  const { stdout } = await runInProcess(['check', write('history', text), '--eventual', '--json']);
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: 'unknown', cause: 'ambiguous' });
+});
+
+it('shows the warning about a possible key on the HTML page', async () => {
+  const page = write('page.html', '');
+  await runInProcess(['check', write('history', PATHS.replace('path', '<b>')), '--html', page]);
+  expect(readFileSync(page, 'utf8')).toMatch(/Linearizable.*Warning:[^\n]*&(lt|#60);b/);
 });
 
 it('porcupine-ts reports no anomaly for a withdrawn violation of --eventual', async () => {

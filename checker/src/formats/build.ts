@@ -12,7 +12,7 @@ import { errorAt } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { FormatName, HistoryFile, HistoryOf, ModelName, Note } from './history-file.ts';
 import type { ReaderOptions } from './outcomes.ts';
-import { joinKey, KeySurvey } from './possible-keys.ts';
+import { KeySurvey } from './possible-keys.ts';
 import type { IgnoredFields } from './possible-keys.ts';
 
 /**
@@ -41,7 +41,7 @@ export interface HistoryMetadata {
   readonly format: FormatName;
   readonly initial: PlainValue | undefined;
   readonly isKeyed: boolean;
-  readonly options?: Pick<ReaderOptions, 'independent' | 'keyFields'>;
+  readonly options?: Pick<ReaderOptions, 'independent' | 'ignoredByInput'>;
   notes(): readonly Note[];
 }
 
@@ -75,19 +75,21 @@ function build(
   const operations: Operation<unknown, unknown>[] = [];
   const failed: PendingOperation<unknown>[] = [];
   const offsets: number[] = [];
-  const { format, initial, isKeyed, options: { independent, keyFields } = {} } = metadata;
-  const isKeyKnown = isKeyed || model === 'kv' || independent === false || keyFields !== undefined;
+  const { format, initial, isKeyed, options: { independent, ignoredByInput } = {} } = metadata;
+  const isKeyKnown = isKeyed || model === 'kv' || independent === false;
   const survey = new KeySurvey();
   for (const operation of parsedOperations) {
     const { process, call, outcome, ignored } = operation;
-    if (!isKeyKnown) survey.add(ignored, operation.payload.f, outcome === 'ok');
-    const key = keyFields ? joinKey(ignored, keyFields) : operation.objectKey;
-    const input = decodeInput(decoder, operation, key, metadata.source);
+    const decoded = decodeInput(decoder, operation, metadata.source);
+    // A decoder may return one object for equal inputs.
+    const input = ignoredByInput ? { ...(decoded as object) } : decoded;
+    ignoredByInput?.set(input, ignored);
     if (outcome === 'fail') {
       failed.push({ process, input, call, return: null });
       continue;
     }
     offsets.push(operation.callOffset);
+    if (!isKeyKnown) survey.add(ignored);
     if (outcome === 'pending') operations.push({ process, input, call, return: null });
     else {
       const output = decodeOutput(decoder, operation, input, metadata.source);
@@ -99,7 +101,7 @@ function build(
     format,
     model,
     operations,
-    isKeyed: isKeyed || keyFields !== undefined,
+    isKeyed,
     initial,
     failed,
     notes: metadata.notes(),
@@ -111,11 +113,11 @@ function build(
 function decodeInput(
   decoder: OperationDecoder<unknown, unknown>,
   operation: ParsedOperation,
-  key: string | null,
   source: Source,
 ): unknown {
   try {
     const input = decoder.input(operation.payload);
+    const key = operation.objectKey;
     return key === null ? input : { ...(input as object), key };
   } catch (error) {
     throw withLocation(error, source, operation.callOffset);

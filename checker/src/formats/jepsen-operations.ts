@@ -102,24 +102,16 @@ export function buildJepsenHistory(
   });
 }
 
-/**
- * Returns the unrecognized fields that are not the key. A key does not change between invocation and
- * completion. Jepsen binds each process to one server, which is its `:node`.
- */
+/** Returns the unrecognized fields that change during an operation, which a key does not. */
 function findNonKeys(operations: readonly RawOperation[]): ReadonlySet<string> {
   const names = new Set<string>();
-  const nodes = new Map<number, Edn>();
-  let isBound = true;
   for (const { invocation, completion } of operations) {
+    if (completion?.type !== 'ok') continue;
     invocation.ignored?.forEach((value, name) => {
-      if (completion?.type === 'ok' && !ednEquals(completion.ignored?.get(name) ?? value, value))
-        names.add(name);
-      if (name !== 'node') return;
-      isBound &&= ednEquals(nodes.get(invocation.process) ?? value, value);
-      nodes.set(invocation.process, value);
+      if (!ednEquals(completion.ignored?.get(name) ?? value, value)) names.add(name);
     });
   }
-  return isBound ? names.add('node') : names;
+  return names;
 }
 
 /** Returns the fields of an invocation that could be the key. Only the kv model reads `:key`. */

@@ -46,7 +46,7 @@ export function readLinlab(source: Source, options: ReaderOptions): HistoryFile 
     format: 'linlab' as const,
     initial: options.initial,
     isKeyed: false,
-    options: options.keyFields ? { keyFields: options.keyFields } : {},
+    options: options.ignoredByInput ? { ignoredByInput: options.ignoredByInput } : {},
     notes: () => tally.notes(),
   };
   for (const { outcome } of operations) {

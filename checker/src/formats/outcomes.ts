@@ -20,13 +20,14 @@ import {
 } from './outcome-rule.ts';
 import type { Ambiguity, Decision, Response, Signal, Signals } from './outcome-rule.ts';
 import { NULL_WORD } from './spellings.ts';
+import type { IgnoredByInput } from './possible-keys.ts';
 import type { Report } from './spellings.ts';
 
 export interface ReaderOptions extends ReadOptions {
   /** `strongest` also observes the failures that Jepsen ignores. */
   readonly reading?: 'strong' | 'strongest';
-  /** The ignored fields to read as the key. */
-  readonly keyFields?: readonly string[];
+  /** Receives the ignored fields of each operation. */
+  readonly ignoredByInput?: IgnoredByInput;
 }
 
 /** Returns the result of a read that found no value. */

@@ -110,14 +110,19 @@ export function findUnwritten(history: HistoryFile): string | undefined {
   return undefined;
 }
 
+/** Returns the result of `zeroResult`, unless the format defines the initial value of a register. */
+export function possibleInitial(history: HistoryFile): Scalar | undefined {
+  const { format } = history;
+  return format === 'lin-hist' || format === 'jepsen-json' ? zeroResult(history) : undefined;
+}
+
 /**
  * Returns the zero value that reads return, if they never return null. The file then does not show
  * its initial value, and may come from a language whose variables start at zero.
  */
-export function possibleInitial(history: HistoryFile): Scalar | undefined {
-  const { format, model, initial, operations } = history;
-  if (initial !== undefined || (format !== 'lin-hist' && format !== 'jepsen-json'))
-    return undefined;
+export function zeroResult(history: HistoryFile): Scalar | undefined {
+  const { model, initial, operations } = history;
+  if (initial !== undefined) return undefined;
   if (!hasPlaceholders(history) || !(model === 'kv' || model.endsWith('register')))
     return undefined;
   const results = (operations as Operations)

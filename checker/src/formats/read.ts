@@ -15,7 +15,7 @@ import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
 import { unusedOptionWarnings, validateOptions } from './options.ts';
 import type { ReaderOptions } from './outcomes.ts';
 import { resolvePlaceholders } from './placeholders.ts';
-import { describeKeyQuestion } from './possible-keys.ts';
+import { possibleKeyWarnings } from './possible-keys.ts';
 import { checkSums } from './sums.ts';
 import { looksLikeCsv, looksLikeJsonRows } from './table-rows.ts';
 import { readTable } from './table.ts';
@@ -53,9 +53,7 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
   const warnings = [
     ...unusedOptionWarnings(validOptions, history),
     ...(history.warnings ?? []),
-    ...(history.possibleKeys ?? []).map(
-      (name) => `the file does not state whether ${describeKeyQuestion(history, [name])}`,
-    ),
+    ...possibleKeyWarnings(history),
     ...checkSums(source, history),
   ];
   return warnings.length === 0 ? history : { ...history, warnings };

@@ -3,18 +3,18 @@
 import { FormatError } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import type { HistoryFile, ReadOptions } from './history-file.ts';
+import { searchKeys } from './key-search.ts';
 import { NoStrongReading } from './outcomes.ts';
 import type { ReaderOptions } from './outcomes.ts';
-import { possibleInitial } from './placeholders.ts';
-import { describeKeyQuestion, keyReadings } from './possible-keys.ts';
+import { possibleInitial, zeroResult } from './placeholders.ts';
+import { describeKeyQuestion } from './possible-keys.ts';
+import type { IgnoredByInput } from './possible-keys.ts';
 import { readFormat } from './read.ts';
 
 const IGNORED_FAILURES =
   'a failed operation shows nothing, whatever its error says (choose --failures observed or --failures ignored)';
 /** Limits a search that can only lead to a warning. */
 const WARNING_STATES = 100_000;
-/** Covers every combination of five possible keys. Each reading parses the file again. */
-const KEY_READINGS_MAX = 31;
 
 /** How a history was read and checked. */
 export interface ReviewOptions {
@@ -24,7 +24,7 @@ export interface ReviewOptions {
   readonly readOptions?: ReadOptions;
   /** Whether a pass may not depend on the defaults of `nil` and `failures`. Default: `false`. */
   readonly isStrict?: boolean;
-  /** Returns the verdict for another reading of the files, within `maxStates` if that is given. */
+  /** Returns the verdict for another reading of the files or of a part, within `maxStates` if that is given. */
   readonly check: (history: HistoryFile, maxStates?: number) => string;
   /** Receives a warning if a pass stands, but depends on the default of `failures`. Default: none. */
   readonly onWarning?: (warning: string) => void;
@@ -39,7 +39,8 @@ export interface VerdictDoubt {
 
 /**
  * Returns why `verdict` does not stand, or undefined if it does. It does not stand if no operation was
- * checked, or if another reading of an ambiguous value or a possible key does not confirm it.
+ * checked, or if another reading of an ambiguous value does not confirm it. A violation also does not
+ * stand if a possible key may remove it. A pass does, and `history.warnings` names the possible keys.
  *
  * @example
  * ```ts
@@ -61,29 +62,29 @@ export function reviewVerdict(
   return reviewValues(history, verdict, options) ?? reviewKeys(history, verdict, options);
 }
 
-/** Splitting a history by a key can remove a violation or reveal one, so no reading is a bound. */
+/**
+ * Only a violation is reviewed. Nearly any field makes a valid history fail when it is read as the
+ * key, so such a failure is no evidence against a pass.
+ */
 function reviewKeys(
   history: HistoryFile,
   verdict: string,
-  { onWarning: _, ...options }: ReviewOptions,
+  { sources, readOptions = {}, check }: ReviewOptions,
 ): VerdictDoubt | undefined {
-  const { possibleKeys = [] } = history;
-  const doubt = (verb: string, names: readonly string[]): VerdictDoubt => ({
-    cause: 'ambiguous',
-    explanation: `The verdict ${verb} on whether ${describeKeyQuestion(history, names)}`,
+  if (verdict !== 'violation' || history.possibleKeys === undefined) return undefined;
+  const ignoredByInput: IgnoredByInput = new Map();
+  const reread = readFormat(sources, readOptions, { ignoredByInput });
+  // With a key, the file may be a key-value store, whose keys can start as "" in any format.
+  const initial = zeroResult(history);
+  const doubt = searchKeys(reread, ignoredByInput, (other, maxStates) => {
+    const result = check(other, maxStates);
+    if (result !== 'violation' || initial === undefined) return result;
+    return check({ ...other, initial }, maxStates);
   });
-  let count = 0;
-  for (const keyFields of keyReadings(possibleKeys)) {
-    if (++count > KEY_READINGS_MAX) return doubt('may depend', possibleKeys);
-    const readOptions: ReaderOptions = { ...options.readOptions, keyFields };
-    const other = readFormat(options.sources, readOptions);
-    const result = options.check(other);
-    if (result !== verdict)
-      return doubt(result === 'unknown' ? 'may depend' : 'depends', keyFields);
-    if (reviewValues(other, verdict, { ...options, readOptions }))
-      return doubt('may depend', keyFields);
-  }
-  return undefined;
+  if (doubt === undefined) return undefined;
+  const verb = doubt.isPass ? 'depends' : 'may depend';
+  const explanation = `The verdict ${verb} on whether ${describeKeyQuestion(history, doubt.names)}`;
+  return { cause: 'ambiguous', explanation };
 }
 
 function reviewValues(

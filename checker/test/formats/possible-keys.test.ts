@@ -1,5 +1,8 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkFile, readHistory } from '../../src/formats/index.ts';
+import { checkable, checkFile, readHistory, reviewVerdict } from '../../src/formats/index.ts';
+import type { FileCheck, HistoryFile } from '../../src/formats/index.ts';
+import { checkOperations } from '../../src/index.ts';
 import { rows, verdictOf } from './verdict.ts';
 
 type Step = readonly [f: string, object: string, value: number];
@@ -79,13 +82,20 @@ describe.each<[string, (steps: Step[]) => string, string]>([
 ])('a possible key in %s', (format, write, remedy) => {
   const readOptions = { model: 'register' } as const;
 
-  it.each([
-    ['pass', PASSES_WHOLE],
-    ['violation', PASSES_SPLIT],
-  ])('withdraws a %s that depends on it', (_, steps) => {
+  const check = (steps: Step[]): FileCheck => {
     const text = write(steps);
     const sources = [{ name: 'h', text }];
-    const { doubt } = checkFile(readHistory(text, 'h', readOptions), { sources, readOptions });
+    return checkFile(readHistory(text, 'h', readOptions), { sources, readOptions });
+  };
+
+  it('leaves a pass that depends on it, with a warning', () => {
+    const { result, doubt, warnings } = check(PASSES_WHOLE);
+    expect([result.verdict, doubt]).toEqual(['linearizable', undefined]);
+    expect(warnings).toEqual([expect.stringContaining(remedy)]);
+  });
+
+  it('withdraws a violation that depends on it', () => {
+    const { doubt } = check(PASSES_SPLIT);
     expect(doubt).toEqual({ cause: 'ambiguous', explanation: expect.stringContaining(remedy) });
   });
 
@@ -103,20 +113,20 @@ describe.each<[string, (steps: Step[]) => string, string]>([
 
 it.each([
   ['is constant', csv('x', 'write,1,a', 'read,1,a')],
-  ['never repeats', csv('x', 'write,1,a', 'read,1,b')],
-  ['only reads have', csv('x', 'write,1,', 'read,1,a', 'read,1,a', 'read,1,b')],
-  ['only timeouts have', csv('x,error', 'write,1,,', 'write,2,a,timeout', 'read,,a,timeout')],
+  ['only failed operations have', csv('x,status', 'write,1,,ok', 'write,2,a,fail')],
   ['changes during an operation', edn(PASSES_WHOLE).replace('"b"', '"c"')],
-  ['is the :node of each process', edn(PASSES_WHOLE, 'node').replace(/0(.*"b")/g, '1$1')],
   ['the header dismisses', linHist(PASSES_WHOLE, { keyed: false })],
 ])('a field that %s is no possible key', (_, text) => {
   expect(readHistory(text, 'h').possibleKeys).toBeUndefined();
 });
 
 it.each([
-  ['a key with gaps', csv('x', 'write,1,a', 'write,2,', 'read,2,a')],
-  ['a column beside an empty key', csv('x,key', 'write,1,a,', 'write,2,b,', 'read,2,a,')],
-  ['a :node that changes within a process', edn(PASSES_WHOLE, 'node')],
+  ['a key with gaps', csv('x', 'write,1,a', 'write,2,', 'read,1,a')],
+  ['a key that only writes have', csv('x', 'write,1,', 'write,2,a', 'read,1,')],
+  ['a key that never repeats', csv('x', 'write,1,a', 'read,,b')],
+  ['a column beside an empty key', csv('x,key', 'write,1,a,', 'write,2,b,', 'read,1,a,')],
+  ['a :node for each process', edn(PASSES_SPLIT, 'node').replace(/0(.*"b")/g, '1$1')],
+  ['keys that start as ""', edn([...PASSES_SPLIT, ['read', 'c', 7]]).replaceAll('7', '""')],
   [
     'the names of queues',
     edn([
@@ -137,16 +147,68 @@ it.each([
   ],
   ['a key of two columns', csv('x,y', 'write,1,a,a', 'write,2,a,b', 'write,3,b,a', 'read,1,a,a')],
   ['a key and the initial value', csv('x', 'write,1,a', 'read,0,b', 'read,1,a')],
-  ['a key and an outcome', csv('x,error', 'write,1,a,', 'write,2,b,', 'read,2,a,E42')],
-])('a verdict that depends on %s is withdrawn', (_, text) => {
+])('a violation that depends on %s is withdrawn', (_, text) => {
   expect(verdictOf(text)).toBe('ambiguous');
+});
+
+const columnsOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `x${i}`);
+
+/** Returns a table in which each of `count` columns has the object of a step. */
+function wide(count: number, steps: Step[]): string {
+  const lines = steps.map(([f, object, value]) => `${f},${value}${`,${object}`.repeat(count)}`);
+  return csv(columnsOf(count).join(), ...lines);
+}
+
+it('one warning names all possible keys', () => {
+  const names = columnsOf(12).map((name) => `"${name}"`);
+  expect(readHistory(wide(12, PASSES_WHOLE), 'h').warnings).toEqual([
+    expect.stringContaining(names.join(', ')),
+  ]);
+});
+
+it.each<[string, string, Step[], number]>([
+  ['a pass needs no check', 'linearizable', PASSES_WHOLE, 0],
+  ['a violation needs a few checks for each', 'violation', [...WRITES, ['read', 'b', 1]], 3 * 20],
+])('with 20 possible keys, %s', (_, verdict, steps, checksMax) => {
+  const text = wide(20, steps);
+  let checks = 0;
+  const check = (history: HistoryFile): string => {
+    checks++;
+    const { model, operations } = checkable(history);
+    return checkOperations(model, operations).verdict;
+  };
+  const sources = [{ name: 'h', text }];
+  expect(reviewVerdict(readHistory(text, 'h'), verdict, { sources, check })).toBeUndefined();
+  expect(checks).toBeLessThanOrEqual(checksMax);
 });
 
 it.each([
   [5, 'violation'],
   [6, 'ambiguous'],
-])('with %i possible keys, a read of an unwritten value gives %s', (count, verdict) => {
-  const columns = Array.from({ length: count }, (_, i) => `x${i}`).join();
-  const [a, b] = [',a'.repeat(count), ',b'.repeat(count)];
-  expect(verdictOf(csv(columns, `write,1${a}`, `write,2${b}`, `read,3${a}`))).toBe(verdict);
+])('with %i fields that cannot be ruled out, a stale read gives %s', (count, verdict) => {
+  expect(verdictOf(wide(count, [...WRITES, ['write', 'a', 3], ['read', 'a', 1]]))).toBe(verdict);
+});
+
+it('a violation stands exactly if it remains with every combination of columns as the key', () => {
+  const cell = fc.constantFrom('a', 'b');
+  const row = fc.record({
+    f: fc.constantFrom('write', 'read'),
+    value: fc.constantFrom(1, 2),
+    cells: fc.tuple(cell, cell, cell),
+  });
+  const keys = [[0], [1], [2], [0, 1], [0, 2], [1, 2], [0, 1, 2]];
+  const property = fc.property(fc.array(row, { minLength: 3, maxLength: 7 }), (list) => {
+    const verdictWith = (columns: string, format: (cells: string[]) => string): string =>
+      verdictOf(
+        csv(columns, ...list.map(({ f, value, cells }) => `${f},${value},${format(cells)}`)),
+        { model: 'register' },
+      );
+    const whole = verdictWith('x', () => 'a');
+    const isRemoved = keys.some(
+      (key) => verdictWith('key', (cells) => key.map((i) => cells[i]).join('')) !== 'violation',
+    );
+    const expected = whole === 'violation' && isRemoved ? 'ambiguous' : whole;
+    expect(verdictWith('x,y,z', (cells) => cells.join())).toBe(expected);
+  });
+  fc.assert(property);
 });

@@ -178,7 +178,7 @@ describe('a table', () => {
 it('a table without a key warns about an ignored column that may be one', () => {
   const text = 'op,slot,id,value,start,end\nwrite,a,1,1,1,2\nwrite,b,2,2,3,4\nread,a,3,1,5,6';
   expect(readHistory(text, 'h').warnings).toEqual([
-    expect.stringContaining('"slot" names separate'),
+    expect.stringContaining('"slot", "id" name separate'),
   ]);
   expect(readHistory(text.replace('id', 'key'), 'h').warnings).toBeUndefined();
 });
