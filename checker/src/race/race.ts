@@ -71,7 +71,13 @@ async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<Ra
   const baseline = loadBaseline(test, id);
   const runner = new Runner(test, now, baseline.accepted);
   const { services, seed } = runner;
-  const context = { test, name: id.name, seed, redact: services?.redact ?? String };
+  const context: ReportContext = {
+    test,
+    name: id.name,
+    seed,
+    services: services?.settings ?? [],
+    redact: services?.redact ?? String,
+  };
   const printer = createProgressPrinter(context, now);
   const onFinding = (findings: readonly Finding[]): void => {
     const groups = baseline.savedFile === null ? [] : groupByDamage(findings);

@@ -108,8 +108,9 @@ export interface ServiceOptions {
   readonly fails?: boolean | readonly ('refused' | 'lost' | 'unanswered')[];
   /**
    * The requests to an HTTP service that have an effect each time, as in `['POST /charges']`. `*` matches
-   * any text. Their number is compared like written data. Default: none, so that a repeated POST or
-   * PATCH only prints a warning.
+   * any text. Their number is compared like written data, and requests with one `Idempotency-Key` header
+   * count once. `'POST /charges key=order.id'` reads the key from that field of a JSON or form body
+   * instead. Default: none, so that a repeated POST or PATCH only prints a warning.
    */
   readonly writes?: readonly string[];
   /** Allows an address other than a loopback address. Default: `false`. */

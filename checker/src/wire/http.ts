@@ -43,9 +43,7 @@ const codec: Codec = {
     const body = yield* readBody(reader, head, false);
     const describe = (): string => `${method} ${path} ${body}`;
     const idempotencyKey = head.headers.get('idempotency-key');
-    const [resource = '', ...query] = path.split('?');
-    const metadata = [...query, ...head.headers.values()].join(' ');
-    const http = { method, path: resource, idempotencyKey, metadata, body };
+    const http = { method, path: path.replace(/\?.*/, ''), idempotencyKey, body };
     return { kind: 'scheduled', label: method.toLowerCase(), describe, http };
   },
 
@@ -60,7 +58,7 @@ const codec: Codec = {
     // A server error may follow the effect, and status 303 points to its result.
     const isRejection = /^(30[78]|4)/.test(status ?? '');
     const describe = (): string => `${status} ${body}`;
-    return { isNotification: request === null, isRejection, body, describe };
+    return { isNotification: request === null, isRejection, describe };
   },
 };
 

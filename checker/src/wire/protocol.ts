@@ -32,8 +32,6 @@ export interface HttpRequest {
   readonly method: string;
   readonly path: string;
   readonly idempotencyKey: string | undefined;
-  /** The query and the values of the headers, which may hold credentials and must not be shown. */
-  readonly metadata: string;
   readonly body: string;
 }
 
@@ -86,8 +84,6 @@ export interface Response {
   readonly error?: string | undefined;
   /** Whether an HTTP server has not carried out the request, or a request never reached its server. */
   readonly isRejection?: boolean;
-  /** The body of an HTTP response. */
-  readonly body?: string;
   /** The notifications inside the response to a query of our own, which belong to the application. */
   readonly notifications?: readonly Received<Response>[];
   /** The values of auto-increment columns. */

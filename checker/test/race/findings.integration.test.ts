@@ -179,6 +179,7 @@ it('a long search prints its progress at growing intervals', () => {
     test: { object: () => ({}), calls: {}, runs: 300 },
     name: null,
     seed: 1,
+    services: [],
     redact: String,
   };
   const printer = createProgressPrinter(context, () => seconds * 1000);

@@ -2,18 +2,6 @@
 
 export type Row = Readonly<Record<string, unknown>>;
 
-/** A string in the response to an HTTP request, which the request itself did not contain. */
-export interface Receipt {
-  /** Its position in the body. */
-  readonly field: string;
-  readonly value: string;
-  /** The words of the request's path and body, and the other words of the response. */
-  readonly asked: ReadonlySet<string>;
-  readonly answered: ReadonlySet<string>;
-  /** Whether a later request contained it, as a refund does. */
-  readonly isUsed: boolean;
-}
-
 /** The change to one table, key or file. An updated row is both removed and added. */
 export interface Change {
   readonly service: string;
@@ -24,10 +12,8 @@ export interface Change {
   readonly references?: Readonly<Record<string, string>>;
   /** The columns that a default or a routine may fill with the writer's session ID or port. */
   readonly connectionColumns?: readonly string[];
-  /** Is set if the rows stand for HTTP requests: declared writes, or others from calls or from workers. */
-  readonly requests?: 'writes' | 'unknown' | 'background';
-  /** The strings in the responses to undeclared requests. */
-  readonly receipts?: readonly Receipt[];
+  /** Is set if the rows stand for HTTP requests. Only the test can tell that those are writes. */
+  readonly requests?: 'writes' | 'unknown';
   /** The number of rows after the calls. */
   readonly rowCount?: number;
   readonly added: readonly Row[];

@@ -56,7 +56,7 @@ export class Comparer {
   compare(expected: Outcomes, actual: Outcomes, mode?: Mode, filter?: DataFilter): Match {
     const match = new Match(this.tolerance, mode);
     const dataOf = (outcome: Outcome): DecodedChange[] =>
-      this.decodeData(outcome).filter(({ change }) => filter?.select(change) ?? true);
+      this.#decodeData(outcome).filter(({ change }) => filter?.select(change) ?? true);
     for (const [index, found] of actual.entries()) {
       const wanted = expected[index];
       if (!wanted || !found) continue;
@@ -88,7 +88,7 @@ export class Comparer {
       tolerance.learn(this.compare(first, again, 'learn'), probes);
       const [wanted, found] = [first.at(-1), again.at(-1)];
       if (wanted?.method === DATA_METHOD && found?.method === DATA_METHOD)
-        this.amounts.learn(methodsOf(first), this.decodeData(wanted), this.decodeData(found));
+        this.amounts.learn(methodsOf(first), this.#decodeData(wanted), this.#decodeData(found));
       if (tolerance.variations.size > known) needed = FIRST_SAMPLES;
     }
   }
@@ -100,7 +100,7 @@ export class Comparer {
     return tree;
   }
 
-  decodeData(outcome: Outcome): readonly DecodedChange[] {
+  #decodeData(outcome: Outcome): readonly DecodedChange[] {
     const changes = (outcome.output ?? []) as readonly Change[];
     const data =
       this.#data.get(outcome) ?? decodeChanges(changes, outcome.provenance, this.ignored);

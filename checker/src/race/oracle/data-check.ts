@@ -9,7 +9,6 @@ import { TRIES_MAX, isLinearizable, operationsFor, retryUntilCached } from './ch
 import type { Comparer, DataFilter, Outcome, Selector } from './comparer.ts';
 import { DATA_METHOD } from './comparer.ts';
 import type { Mismatch } from './difference.ts';
-import { findLostReceipts } from './receipts.ts';
 import { UndecidedError } from './renaming.ts';
 import type { ModelState } from './sequence-runner.ts';
 import { READ_DATA } from './sequence-runner.ts';
@@ -84,12 +83,6 @@ export class DataCheck {
   writesOf(run: Run, select: Selector): Mismatch[] {
     const data = dataOf(run);
     return this.comparer.compare([{ ...data, output: [] }], [data], 'check', { select }).mismatches;
-  }
-
-  /** Returns the names of the requests for which the run has lost the ID that a service issued. */
-  findLostReceipts(run: Run): string[] {
-    if (!run.changes?.some(({ receipts = [] }) => receipts.length > 1)) return [];
-    return findLostReceipts(this.comparer.decodeData(dataOf(run)), this.comparer);
   }
 
   noteCompared(run: Run): void {

@@ -232,16 +232,6 @@ export class Judge {
       scope = excusing(scope, (each) => this.#warned.has(nameOf(each)));
     let mismatches = await dataCheck.findDamage(run, scope);
     dataCheck.noteCompared(run);
-    // The first comparison has learned which stored values are generated IDs.
-    const lost =
-      this.#test.compareData && isUndisturbed(run) ? dataCheck.findLostReceipts(run) : [];
-    if (lost.length > 0) {
-      const select: Selector = (change) => data.isReadable(change) || lost.includes(change.name);
-      const isExcused = (each: Mismatch): boolean =>
-        lost.includes(each.place.source) && isFewer(each);
-      scope = excusing({ ...scope, select }, isExcused);
-      mismatches = await dataCheck.findDamage(run, scope);
-    }
     if (mismatches.length > 0 && !acceptance.isEmpty) {
       scope = excusing(scope, (each) => acceptance.has('data', nameOf(each)));
       const closest = await dataCheck.findClosest(run, scope);

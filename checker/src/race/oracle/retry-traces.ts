@@ -85,7 +85,7 @@ export class RetryTraces {
   async #learnFromRefusal(run: Run, scope: DataScope): Promise<readonly Mismatch[]> {
     const damage = await this.#findDamage(run, scope);
     const paths = [...this.#ofFaults, ...damage.map(pathOf)];
-    const writes = this.#check.writesOf(run, ({ requests = 'writes' }) => requests === 'writes');
+    const writes = this.#check.writesOf(run, ({ requests }) => requests !== 'unknown');
     if (writes.every((write) => isWithin(write, paths))) return damage;
     for (const path of paths) this.#ofFaults.add(path);
     return [];

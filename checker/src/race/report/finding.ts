@@ -6,6 +6,7 @@ import { serializePlan } from '../engine/replay-string.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Group } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
+import type { ServiceSettings } from '../services/options.ts';
 import type { RaceFinding } from '../types.ts';
 import { buildDiagram, formatDiagram } from './diagram.ts';
 import { summarize } from './failure-summary.ts';
@@ -17,6 +18,7 @@ export interface ReportContext {
   readonly test: AnyRaceOptions;
   readonly name: string | null;
   readonly seed: number;
+  readonly services: readonly ServiceSettings[];
   /** Removes the passwords of the services. */
   readonly redact: (text: string) => string;
 }
@@ -37,7 +39,7 @@ export const isShortReplay = (replay: string | null): boolean =>
   (replay ?? '').length <= REPLAY_LENGTH_MAX;
 
 /** Formats text as a single-quoted string literal that can be pasted into a test. */
-const toStringLiteral = (text: string): string =>
+export const toStringLiteral = (text: string): string =>
   `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'").replaceAll('\n', '\\n')}'`;
 
 /** Returns null if the arguments cannot be serialized or contain a password. */

@@ -115,13 +115,13 @@ function serviceHints(headline: string, run: Run, failure: Finding['fault']): st
   const hangs = failure.kind === 'stuck' || failure.kind === 'endless';
   if (hangs && run.history[failure.eventIndex ?? -1] !== undefined && fault === 'answer')
     hints.push('The request has no timeout in this process.');
-  const repeated = run.changes?.find(
-    ({ name, requests = 'writes' }) =>
-      requests !== 'writes' && failure.differences?.some(({ source }) => source === name),
+  const listed = run.changes?.find(
+    ({ name, requests }) =>
+      requests === 'writes' && failure.differences?.some(({ source }) => source === name),
   );
-  if (repeated !== undefined)
+  if (listed !== undefined)
     hints.push(
-      `The service issued a new ID for each request, and the application has lost one of them. If the request has no effect, list '${repeated.name}' in \`ignore\`.`,
+      `Requests with one idempotency key count once. If the service reads that key from the body, name its field in \`writes\`, as in '${listed.name} key=idempotency_key'.`,
     );
   else if (failure.kind === 'data')
     hints.push('If this difference is harmless, list the table, key or field in `ignore`.');

@@ -218,7 +218,7 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
   ],
   'repeated-requests': [
     'concurrent calls sent more requests than any sequential order: {names}',
-    "If each has an effect, as a charge does, list it in the service's `writes` to fail the test. If it only reads or is undone, list it in `ignore`.",
+    'If each has an effect, as a charge does, fail the test through `writes`: {detail}. If it only reads or is undone, list it in `ignore`.',
   ],
   'unrestored-data': [
     '`reset` leaves different values in {names}, and concurrent calls changed them by another amount than any sequential order',

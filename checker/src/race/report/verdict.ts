@@ -12,6 +12,7 @@ import { InconclusiveError, RaceError } from './errors.ts';
 import type { FindingReport, ReportContext } from './finding.ts';
 import { formatBriefly, isShortReplay, reportFinding } from './finding.ts';
 import { abridge, formatSignature, formatSummary } from './headline.ts';
+import { isRepeatedRequest, suggestWrites } from './repeated-requests.ts';
 import { describeReason, describeUnchecked } from './unchecked.ts';
 
 export interface Conclusion extends ReportContext, Observed, Outcome<Finding> {
@@ -30,8 +31,13 @@ export function describePairs({ finishedPairs, unfinishedPairs }: PlanProgress):
     : `${finishedPairs.length} of ${plural(count, 'pair')} finished`;
 }
 
+function describeWithRemedy(each: Unchecked, context: ReportContext): string {
+  const full = isRepeatedRequest(each) ? { ...each, detail: suggestWrites([each], context) } : each;
+  return context.redact(describeUnchecked(full));
+}
+
 function describeFully(each: Unchecked, context: ReportContext, withLongReplay = true): string {
-  const text = context.redact(describeUnchecked(each));
+  const text = describeWithRemedy(each, context);
   return each.finding ? `${text}\n  ${formatBriefly(each.finding, context, withLongReplay)}` : text;
 }
 
@@ -124,7 +130,7 @@ export function createRaceError(
 }
 
 export function createInconclusiveError(conclusion: Conclusion): InconclusiveError {
-  const { gaps, unchecked, evidence, redact } = conclusion;
+  const { gaps, unchecked, evidence } = conclusion;
   const isFatal = gaps.some((gap) => hasEffect(gap, 'fatal'));
   // A limit of a service or of the comparison is often the cause of a gap.
   const causes = unchecked.filter(
@@ -132,7 +138,7 @@ export function createInconclusiveError(conclusion: Conclusion): InconclusiveErr
   );
   const reasons = [...new Set([...gaps, ...(isFatal ? [] : causes)])].map((each) => {
     const failure = each.finding ? `\n\n${reportFinding([each.finding], conclusion).message}` : '';
-    return redact(describeUnchecked(each)) + failure;
+    return describeWithRemedy(each, conclusion) + failure;
   });
   const error = new InconclusiveError(reasons, evidence, !isFatal);
   return Object.defineProperty(error, 'unchecked', { value: listUnchecked(conclusion) });
@@ -154,14 +160,26 @@ export function reportAccepted(
 const formatCode = ({ code, names = [] }: Unchecked): string =>
   names.length === 0 ? code : `${code} (${abridge(names)})`;
 
-function formatPass(conclusion: Conclusion, runs: number): string {
-  const { verdict, evidence, progress, unchecked, accepted, hasComparedData, test } = conclusion;
+/** Only the user can tell whether a repeated request is a double charge, so the first line asks. */
+function formatOpening(conclusion: Conclusion, runs: number): string {
+  const { verdict, evidence, unchecked, redact } = conclusion;
   const opening =
     verdict === 'partial'
       ? 'partial search, no failure in'
       : verdict === 'allowed'
         ? 'inconclusive (allowed),'
         : 'passed,';
+  const outcome = `${titleOf(conclusion)}: ${opening} ${plural(runs, 'run')}`;
+  const repeated = unchecked.filter(isRepeatedRequest);
+  if (repeated.length === 0) return `${outcome}, ${describeEvidence(evidence)}`;
+  const names = new Set(repeated.flatMap((each) => each.names ?? []));
+  const warning = `concurrent calls repeated ${abridge([...names])}`;
+  const remedy = `To fail on a request that has an effect, ${suggestWrites(repeated, conclusion)}`;
+  return `${outcome}, but ${redact(`${warning}. ${remedy}`)}.\n  ${describeEvidence(evidence)}`;
+}
+
+function formatPass(conclusion: Conclusion, runs: number): string {
+  const { verdict, progress, unchecked, accepted, hasComparedData, test } = conclusion;
   const codes = unchecked.filter(
     (each) =>
       !hasEffect(each, 'partial') && !hasEffect(each, 'warning') && each.code !== 'never-succeeded',
@@ -171,7 +189,8 @@ function formatPass(conclusion: Conclusion, runs: number): string {
   const idle =
     test.services === undefined ? [] : neverWrote.filter((each) => !neverSucceeded.includes(each));
   const excused = unchecked.flatMap(
-    (each) => (hasEffect(each, 'warning') && each.finding?.damage) || [],
+    (each) =>
+      (hasEffect(each, 'warning') && !isRepeatedRequest(each) && each.finding?.damage) || [],
   );
   const parts = [
     progress !== null && !Array.isArray(test.exhaustive) && describePairs(progress.plan),
@@ -190,7 +209,7 @@ function formatPass(conclusion: Conclusion, runs: number): string {
     codes.length > 0 && `result.unchecked: ${abridge(codes.map(formatCode))}`,
   ];
   const lines = [
-    `${titleOf(conclusion)}: ${opening} ${plural(runs, 'run')}, ${describeEvidence(evidence)}`,
+    formatOpening(conclusion, runs),
     conclusion.redact(parts.filter(Boolean).join('; ')),
     ...describeOutdated(conclusion),
   ];

@@ -140,7 +140,6 @@ export class Gate {
     const caughtUp = this.#clock.beforeRequest(message, effects, server);
     if (server) this.queues.noteRequest(message, effects, server);
     if (!this.hasBegunCalls) return caughtUp;
-    this.data.requests.noteUse(message);
     world.hasWritten ||= effects.isWrite && message.origin.owner !== SETUP_OWNER;
     if (!message.isImplicit) this.dataUse.noteRequest(world, message, effects);
     this.rowIds.noteRequest(world, message, effects);

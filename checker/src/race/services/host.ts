@@ -53,7 +53,6 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   /** A request and its response share this object. */
   readonly http?: HttpRequest | undefined;
   readonly isRejection?: boolean | undefined;
-  readonly body?: string | undefined;
   /** The read and write sets of a request that has no `content`. */
   readonly access?: Access;
   readonly generatedIds?: readonly GeneratedId[] | undefined;

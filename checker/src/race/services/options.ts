@@ -24,6 +24,16 @@ interface Settings {
   readonly timeoutMs: number;
 }
 
+/** An entry of the `writes` option. */
+export interface ListedWrite {
+  /** The entry as the test gives it. */
+  readonly text: string;
+  /** The method and the path, in which `*` matches any text. */
+  readonly pattern: string;
+  /** The field of the body that holds the idempotency key, if the header does not. */
+  readonly keyField: string | undefined;
+}
+
 export interface ServerSettings extends Settings {
   readonly kind: 'server';
   readonly url: URL;
@@ -31,7 +41,7 @@ export interface ServerSettings extends Settings {
   readonly host: string;
   readonly port: number;
   readonly allowRemote: boolean;
-  readonly writes: readonly string[];
+  readonly writes: readonly ListedWrite[];
 }
 
 export interface DirectorySettings extends Settings {
@@ -65,7 +75,7 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
 
 const FAULTS = ['refused', 'lost', 'unanswered'] as const;
 
-const REQUEST_PATTERN = /^(POST|PUT|PATCH|DELETE) [/*][^\s?]*$/;
+const WRITE_ENTRY = /^((?:POST|PUT|PATCH|DELETE) [/*][^\s?]*)(?: key=(\S+))?$/;
 
 const OPTION_TYPES = { name: 'string', allowRemote: 'boolean', timeoutMs: 'number' };
 
@@ -142,15 +152,19 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
   };
 }
 
-function parseWrites({ url, writes }: ServiceOptions, index: number): readonly string[] {
+function parseWrites({ url, writes }: ServiceOptions, index: number): ListedWrite[] {
   if (writes === undefined) return [];
   if (!/^\s*https?:/i.test(String(url)))
     throw serviceError(index, 'is not an HTTP service, so it does not support `writes`');
-  if (Array.isArray(writes) && writes.every((each) => REQUEST_PATTERN.test(each))) return writes;
-  throw serviceError(
-    index,
-    `has the \`writes\` ${inspect(writes)}. List each as POST, PUT, PATCH or DELETE and a path without a query, as in ['POST /charges'].`,
-  );
+  if (!Array.isArray(writes) || !writes.every((each) => WRITE_ENTRY.test(each)))
+    throw serviceError(
+      index,
+      `has the \`writes\` ${inspect(writes)}. List each as POST, PUT, PATCH or DELETE and a path without a query, as in ['POST /charges']. To name an idempotency key in the body, write 'POST /charges key=order.id'.`,
+    );
+  return writes.map((text: string) => {
+    const [, pattern = '', keyField] = WRITE_ENTRY.exec(text) ?? [];
+    return { text, pattern, keyField };
+  });
 }
 
 function parseAddress(

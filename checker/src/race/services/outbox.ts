@@ -54,13 +54,13 @@ export class Outbox {
 
   answer(
     exchange: Exchange,
-    { describe, generatedIds, isRejection, body }: Response,
+    { describe, generatedIds, isRejection }: Response,
     users: ConnectionUsers,
     deliver: () => void,
   ): void {
     const [{ request, origin }, mayFail] = [exchange, users.mayFail(exchange)];
     const { label, http } = request;
-    const message = { label: `${label}=`, origin, generatedIds, http, isRejection, body, mayFail };
+    const message = { label: `${label}=`, origin, generatedIds, http, isRejection, mayFail };
     this.respond(
       { kind: 'answer', describe: () => [`⇒ ${describe()}`], ...message },
       isScheduled(exchange),

@@ -56,8 +56,9 @@ const CLOSE_TIMEOUT_MS = 2_000;
 
 export class Services implements Host, RealServices<World> {
   world: World | null = null;
-  /** The names of the services that have not received a request from any call. */
+  /** The names of the services that have received neither a call's request nor an HTTP request. */
   readonly unused: Set<string>;
+  readonly settings: readonly ServiceSettings[];
   readonly redact: (text: string) => string;
   readonly usesRealTimers = usesRealTimers;
   readonly clock: SharedClock;
@@ -66,7 +67,6 @@ export class Services implements Host, RealServices<World> {
   /** Whether a call that seemed to hang has been completed by work outside the scheduler's control. */
   hasLateWork = false;
   readonly #lateMs: number;
-  readonly #settings: readonly ServiceSettings[];
   readonly #servers: readonly Server[];
   readonly #embedded: readonly Embedded[];
   readonly #sockets: Sockets;
@@ -98,7 +98,7 @@ export class Services implements Host, RealServices<World> {
     this.deployment = isDeployed(options) ? new Deployment(options) : null;
     this.#lateMs = lateMs;
     this.#allowsHangs = allowsHangs;
-    this.#settings = settings;
+    this.settings = settings;
     this.redact = createRedactor(settings);
     this.unused = new Set(
       settings.filter(({ kind }) => kind !== 'embedded').map(({ name }) => name),
@@ -131,7 +131,7 @@ export class Services implements Host, RealServices<World> {
   }
 
   get names(): string[] {
-    return this.#settings.map(({ name }) => name);
+    return this.settings.map(({ name }) => name);
   }
 
   get hasEmbedded(): boolean {
@@ -139,7 +139,7 @@ export class Services implements Host, RealServices<World> {
   }
 
   get hasOnlyFiles(): boolean {
-    return this.#settings.every(({ kind }) => kind === 'directory');
+    return this.settings.every(({ kind }) => kind === 'directory');
   }
 
   /** Whether code that is not part of the test, such as a worker, has used a service. */
@@ -197,7 +197,7 @@ export class Services implements Host, RealServices<World> {
     world.isReal = true;
     this.#firedDriverTimers = 0;
     world.hasWritten = world.ids.isOpaque = this.hasEmbedded;
-    this.#faults.beginRun(world, this.#settings, this.deployment?.options.crashes === true);
+    this.#faults.beginRun(world, this.settings, this.deployment?.options.crashes === true);
     for (const embedded of this.#embedded) embedded.beginRun(slow);
   }
 
@@ -383,7 +383,9 @@ export class Services implements Host, RealServices<World> {
         fire(null);
         continue;
       }
-      if (origin.owner !== SETUP_OWNER || origin.party === 'call') this.unused.delete(service.name);
+      const isFromCall = origin.owner !== SETUP_OWNER || origin.party === 'call';
+      // An application may leave all its requests to an HTTP service to workers.
+      if (isFromCall || offer.message.http !== undefined) this.unused.delete(service.name);
       offer.event = origin.run(() =>
         world.add({
           kind,

@@ -23,8 +23,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
   let redis: Redis;
   let url = '';
   let status = (): number => 200;
-  let body = (): string => randomUUID();
-  const provider = createServer((_, response) => response.writeHead(status()).end(body()));
+  const provider = createServer((_, response) => response.writeHead(status()).end(randomUUID()));
 
   beforeAll(async () => {
     server = await startRedis();
@@ -36,7 +35,6 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
   });
   beforeEach(() => {
     status = () => 200;
-    body = () => randomUUID();
     vi.spyOn(console, 'warn').mockReturnValue();
   });
   afterEach(() => void vi.restoreAllMocks());
@@ -46,11 +44,11 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
     (await raceOn(...args)).unchecked?.filter(({ effect }) => effect === 'warning') ?? [];
 
   describe('a repeated POST', () => {
-    const post = async (path: string, headers = {}) =>
-      (await fetch(url + path, { method: 'POST', headers })).text();
-    const postOnce = (path: string, headersOf?: (n: number) => object) => async (n: number) => {
+    const post = async (path: string, init: RequestInit = {}) =>
+      (await fetch(url + path, { method: 'POST', ...init })).text();
+    const postOnce = (path: string, initOf?: (n: number) => RequestInit) => async (n: number) => {
       if ((await redis.get('id')) !== null) return;
-      await post(path, headersOf?.(n));
+      await post(path, initOf?.(n));
       await redis.set('id', 'sent');
     };
     const withProvider = (writes: string[], more?: Options): Options => ({
@@ -70,8 +68,45 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       ['counts once with one idempotency key', () => 'order:1', PASSED],
       ['counts twice with two idempotency keys', (n: number) => `order:${n}`, 'two requests'],
     ])('%s', async (_, keyOf, expected) => {
-      const pay = postOnce('/orders/7/charge', (n) => ({ 'Idempotency-Key': keyOf(n) }));
+      const pay = postOnce('/orders/7/charge', (n) => ({
+        headers: { 'Idempotency-Key': keyOf(n) },
+      }));
       expect(await search(pay, withProvider(CHARGES))).toContain(expected);
+    });
+
+    describe('whose entry in `writes` names a key in the body', () => {
+      const json = (ref?: string) => JSON.stringify({ order: { ref } });
+      const header = (key: string) => ({ 'Idempotency-Key': key });
+      const TWICE = 'two requests to `POST /pay`, expected one';
+
+      it.each<[string, (n: number) => RequestInit, string]>([
+        ['counts once with one key in JSON', () => ({ body: json('a') }), PASSED],
+        [
+          'counts once with one key in a form',
+          () => ({ body: new URLSearchParams({ 'order[ref]': 'a' }) }),
+          PASSED,
+        ],
+        [
+          'counts once although the headers differ',
+          (n) => ({ body: json('a'), headers: header(`${n}`) }),
+          PASSED,
+        ],
+        ['counts twice with two keys', (n) => ({ body: json(`${n}`) }), TWICE],
+        [
+          'counts twice without the field, although the headers agree',
+          () => ({ body: json(), headers: header('a') }),
+          TWICE,
+        ],
+      ])('%s', async (_, initOf, expected) => {
+        const options = withProvider(['POST /pay key=order.ref']);
+        expect(await search(postOnce('/pay', initOf), options)).toContain(expected);
+      });
+    });
+
+    it('shows how to name a key in the body if it fails the test', async () => {
+      expect(await search(postOnce('/pay'), withProvider(['POST /pay']))).toContain(
+        "as in 'POST /pay key=idempotency_key'",
+      );
     });
 
     it('does not count if the service rejects it', async () => {
@@ -85,7 +120,9 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
     it('passes with a warning that names `writes` if it is not listed', async () => {
       const [warning] = await warningsOf(postOnce('/token'), withProvider(CHARGES));
       expect(warning?.code).toBe('repeated-requests');
-      expect(warning?.message).toMatch(/`writes`[^]*two requests to `POST \/token`, expected one/);
+      expect(warning?.message).toMatch(
+        /writes: \[.*'POST \/token'\][^]*two requests to `POST \/token`, expected one/,
+      );
     });
 
     it.each([
@@ -98,129 +135,70 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
     });
 
     describe('whose response is stored', () => {
-      const once = (keep: (text: string) => Promise<unknown>) => async () => {
-        if ((await redis.get('id')) === null) await keep(await post('/v1/things'));
+      const chargeOnce = async () => {
+        if ((await redis.get('id')) !== null) return;
+        const id = await post('/v1/orders/7/charge');
+        await redis.mset({ id, state: 'paid' });
       };
-      const store = (text: string) => redis.set('id', text);
-      const json = (fields: () => object) => () => JSON.stringify(fields());
-      const charge = json(() => ({ id: `ch_${randomUUID()}`, status: 'paid' }));
-      const storeId = (text: string) => store(JSON.parse(text).id);
-      const quote = json(() => ({ id: randomUUID(), amount: 7.5, address: 'THINGS usa' }));
-      const storeBeside = (fields: object) => (text: string) =>
-        store(JSON.stringify({ ...fields, id: JSON.parse(text).id }));
-      const LOST =
-        /^not linearizable: .*two requests to `POST \/v1\/things`, expected one[^]*has lost one/;
+      const NAME = 'POST /v1/orders/*/charge';
+      const headlineOf = async (...args: Parameters<typeof raceOn>) => {
+        const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+        await raceOn(...args);
+        return String(write.mock.lastCall?.[0]).split('\n')[0];
+      };
 
-      it.each([
-        ['is the whole body', randomUUID, store],
-        ['is a field of the body', charge, storeId],
-        ['becomes a field of a record', charge, storeBeside({ state: 'done', note: null })],
-        [
-          'loses against the first',
-          charge,
-          (text: string) => redis.setnx('id', JSON.parse(text).id),
-        ],
-      ])('fails the test if a lost ID %s', async (_, respond, keep) => {
-        body = () => respond();
-        expect(await search(once(keep), withProvider([]))).toMatch(LOST);
+      it('passes, and the headline gives the entry that fails the test', async () => {
+        const headline = await headlineOf(chargeOnce, withProvider([]));
+        expect(headline).toContain(`passed, 1 run, but concurrent calls repeated ${NAME}.`);
+        expect(headline).toContain(`list services[1] as { url, writes: ['${NAME}'] }.`);
+        expect(await search(chargeOnce, withProvider([NAME]))).toContain('two requests');
       });
 
-      it('fails the test if the numbers beside a lost ID were there before, or in the request', async () => {
-        const pay = async () => {
-          if (await redis.hexists('order', 'charge')) return;
-          await redis.hset('order', { charge: await post('/v1/things/500'), cents: 500 });
-        };
-        const reset = () => redis.multi().flushdb().hset('order', { items: 3 }).exec();
-        const replay = BOTH_READ.replaceAll('get', 'hexists');
-        expect(await search(pay, withProvider([], { reset, replay }))).toContain('has lost one');
-      });
-
-      it('shows the repeated requests in a folded diagram', async () => {
-        const keep = async (id: string) => {
-          for (const key of 'abcdef') await redis.get(key);
-          await store(id);
-        };
-        const message = await search(once(keep), { services: [server.url, url] });
-        expect(message).toMatch(
-          /│ POST \/v1\/things[^]*│ POST \/v1\/things[^]*the folded requests/,
+      it('keeps the listed entries in the headline', async () => {
+        expect(await headlineOf(chargeOnce, withProvider(['PUT /mail key=id']))).toContain(
+          `writes: ['PUT /mail key=id', '${NAME}']`,
         );
       });
 
-      it('fails the test if workers lose an ID', async () => {
+      it('asks for `compareData` in the headline if the test does not set it', async () => {
+        const options = withProvider([], { compareData: undefined as never });
+        expect(await headlineOf(chargeOnce, options)).toContain('} and set `compareData: true`.');
+      });
+
+      it('is in the headline if workers repeat it', async () => {
         const work = async () => {
           while ((await redis.get('due')) === null) await new Promise((go) => setTimeout(go, 50));
-          await once(store)();
+          await chargeOnce();
         };
-        const object = () => (
-          void work(),
-          void work(),
-          { op: () => redis.set('due', 1), read() {} }
+        const object = () => {
+          void work();
+          void work();
+          return { op: () => redis.set('due', 1), read() {} };
+        };
+        const options = { object, services: [server.url, url], runs: 40 };
+        expect(await headlineOf(() => {}, options)).toContain(`writes: ['${NAME}']`);
+      });
+
+      it('is shown in a folded diagram', async () => {
+        const op = async () => {
+          for (const key of 'abcdef') await redis.get(key);
+          await chargeOnce();
+        };
+        const services = [server.url, { url, writes: [NAME] }];
+        expect(await search(op, { services })).toMatch(
+          /│ POST \/v1\/orders[^]*│ POST \/v1\/orders[^]*the folded requests/,
         );
-        const services = [server.url, url];
-        expect(await search(() => {}, { object, services, runs: 40 })).toMatch(LOST);
-      });
-
-      const refundIfLate = async (id: string) =>
-        (await redis.setnx('id', id)) ||
-        (await fetch(`${url}/things/${id}`, { method: 'DELETE' })).text();
-      const storeAnd = (request: (token: string) => Promise<Response>) => async (token: string) => {
-        await store(token);
-        await (await request(token)).text();
-      };
-      it.each([
-        [
-          'is a bearer token',
-          randomUUID,
-          storeAnd((token) => fetch(url, { headers: { authorization: `Bearer ${token}` } })),
-        ],
-        [
-          'is a token for the query',
-          () => `${randomUUID()}+/=`,
-          storeAnd((token) => fetch(`${url}/?${new URLSearchParams({ token })}`)),
-        ],
-        [
-          'is an OAuth token',
-          json(() => ({ access_token: randomUUID() })),
-          (text: string) => store(JSON.parse(text).access_token),
-        ],
-        ['expires', randomUUID, (text: string) => redis.set('id', text, 'EX', 600)],
-        ['is cached as a whole', charge, store],
-        ['is stored beside a converted price', quote, storeBeside({ cents: 750 })],
-        ['is stored beside a verdict', quote, storeBeside({ isValid: true })],
-        ['is stored beside a text from the answer', quote, storeBeside({ to: 'things, USA' })],
-        ['is a time', json(() => ({ id: new Date(Date.now() + Math.random() * 500) })), storeId],
-        ['is a measurement', json(() => ({ id: String(Math.random()) })), storeId],
-        ['is the same each time', () => 'ch_1', store],
-        ['is sent back for a refund', randomUUID, refundIfLate],
-      ])('only causes a warning if the value %s', async (_, respond, keep) => {
-        body = () => respond();
-        const codes = (await warningsOf(once(keep), withProvider([]))).map(({ code }) => code);
-        expect(codes).toContain('repeated-requests');
-      });
-
-      it('passes if only another method presents the token', async () => {
-        const read = async () =>
-          void (await (
-            await fetch(url, { headers: { 'x-token': String(await redis.get('id')) } })
-          ).text());
-        const object = () => ({ op: once(store), read });
-        const options = {
-          object,
-          calls: { op: [], read: [] } as never,
-          services: [server.url, url],
-        };
-        for (const seed of [1, 2, 3])
-          expect(await search(() => {}, { ...options, seed })).toBe(PASSED);
-      });
-
-      it.each([
-        ['`ignore` lists the request', { ignore: ['POST /v1/things'] }],
-        ['`ignore` lists its service', { ignore: ['http'] }],
-        ['`compareData` is not set', { compareData: undefined as never }],
-      ])('passes if %s', async (_, options) => {
-        expect(await search(once(store), withProvider([], options))).toBe(PASSED);
       });
     });
+
+    it.each(['POST /pay key=', 'POST /pay ref', 'POST /pay key=a key=b'])(
+      'is refused in `writes` as %j',
+      async (entry) => {
+        expect(await search(postOnce('/pay'), withProvider([entry]))).toContain(
+          "write 'POST /charges key=order.id'",
+        );
+      },
+    );
 
     it('is refused in `writes` without its method, and for a database', async () => {
       const op = postOnce('/token');

@@ -34,7 +34,7 @@ const REDIS_READS: Readonly<Record<string, readonly [command: string, ...args: s
 };
 
 export const STREAM_FIELD = '(entries)';
-export const EXPIRY_FIELD = '(expiry)';
+const EXPIRY_FIELD = '(expiry)';
 
 const pairsOf = (cells: readonly unknown[]): unknown[][] =>
   cells.flatMap((cell, at) => (at % 2 === 0 ? [[cell, cells[at + 1]]] : []));
