@@ -34,7 +34,10 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
     steps: 0,
     virtualMs: driver.history.at(-1)?.time ?? 0,
     faultsBegun: periods.length,
-    faultPeriods: periods,
+    faultPeriods: periods.map((period) => {
+      const losses = [...(effects.losses.get(period.fault) ?? [])];
+      return { ...period, ...(losses.length > 0 && { losses }) };
+    }),
     ineffectiveFaults: effects.ineffective(),
     ...cluster.log((ms) => Math.max(0, clock.msAt(ms))),
     trace: null,
@@ -71,7 +74,6 @@ export function describeUnfinishedRun(run: Run, undecided: string): ServerOutcom
     ...events,
     ...(eventual && { eventual }),
     history: [...events.history],
-    faultPeriods: events.faultPeriods.map((period) => ({ ...period })),
     virtualMs: run.loadEndedMs ?? events.virtualMs,
     undecided,
   };

@@ -342,18 +342,13 @@ export class FaultInjector {
       logged.skip();
       return null;
     }
-    const losses = this.effects.losses.get(index) ?? [];
     const endPeriod = beginPeriod(
       this.periods,
       index,
       target === null ? null : targetIndex,
       this.#nowMs,
     );
-    const period = Object.assign(
-      this.periods.at(-1) as FaultPeriod,
-      site && { point: site },
-      losses.length > 0 && { losses },
-    );
+    const period = Object.assign(this.periods.at(-1) as FaultPeriod, site && { point: site });
     const isLeaderLost = isolatesLeader(fault, targetIndex, this.#cluster);
     const cancelFailover = isLeaderLost ? this.#cluster.scheduleFailover() : null;
     return async () => {

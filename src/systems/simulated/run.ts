@@ -93,6 +93,7 @@ export class SimulatedRun {
 
   async #main(environment: Environment, { untilReady }: FirstStart): Promise<RunOutcome> {
     environment.world.isLegacy = this.isLegacy;
+    environment.world.actsAs070 = this.actsAs070;
     environment.world.zeromqThreadMs = this.#scenario.zeromqThreadMs;
     if (this.#options.callSites === false)
       environment.world.callSites = sitesNeededBy(this.#scenario);

@@ -3,10 +3,19 @@
 
 import { later, promiseOf } from '../fs/files.ts';
 import type { SimulatedProcess } from '../process.ts';
+import { variablesOf } from '../runtime/global-object.ts';
 import type { Step, Store } from './store.ts';
 import { Status } from './store.ts';
 
 const THREADS = 4;
+
+/** With one thread, a program may rely on the order of its calls. */
+function threadsOf({ main, world }: SimulatedProcess): number {
+  const own = variablesOf(main)?.get('process') as NodeJS.Process | undefined;
+  const size = own?.env['UV_THREADPOOL_SIZE'];
+  if (size === undefined || world.actsAs070) return THREADS;
+  return Math.max(1, parseInt(size, 10) || 0);
+}
 
 /** The error codes of classic-level, by the start of LevelDB's message. */
 const CODES = [
@@ -34,7 +43,7 @@ export class Jobs {
   readonly #process: SimulatedProcess;
   readonly #hasErrorCodes: boolean;
   readonly #waiting: (() => void)[] = [];
-  #idleThreads = THREADS;
+  #busyThreads = 0;
 
   constructor(process: SimulatedProcess, hasErrorCodes: boolean) {
     [this.#process, this.#hasErrorCodes] = [process, hasErrorCodes];
@@ -43,13 +52,13 @@ export class Jobs {
   async #execute(job: Job, stack: readonly string[]): Promise<unknown[]> {
     const step: Step = (call, action) =>
       promiseOf((done) => later(this.#process, call, action, done, stack)) as Promise<never>;
-    if (this.#idleThreads > 0) this.#idleThreads--;
+    if (this.#busyThreads < threadsOf(this.#process)) this.#busyThreads++;
     else await new Promise<void>((resume) => this.#waiting.push(resume));
     try {
       return await step('call', () => job(step));
     } finally {
       const resume = this.#waiting.shift();
-      if (resume === undefined) this.#idleThreads++;
+      if (resume === undefined) this.#busyThreads--;
       else resume();
     }
   }

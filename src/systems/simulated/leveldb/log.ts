@@ -34,7 +34,7 @@ function checksumOf(fragment: Buffer): number {
   return (((~crc >>> 15) | (~crc << 17)) + 0xa282ead8) >>> 0;
 }
 
-const varintOf = (value: number): Bytes =>
+export const varintOf = (value: number): Bytes =>
   value < 128
     ? String.fromCharCode(value)
     : String.fromCharCode(128 | (value & 127)) + varintOf(value >>> 7);
@@ -65,6 +65,16 @@ function decodeBatch(record: Buffer): Batch {
   );
   return { sequence: Number(record.readBigUInt64LE()), changes };
 }
+
+/** Returns the offset of the block that contains `offset`. */
+export const blockStartOf = (offset: number): number => offset - (offset % BLOCK_BYTES);
+
+/**
+ * Returns the offset after the first fragment of a record of `bytes` bytes that `encodeRecord` has placed
+ * at `offset`.
+ */
+export const firstFragmentEnd = (offset: number, bytes: number): number =>
+  Math.min(offset + bytes, blockStartOf(offset + HEADER.bytes - 1) + BLOCK_BYTES);
 
 /** Returns the bytes to append to a log of `logBytes` bytes. No fragment crosses the end of a block. */
 export function encodeRecord(batch: Batch, logBytes: number): Buffer {
