@@ -58,10 +58,10 @@ export const system = defineSystem({
     const terms = await Promise.all(
       nodes.map(async ({ url }) => {
         const status = await fetchStatus(url, AbortSignal.timeout(100)).catch(() => null);
-        return status?.role === 'leader' ? status.term : 0;
+        return status?.role === 'leader' ? status.term : -1;
       }),
     );
-    return nodes[terms.indexOf(Math.max(1, ...terms))]?.id ?? null;
+    return nodes[terms.indexOf(Math.max(0, ...terms))]?.id ?? null;
   },
 
   state: ({ url, signal }) => fetchStatus(url, signal),

@@ -351,7 +351,8 @@ export interface ProcessDefinition<
   /**
    * How network faults are injected. `proxies` interrupts and delays TCP connections. `namespaces`
    * gives each node its own IP address and drops packets of any protocol, which requires nftables
-   * and `unshare -Urn`. Default: `proxies`, or `namespaces` if the nodes bypass the proxies.
+   * and `unshare -Urn`. Default: `proxies`, or `namespaces` if the nodes bypass the proxies or need
+   * their ports.
    */
   readonly network?: 'proxies' | 'namespaces';
   /** The working directory of `command`. Default: the current working directory. */
