@@ -93,6 +93,8 @@ export class World {
   readonly realJobs: (() => Promise<unknown>)[] = [];
   /** The process of the most recent event. */
   lastActor: Actor | null = null;
+  /** Whether an uncaught exception has left ticks of that event, which may outlast its batch. */
+  hasTicksLeft = false;
   /** Functions that release resources that Node.js would otherwise retain after the run. */
   readonly cleanups: (() => void)[] = [];
   /** Observes the programs during a pause of the final wait. */
@@ -224,6 +226,7 @@ export class World {
 
   #runIn(actor: Actor | null, run: () => void): void {
     running = this.lastActor = actor;
+    this.hasTicksLeft = false;
     try {
       actor?.enter();
       run();
@@ -247,7 +250,7 @@ export class World {
     push(this.#heap, { atMs: -Infinity, order: this.#order++, actor: this.lastActor, run: action });
   }
 
-  /** Between two batches, continues the actor's last event for a callback that native code has deferred. */
+  /** Between two batches, continues the actor's last event for a callback that Node.js has deferred. */
   adopt(actor: Actor): void {
     running = actor;
     actor.enter();
@@ -263,6 +266,7 @@ export class World {
   /** After an uncaught exception, Node.js runs the remaining ticks only after the next immediate. */
   finishTicksFirst(): void {
     this.#skipsStep = true;
+    this.hasTicksLeft = true;
   }
 
   /**

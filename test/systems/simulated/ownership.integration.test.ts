@@ -1,5 +1,6 @@
 // Code runs in the process that it belongs to, and a violation never gives a verdict.
 
+import assert from 'node:assert';
 import { AsyncResource } from 'node:async_hooks';
 import { expect, it } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
@@ -44,6 +45,18 @@ it('a callback from the real event loop is an internal error, and still has the 
   );
   expect(undecided).toMatch(/^internal error: a callback of n0 .* outside the simulation/);
   expect(year).toBe(2025);
+});
+
+it('the ticks that follow an uncaught exception run in their process, wherever a batch ends', async () => {
+  const years = new Set();
+  const undecided = await undecidedAfter(async (node) => {
+    for (let ms = 0; ms < 200; ms++)
+      node.after(ms, () => {
+        for (let thrown = 0; thrown < 3; thrown++) process.nextTick(() => assert.fail());
+        process.nextTick(() => years.add(new Date().getUTCFullYear()));
+      });
+  });
+  expect([undecided, ...years]).toEqual([null, 2025]);
 });
 
 it('a process may answer another one through an event', async () => {

@@ -63,7 +63,7 @@ export function enforceOwnership(world: World): () => void {
       // Even a callback that violates the rule must not reach real files or sockets.
       hasAdopted = true;
       world.adopt(owner);
-      if (owner.hasNativeWork && owner === world.lastActor) return;
+      if (owner === world.lastActor && (owner.hasNativeWork || world.hasTicksLeft)) return;
     }
     if (world.isOver) return;
     world.undecided = describeViolation(work, owner, current);
