@@ -75,7 +75,7 @@ http.server.HTTPServer((own.hostname, own.port), Handler).serve_forever()`;
     },
   );
 
-  it('is told the remedy if it must have proxies', async () => {
+  it('gets an error with the remedy if the definition requires proxies', async () => {
     const system = systemWith({ 'own.py': python }, { ...inPython, network: 'proxies' });
     expect((await failedStart(system, 'live')).message).toMatch(
       /^.*exited with exit code 1: "OSError.*already in use"[^]*network: 'namespaces'/,

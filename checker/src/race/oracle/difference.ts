@@ -66,3 +66,6 @@ export const within = (place: Place, field: string, path = field, slot = path): 
   path: place.path + path,
   slot: place.slot + slot,
 });
+
+export const isFewer = ({ expected, actual }: Mismatch): boolean =>
+  Number(actual.value) < Number(expected.value);

@@ -9,10 +9,12 @@ import { parsePlan } from '../engine/replay-string.ts';
 import type { Run } from '../engine/run.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import { STREAM_FIELD } from '../services/data/redis.ts';
+import type { Selector } from './comparer.ts';
 import type { DataCheck, DataScope } from './data-check.ts';
 import { excusing } from './data-check.ts';
 import type { DataUse } from './data-use.ts';
 import type { Mismatch } from './difference.ts';
+import { isFewer } from './difference.ts';
 import type { RetryTraces } from './retry-traces.ts';
 import { hasFailedCall, hasFault } from './retry-traces.ts';
 
@@ -33,6 +35,8 @@ export const hasOwnCheck = (test: AnyRaceOptions): boolean =>
 const isStreamOrder = ({ kind, place }: Mismatch): boolean =>
   kind === 'order' && place.field === `.${STREAM_FIELD}`;
 
+const isListed: Selector = ({ requests }) => requests === 'writes';
+
 /** Takes a run with wrong data. Returns the code of its warning, or the differences that still fail it. */
 export async function exempt(
   run: Run,
@@ -40,6 +44,12 @@ export async function exempt(
   { test, dataCheck, dataUse, traces, varied }: Context,
 ): Promise<Exemption | readonly Mismatch[]> {
   if (hasFailedCall(run)) return hasFault(run) ? 'fault-traces' : 'excused-data';
+  // The test has stated that these requests have an effect, which no guess may overrule.
+  if (!hasFault(run) && run.changes?.some(isListed)) {
+    const select: Selector = (change) => isListed(change) && fullScope.select(change);
+    const repeated = await dataCheck.findDamage(run, excusing({ ...fullScope, select }, isFewer));
+    if (repeated.length > 0) return repeated;
+  }
   let scope = excusing(fullScope, isStreamOrder);
   // Correct results vouch for the data that they may depend on.
   if (scope.withResults) {

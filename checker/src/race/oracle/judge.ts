@@ -16,7 +16,7 @@ import { Comparer } from './comparer.ts';
 import type { Acceptance, Damage, Harm } from './damage.ts';
 import { nameAssertion, nameData, nameError } from './damage.ts';
 import type { Difference, Mismatch } from './difference.ts';
-import { toDifference } from './difference.ts';
+import { isFewer, toDifference } from './difference.ts';
 import type { DataScope } from './data-check.ts';
 import { DataCheck, excusing } from './data-check.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -73,9 +73,6 @@ const orIfUndecided = <T>(work: Promise<T>, fallback: T): Promise<T> =>
 
 /** After a fault or a refusal, correct code repeats requests. */
 const isUndisturbed = (run: Run): boolean => !hasFault(run) && !hasFailedCall(run);
-
-const isFewer = ({ expected, actual }: Mismatch): boolean =>
-  Number(actual.value) < Number(expected.value);
 
 export class Judge {
   /** Null if the test has a `model`, or only an `invariant`. */

@@ -13,10 +13,7 @@ const requestsOf = ({ names = [], finding }: Unchecked): Change[] =>
   );
 
 /** Each `writes` in the result keeps the entries that its service has, so that it can replace them. */
-export function suggestWrites(
-  warnings: readonly Unchecked[],
-  { test, services }: ReportContext,
-): string {
+export function suggestWrites(warnings: readonly Unchecked[], { services }: ReportContext): string {
   const repeated = warnings.flatMap(requestsOf);
   const steps = services.flatMap((service, index) => {
     const added = repeated.filter((each) => each.service === service.name).map(({ name }) => name);
@@ -25,7 +22,5 @@ export function suggestWrites(
     const list = [...entries].map(toStringLiteral).join(', ');
     return `list services[${index}] as { url, writes: [${list}] }`;
   });
-  // Without this option, an exemption may let a listed request pass too.
-  if (test.compareData !== true) steps.push('set `compareData: true`');
   return steps.join(' and ');
 }

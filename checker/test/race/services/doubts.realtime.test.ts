@@ -160,9 +160,9 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         );
       });
 
-      it('asks for `compareData` in the headline if the test does not set it', async () => {
-        const options = withProvider([], { compareData: undefined as never });
-        expect(await headlineOf(chargeOnce, options)).toContain('} and set `compareData: true`.');
+      it('fails once it is listed, even if the test has its own check and no `compareData`', async () => {
+        const own = { compareData: undefined as never, invariant: () => true };
+        expect(await search(chargeOnce, withProvider([NAME], own))).toContain('two requests');
       });
 
       it('is in the headline if workers repeat it', async () => {
