@@ -41,10 +41,15 @@ function toCommonJs(file) {
   return project.applyInterop(file, code);
 }
 
-/** A file that `require` and `import` both load must run once, so such a program stays CommonJS if it can. */
+/**
+ * A file that `require` and `import` both load must run once, so such a program stays CommonJS if it can.
+ * So does a project that is written for CommonJS, unless this Node.js could then load no ES module.
+ */
 function staysCommonJs(entry) {
   try {
-    if (project.isNativeModule(entry) || !project.surveyImports(entry).needsCommonJs) return false;
+    const isMeant = project.compilesToCommonJs(entry) && process.features.require_module;
+    if (project.isNativeModule(entry) || !(isMeant || project.surveyImports(entry).needsCommonJs))
+      return false;
     toCommonJs(entry);
     return true;
   } catch {
@@ -82,14 +87,22 @@ export function initialize(url) {
   commonJsEntry = url;
 }
 
+/** As in the simulator, an import may name a directory or omit an extension. */
+function resolveAsCommonJs(specifier, parent) {
+  try {
+    return project.resolveTypeScript(specifier, parent) ?? createRequire(parent).resolve(specifier);
+  } catch {
+    return null;
+  }
+}
+
 export async function resolve(specifier, context, next) {
   try {
     return await next(specifier, context);
   } catch (error) {
     const { parentURL = '' } = context;
     const file =
-      parentURL.startsWith('file:') &&
-      project.resolveTypeScript(specifier, fileURLToPath(parentURL));
+      parentURL.startsWith('file:') && resolveAsCommonJs(specifier, fileURLToPath(parentURL));
     if (!file) throw error;
     return next(pathToFileURL(file).href, context);
   }

@@ -25,12 +25,15 @@ function packageTypeOf(directory) {
 const isNativeModule = (file) =>
   /\.m[jt]s$/.test(file) || (!/\.c[jt]s$/.test(file) && packageTypeOf(dirname(file)) === 'module');
 
-/** Whether TypeScript compiles `import * as name` to a plain `require`, whose result may be a function. */
-function requiresNamespaces(file) {
+/** Whether the project's own compiler would emit CommonJS for a file. */
+function compilesToCommonJs(file) {
   if (configOf(file) === null || isNativeModule(file)) return false;
-  const { esModuleInterop, module: format = 'commonjs' } = compilerOptionsOf(file);
-  return esModuleInterop !== true && format.toLowerCase() === 'commonjs';
+  return /^(?:commonjs|node)/i.test(compilerOptionsOf(file).module ?? 'commonjs');
 }
+
+/** Whether TypeScript compiles `import * as name` to a plain `require`, whose result may be a function. */
+const requiresNamespaces = (file) =>
+  compilesToCommonJs(file) && compilerOptionsOf(file).esModuleInterop !== true;
 
 /** esbuild names the variables of all other imports `import_…`. */
 const COMPILED_NAMESPACE = /^var (?!import_)([\w$]+) = __toESM\((require\(".+?"\))\);$/gm;
@@ -131,6 +134,7 @@ function emitWithMetadata(file, text) {
 
 module.exports = {
   applyInterop,
+  compilesToCommonJs,
   compilerOptionsOf,
   emitWithMetadata,
   isNativeModule,

@@ -135,6 +135,20 @@ describe.each(['sim', 'live'] as const)('on %s', (host) => {
   });
 
   it.each([
+    ['commonjs', "import { greet } from 'greet/lib';"],
+    ['esnext', "import lib from 'greet/lib'; const { greet } = lib;"],
+  ])('TypeScript for %s imports a directory of a package', async (module, imports) => {
+    const files = {
+      'tsconfig.json': JSON.stringify({ compilerOptions: { module, esModuleInterop: true } }),
+      'node_modules/greet/lib/index.js': "Object.assign(exports, { greet: () => 'hello' });",
+      'main.ts': `${imports} import http from 'http';
+        http.createServer((_, response) => response.end(JSON.stringify(greet()))).listen(process.argv[3]);`,
+    };
+    const system = systemWith(files, { node: { ...node, entry: 'main.ts' } });
+    expect(await read(system, host)).toBe('hello');
+  });
+
+  it.each([
     ['calls a namespace', { module: 'commonjs', esModuleInterop: false }, 'greet()'],
     ['calls a namespace by default', {}, 'greet()'],
     ['reads the default of a namespace', { module: 'commonjs' }, 'greet.default()'],
