@@ -96,6 +96,18 @@ interface ProxyConnection {
 /** Sees the data of one connection just before it is forwarded. */
 export type Tap = (sender: number | null, bytes: Buffer, isRequest: boolean) => void;
 
+/** A port of a node, and the port at which its peers reach it. Without proxies, both are the same. */
+export type ProxiedPort = Readonly<Record<'port' | 'proxy', number>>;
+
+export const proxiedPortsOf = (
+  { addresses, peerAddresses }: Network,
+  node: number,
+): ProxiedPort[] =>
+  Object.entries(addresses[node]?.ports ?? {}).map(([name, port]) => ({
+    port,
+    proxy: peerAddresses[node]?.ports[name] ?? port,
+  }));
+
 export class ProxyNetwork implements Network {
   /** Returns a tap for a new connection to a node, if it needs one. */
   readonly #tapFor: ((node: number) => Tap | undefined) | undefined;

@@ -24,7 +24,7 @@ import { fileURLToPath } from 'node:url';
 import type { CrashPoint } from '../../lab/faults/fault.ts';
 import { SITE_FRAMES } from '../../lab/run/activity.ts';
 import type { CallSite, Activity } from '../../lab/run/activity.ts';
-import type { NodeAddress } from '../server/definition.ts';
+import type { ProxiedPort } from './proxy-network.ts';
 import type { CallWatcher } from '../server/platform.ts';
 import { sleep } from '../server/timeouts.ts';
 import type { SlowPeers } from '../server/network.ts';
@@ -86,11 +86,8 @@ export class RealCalls implements CallWatcher {
     return () => unlinkSync(join(this.#folder, name));
   }
 
-  /**
-   * Returns the variables that load the hooks, if the command starts Node.js. `forPeers` is the address
-   * at which the other nodes reach `own`.
-   */
-  environmentFor(commandLine: string, own: NodeAddress, forPeers: NodeAddress): NodeJS.ProcessEnv {
+  /** Returns the variables that load the hooks, if the command starts Node.js. */
+  environmentFor(commandLine: string, proxiedPorts: readonly ProxiedPort[]): NodeJS.ProcessEnv {
     if (!STARTS_NODE.test(commandLine) || IS_CONFINED.test(commandLine)) return {};
     return {
       NODE_OPTIONS: `--require ${JSON.stringify(HOOKS)} ${process.env['NODE_OPTIONS'] ?? ''}`,
@@ -98,10 +95,7 @@ export class RealCalls implements CallWatcher {
         folder: this.#folder,
         cwd: this.#cwd,
         framesMax: SITE_FRAMES,
-        proxiedPorts: Object.entries(own.ports).map(([name, port]) => ({
-          port,
-          proxy: forPeers.ports[name],
-        })),
+        proxiedPorts,
       }),
     };
   }

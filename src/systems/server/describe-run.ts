@@ -2,6 +2,7 @@
 
 import { mergeDoubts } from '../../lab/run/doubts.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
+import { AT_STEP_LIMIT } from '../../lab/run/outcome.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import { exitFailures } from './dead-nodes.ts';
 import { describeNodes } from './describe-nodes.ts';
@@ -46,12 +47,15 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
   };
 }
 
+const IN_QUIET_ENDING = `${AT_STEP_LIMIT} while the cluster was left alone to recover. Lower \`settleMs\` or \`failoverMs\`, from which that wait derives, or make the programs poll less often`;
+
 /** Includes the verdicts that the final checks have reached so far. */
 export function describeRun(run: Run): ServerOutcome {
   const { settling, rules, answers, turns } = run;
   const events = describeEvents(run, true);
   return {
     ...events,
+    ...(run.isQuiet && { undecided: IN_QUIET_ENDING }),
     ...turns?.outcome,
     ...settling?.outcome,
     ...rules?.outcome,

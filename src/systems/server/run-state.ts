@@ -102,6 +102,8 @@ export interface Run extends Actors {
   healedMs: number;
   checkedMs: number;
   quietSteps: number;
+  /** Whether the run is in the wait of `quietMs`. */
+  isQuiet: boolean;
   /** The probe that made the final checks fail, or null. */
   failedProbe: ProbeFailure | null;
   /** The state of the final reads that follow a wait for missing writes. */
@@ -205,6 +207,7 @@ export function newRun(prepared: Prepared): Run {
     healedMs: 0,
     checkedMs: 0,
     quietSteps: 0,
+    isQuiet: false,
     failedProbe: null,
     lateReads: 'none',
   };

@@ -68,7 +68,9 @@ async function heal(run: Run): Promise<void> {
   await waiter.during('faultEnd', limitMs, run.injection);
   if (run.turns) await run.turns.finishTurn();
   const stepsBefore = run.cluster.steps;
-  if (quietMs > 0) await waiter.during('quiet', quietMs, waiter.sleep(quietMs));
+  run.isQuiet = quietMs > 0;
+  if (run.isQuiet) await waiter.during('quiet', quietMs, waiter.sleep(quietMs));
+  run.isQuiet = false;
   run.quietSteps = run.cluster.steps - stepsBefore;
   run.healedMs = run.clock.nowMs();
 }

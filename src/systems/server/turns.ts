@@ -9,7 +9,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { ClientDriver } from '../shared/clients.ts';
 import type { Probe, ProbeFailure, ProbeOptions } from '../shared/probes.ts';
-import { finalReadsFor, operationsToCheck, runProbes } from '../shared/probes.ts';
+import { finalReadsFor, hasTimedOut, operationsToCheck, runProbes } from '../shared/probes.ts';
 import type { ProcessClients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
@@ -44,7 +44,7 @@ export class Turns {
   readonly #indispensable = new Set<number>();
   #stall: ServerOutcome['stalledTurn'];
   #hasServed = false;
-  /** Whether the nodes of a turn with a damaged node have not answered. */
+  /** Whether the nodes have refused a request for a reason that further turns would meet again. */
   #hasRefusal = false;
 
   constructor(parts: TurnParts, restsFromTurn = Infinity) {
@@ -68,31 +68,54 @@ export class Turns {
     const failed = await this.#probe(absent, ['read', 'write']);
     this.#parts.stalls.expect('nothing');
     this.#hasServed ||= failed === null;
-    if (failed !== null && hasOneRole) {
-      if (absent.length === 1 && role === null) this.#indispensable.add(absent[0] as number);
-      const kinds = faults.lastingKinds;
-      const names = joinWithAnd(absent.map((node) => cluster.nodeAt(node).name));
-      const state = kinds.every(silencesNode)
-        ? `without ${names}`
-        : `during a lasting ${joinWithAnd(kinds)} fault on ${names}`;
-      const detail = `the cluster stopped serving ${state}, although \`toleratedFailures\` is ${String(toleratedFailures)}: ${this.#describe(failed)}`;
-      if (mustServe)
-        this.#stall = { turn, failure: { kind: 'liveness', atMs: driver.nowMs(), detail } };
-    }
+    const kinds = faults.lastingKinds;
+    const atMs = driver.nowMs();
     await faults.endTurn();
+    if (failed === null || !hasOneRole) return;
+    // If a stall would be a finding, only its control run asks again. Saved traces have no such request.
+    const isLastRun = this.#restsFromTurn < Infinity || !statesTolerance(this.#parts.definition);
+    const needsControl = isLastRun && this.#mayBeIntended(failed);
+    if (needsControl && !(await this.#servesWithAllNodes(['write']))) return;
+    if (absent.length === 1 && role === null) this.#indispensable.add(absent[0] as number);
+    const names = joinWithAnd(absent.map((node) => cluster.nodeAt(node).name));
+    const state = kinds.every(silencesNode)
+      ? `without ${names}`
+      : `during a lasting ${joinWithAnd(kinds)} fault on ${names}`;
+    const detail = `the cluster stopped serving ${state}, although \`toleratedFailures\` is ${String(toleratedFailures)}: ${this.#describe(failed)}`;
+    if (mustServe) this.#stall = { turn, failure: { kind: 'liveness', atMs, detail } };
+  }
+
+  /** A full queue or a held lock rejects a write however many nodes are up. */
+  #mayBeIntended(failed: ProbeFailure): boolean {
+    const {
+      isReadOnly,
+      overwritingKinds = [],
+      appendingKinds = [],
+    } = this.#parts.definition.operations;
+    const { operation } = failed;
+    const isAlwaysValid =
+      isReadOnly(operation) || [...overwritingKinds, ...appendingKinds].includes(operation.kind);
+    return !isAlwaysValid && !hasTimedOut(failed);
+  }
+
+  /** A stall means nothing unless the same requests succeed with all nodes. */
+  async #servesWithAllNodes(steps: readonly ('read' | 'write')[]): Promise<boolean> {
+    const failed = await this.#probe([], steps);
+    if (failed === null) return true;
+    this.#hasRefusal = true;
+    const remedy = this.#mayBeIntended(failed)
+      ? '. Turns need a write that is valid in every state, so remove `toleratedFailures` if this one is rejected on purpose'
+      : '';
+    const undecided = `with all nodes up, ${this.#describe(failed)}${remedy}`;
+    if (statesTolerance(this.#parts.definition)) this.outcome = { undecided };
+    return false;
   }
 
   /** Call this after the whole cluster has passed the final checks. */
   async runLateTurns(planned: readonly SupportedFault[]): Promise<void> {
     const { definition, cluster, faults, waits } = this.#parts;
     const isStated = statesTolerance(definition);
-    // A stall means nothing unless the same writes and reads succeed with all nodes.
-    const failed = this.#hasDamage ? null : await this.#probe([], ['write', 'read']);
-    if (failed !== null) {
-      const undecided = `with all nodes up, ${this.#describe(failed)}`;
-      if (isStated) this.outcome = { undecided };
-      return;
-    }
+    if (!this.#hasDamage && !(await this.#servesWithAllNodes(['write', 'read']))) return;
     const turns = new Set(planned.flatMap((fault) => turnOf(fault) || []));
     for (const turn of [...turns].sort((left, right) => left - right)) {
       // `failover` is called only once in a run.

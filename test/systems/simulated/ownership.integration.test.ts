@@ -70,11 +70,13 @@ it('a process may answer another one through an event', async () => {
 it.each(['crash', 'pause'] as const)(
   'a %s that a log line triggers has its planned start and duration',
   async (kind) => {
-    const { cwd } = programWith(`const handle = (key) => void console.log('read', key)`);
+    const { cwd } = programWith(`const handle = (key) => {
+      for (const byte of Buffer.from('→ read ' + key + '\\n')) process.stdout.write(Buffer.of(byte));
+    }`);
     const system = durable('none', [kind], {
       cwd,
       node: { entry: 'server.cjs', args: ({ port }: { port: number }) => [port] },
-      sometimes: { read: /read y/ },
+      sometimes: { read: /→ read y/ },
     });
     const after = { event: 'marks', mark: 'read', nth: 1, fromMs: 900 };
     const faults = [

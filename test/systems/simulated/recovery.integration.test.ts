@@ -11,6 +11,9 @@ import { straysOf } from '../../../src/systems/real/strays.ts';
 import type { TargetNode } from '../../../src/systems/server/definition.ts';
 import { around, AT, fragile, runOn } from '../server/fragile.ts';
 import { get, put } from '../server/store.ts';
+import { withSystem } from '../../../src/lab/replay/execute.ts';
+import { programWith } from './programs.ts';
+import { scenarioWith } from './systems.ts';
 import { afterOneWrite, crash, enqueues, perform, QUEUE, recovering } from './recovering.ts';
 
 const judge = async (...args: Parameters<typeof runOn>) => (await runOn(...args)).judgement;
@@ -52,6 +55,15 @@ describe('a case with `quietMs`', () => {
       .map(({ quietMs, clients }) => [quietMs, JSON.stringify(clients).includes('deq')]);
     expect(summary[0]).toEqual([5000, false]);
     expect(summary.slice(1)).toContainEqual([undefined, true]);
+  });
+
+  it('names the wait if that exhausts the steps', async () => {
+    const { system } = programWith('const handle = () => null; setInterval(() => {}, 5)');
+    const scenario = scenarioWith([{ kind: 'get', key: 'x' }], { quietMs: 600_000 });
+    const outcome = await withSystem(system, 'sim', (running) =>
+      running.execute(scenario, { stepsMax: 2000 }),
+    );
+    expect(checkRun(outcome).explanation).toMatch(/left alone to recover. Lower `settleMs`/);
   });
 
   it('loses the wait in shrinking if the failure does not need it', async () => {
@@ -157,6 +169,22 @@ describe('writes after a recovery', () => {
     const given = enqueues([crash(0)], 3);
     expect((await judge('sim', recovering('refuses', QUEUE), given)).anomaly).toBe('liveness');
     expect((await judge('sim', recovering('bounded', QUEUE), given)).verdict).toBe('linearizable');
+  });
+
+  it('are no finding if the store rejects a second write of a key on purpose', async () => {
+    expect(await judge('sim', recovering('once'), afterOneWrite([crash(0)]))).toMatchObject({
+      verdict: 'unknown',
+      explanation: expect.stringContaining('reject such a write on purpose'),
+    });
+  });
+
+  it('are no finding in a turn if the earlier checks have filled the queue', async () => {
+    const system = recovering('bounded', { ...QUEUE, nodes: 2, toleratedFailures: 1 });
+    const turn = { kind: 'pause', target: 1, atMs: 0, forMs: 0, turn: 1 } as const;
+    expect(await judge('sim', system, { ...enqueues([turn], 0), replicas: 2 })).toMatchObject({
+      verdict: 'unknown',
+      explanation: expect.stringContaining('with all nodes up'),
+    });
   });
 
   it('count as strays if they follow the drain of a queue, because a job may outlive the run', async () => {

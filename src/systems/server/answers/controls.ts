@@ -96,6 +96,8 @@ async function acceptsAllWrites(
 
 const READS_RESPONSE = 'It also fails without faults, so check how `perform` reads the response';
 
+const REJECTS_WRITE = `${READS_RESPONSE}. If the servers reject such a write on purpose, return the rejection as a result that your own model accepts`;
+
 /**
  * Lists the control runs that must succeed, each with the meaning of a failure. A guess needs only the run
  * without faults, which keeps the shrinker from removing the cause.
@@ -110,7 +112,12 @@ function controlsFor(
   if (kind === 'node')
     return isGuess ? [] : [[empty, `A node is also silent without faults. ${SILENT_NODE_REMEDY}`]];
   // A deadlock needs no fault, and an adapter that rejects a response causes no timeout.
-  const faultless: [Control, string][] = hasTimedOut ? [] : [[{ faults: [] }, READS_RESPONSE]];
+  // After a quiet ending, the final write is sent even if the clients' writes have succeeded.
+  const withoutFaults: [Control, string] =
+    kind === 'overwrite'
+      ? [{ faults: [], quietMs: 1 }, REJECTS_WRITE]
+      : [{ faults: [] }, READS_RESPONSE];
+  const faultless = hasTimedOut ? [] : [withoutFaults];
   return isGuess ? faultless : [[empty, READS_RESPONSE], ...faultless];
 }
 

@@ -5,6 +5,7 @@ import { EventEmitter } from 'node:events';
 import { resolve } from 'node:path/posix';
 import process from 'node:process';
 import { Readable, Writable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
 import { loadAddon } from '../loader/addons.ts';
 import { refusingExports } from '../loader/builtins.ts';
 import { createEnv } from './environment-variables.ts';
@@ -43,8 +44,10 @@ export interface ProgramSettings extends EndingHandlers {
 }
 
 function createOutput(owner: SimulatedProcess, fd: number): Writable {
+  // A character may be split between two writes.
+  const decoder = new StringDecoder();
   const write = (bytes: Buffer, _: string, done: () => void): void => {
-    owner.print(fd, bytes.toString());
+    owner.print(fd, decoder.write(bytes));
     done();
   };
   return Object.assign(new Writable({ write }), { fd });
