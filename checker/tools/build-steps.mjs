@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { parse } from 'acorn';
 import { build } from 'esbuild';
 
 const TSC = resolve(import.meta.dirname, '../../node_modules/typescript-7/bin/tsc');
@@ -13,6 +14,21 @@ export const manifestOf = (root) => JSON.parse(readFileSync(join(root, 'package.
 export function writeFile(path, text) {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+}
+
+/** Indentation is a large part of the bundles. Lines inside a template literal keep theirs. */
+export function indentWithTabs(code) {
+  const literals = [];
+  const onToken = ({ type, start, end }) => {
+    if (/template/i.test(type.label) && code.slice(start, end).includes('\n'))
+      literals.push({ start, end });
+  };
+  parse(code, { ecmaVersion: 'latest', sourceType: 'module', onToken });
+  return code.replace(/^(?: {2})+/gm, (spaces, at) =>
+    literals.some(({ start, end }) => start <= at && at < end)
+      ? spaces
+      : '\t'.repeat(spaces.length / 2),
+  );
 }
 
 /** Lists the exported modules as paths below src/, without extension. */
