@@ -127,3 +127,54 @@
   file: miniraft/raft.mjs
   find: '.term, data, done }'
   replace: '.term, data, done: {} }'
+
+# Each of these changes is modelled on a published bug, whose report is named above it.
+# https://github.com/RedisLabs/redisraft/issues/17
+- name: members-removals-overlap
+  bug: A leader accepts a removal while another change is uncommitted
+  file: members/leader.ts
+  find: 'isChanging = !this.#log.isConfigCommitted'
+  replace: "isChanging = !this.#log.isConfigCommitted && (kind === 'add' || !this.#node.isSettled)"
+# https://github.com/tikv/raft-rs/issues/57
+- name: members-learner-never-votes
+  bug: A node that has not heard of its promotion refuses to vote
+  file: members/raft.ts
+  find: const own = this.log;
+  replace: |-
+    const own = this.log;
+        if (own.config.learners.includes(this.id)) return false;
+# https://github.com/etcd-io/etcd/issues/8243
+- name: members-prevote-ignores-old-terms
+  bug: A node drops pre-vote requests and grants from a lower term
+  file: members/raft.ts
+  find: 'receive(message: Message): void {'
+  replace: |-
+    receive(message: Message): void {
+        if (message.type === 'prevote' && message.round < this.term) return;
+        if (message.type === 'prevoted' && message.term < this.term) return;
+# https://github.com/tikv/tikv/issues/1593
+- name: members-transfer-keeps-lease
+  bug: A leader serves lease reads after it has handed over
+  file: members/leader.ts
+  find: 'hasLease && this.#mayLease'
+  replace: hasLease
+# https://github.com/yugabyte/yugabyte-db/issues/32875
+- name: members-heartbeat-acks-unsynced
+  bug: The reply to a heartbeat covers entries that are not yet synced
+  file: members/raft.ts
+  find: 'const match = this.#durableMatch;'
+  replace: 'const match = firstNew ? this.#durableMatch : this.#verified;'
+# https://github.com/camunda/camunda/issues/57393
+- name: members-truncation-keeps-config
+  bug: A truncated configuration stays in effect
+  file: members/log.ts
+  find: this.config = latest;
+  replace: if (latest.index >= this.config.index) this.config = latest;
+# https://github.com/databendlabs/openraft/issues/1113
+- name: members-chunk-offset-never-resets
+  bug: A snapshot upload does not start again when the receiver has lost its chunks
+  file: members/leader.ts
+  find: upload.offset = have;
+  replace: |-
+    if (have < offset) return;
+        upload.offset = have;

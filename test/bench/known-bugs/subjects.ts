@@ -31,6 +31,8 @@ export interface Subject {
   readonly program?: string;
   /** The bug of a subject that has no safe configuration. */
   readonly bug?: string;
+  /** The suffix of the variant without a change. Default: `unchanged`. */
+  readonly control?: string;
   /** Whether the comparison with the baseline omits it. */
   readonly isScoreboardOnly?: boolean;
 }
@@ -58,6 +60,7 @@ const SUBJECTS: readonly Subject[] = [
     overrides: { nodes: 5, nodesDownMax: 5 },
   },
   { ...consensus, name: 'miniraft', definition: 'miniraft/system.mjs' },
+  { ...consensus, name: 'members', definition: 'members/system.ts', control: 'none' },
   { ...consensus, ...blind, name: 'views', service: 'directory' },
   { ...seen, name: 'wiki', kind: 'application', service: 'directory' },
   { ...seen, name: 'sandboxes', kind: 'application', service: 'postgres' },
@@ -105,8 +108,11 @@ export interface Variant {
   readonly change?: Change;
 }
 
+const unchangedNameOf = ({ name, bug, control = 'unchanged' }: Subject): string =>
+  bug ? name : `${name}-${control}`;
+
 export const VARIANTS: readonly Variant[] = SUBJECTS.flatMap((subject) => [
-  { name: subject.bug ? subject.name : `${subject.name}-unchanged`, subject, bug: subject.bug },
+  { name: unchangedNameOf(subject), subject, bug: subject.bug },
   ...CHANGES.filter((change) => subjectOf(change) === subject).map((change) => ({
     name: change.name,
     subject,
