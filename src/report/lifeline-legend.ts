@@ -2,6 +2,9 @@
 
 import type { RunView } from './view/run-view.ts';
 
+/** The label of a `failing` period in which the disk only delays its calls. */
+export const SLOW_DISK_LABEL = 'slow disk';
+
 type LegendEntry = readonly [used: boolean, kind: string, description: string];
 
 /**
@@ -10,6 +13,12 @@ type LegendEntry = readonly [used: boolean, kind: string, description: string];
 export function lifelineLegend({ periods, events }: RunView): LegendEntry[] {
   const hasPeriod = (kind: string): boolean => periods.some((item) => item.kind === kind);
   const hasEvent = (kind: string): boolean => events.some((item) => item.kind === kind);
+  const diskPeriods = periods.filter(({ kind }) => kind === 'failing');
+  const diskStates = new Set(
+    diskPeriods.map(({ label }) =>
+      label === SLOW_DISK_LABEL ? 'its disk is slow or hangs' : 'every write to its disk fails',
+    ),
+  );
   return [
     [
       hasPeriod('leads'),
@@ -18,7 +27,7 @@ export function lifelineLegend({ periods, events }: RunView): LegendEntry[] {
     ],
     [hasPeriod('down'), 'down', 'down'],
     [hasPeriod('paused'), 'paused', 'paused'],
-    [hasPeriod('failing'), 'failing', 'dashed frame: every write to its disk fails'],
+    [hasPeriod('failing'), 'failing', `dashed frame: ${[...diskStates].join(', or ')}`],
     [hasEvent('promise'), 'promise', 'promises a ballot'],
     [hasEvent('written'), 'written', 'writes an acceptance to its disk'],
     [hasEvent('synced'), 'synced', 'the acceptance is synced: it survives a crash'],

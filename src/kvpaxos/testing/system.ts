@@ -21,6 +21,7 @@ import type { GenerationHooks } from '../../lab/generate/interpreter-types.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { STORE_VOCABULARY } from './vocabulary.ts';
+import { rejectSlowDisks } from '../../lab/run/slow-disks.ts';
 
 /** kvpaxos, or a variant of it, as a system under test. */
 export interface KvpaxosSystem extends SystemUnderTest {
@@ -73,7 +74,11 @@ export interface Variant {
 
 function startSimulator(code: ProtocolRules): RunningSystem {
   return {
-    execute: (scenario, options) => Promise.resolve(simulate(scenario, code, options)),
+    execute: (scenario, options) =>
+      new Promise((resolve) => {
+        rejectSlowDisks(scenario.faults, "kvpaxos's sim host");
+        resolve(simulate(scenario, code, options));
+      }),
     stop: () => Promise.resolve(),
   };
 }

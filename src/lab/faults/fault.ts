@@ -267,6 +267,11 @@ export interface Faults {
     PointField & {
       /** For servers: the fault waits from `atMs` until the target has sent this statement to a database. */
       readonly statement?: string;
+      /**
+       * For servers: the process keeps running. Instead, each call that changes or syncs a file in its `dir`
+       * takes this many milliseconds longer, or until the fault ends. From `forMs` on, the disk hangs.
+       */
+      readonly diskMs?: number;
     };
   /**
    * The replica's wall clock jumps ahead by `byMs`, or back if `byMs` is negative. With `drifts`,
@@ -333,7 +338,21 @@ export const CRASH_KINDS: readonly FaultKind[] = kindsWith({
   disk: ['kept', 'unsynced', 'erased'],
 });
 
-/** Returns whether a fault of this kind stops its target, or cuts it off from the other nodes. */
+/** A `pause` that delays the target's disk, and leaves its process running. */
+export type SlowDiskFault = Extract<Fault, { readonly kind: 'pause' }> & {
+  readonly diskMs: number;
+};
+
+export const slowsDisk = (fault: Fault): fault is SlowDiskFault =>
+  fault.kind === 'pause' && fault.diskMs !== undefined;
+
+/** Returns whether no call to the target's disk returns before the fault ends. */
+export const hangsDisk = (fault: Fault): boolean => slowsDisk(fault) && fault.diskMs >= fault.forMs;
+
+/**
+ * Returns whether a fault of this kind stops its target, or cuts it off from the other nodes. A fault for
+ * which `slowsDisk` holds does neither.
+ */
 export const silencesNode = (kind: FaultKind): boolean =>
   kind === 'partition' ||
   kind === 'pause' ||

@@ -17,7 +17,7 @@ export const remapTarget = (target: Target, { name }: ReplicaMapping): Target =>
 /** The kind-specific parts of a replica fault's descriptor. */
 type ReplicaFaultOptions<Kind extends FaultKind> = Pick<
   FaultDescriptor<Kind>,
-  'isWorseCrash' | 'state' | 'tell' | 'more' | 'tellEnd'
+  'isWorseCrash' | 'state' | 'tell' | 'more' | 'tellEnd' | 'simpler'
 > & { readonly fields?: z.ZodRawShape };
 
 type ReplicaFaultKind = {

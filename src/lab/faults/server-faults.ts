@@ -2,11 +2,12 @@
 // have. The latter are never drawn from the `faultKinds` mask.
 
 import * as z from 'zod';
-import { boundedInt, count, replica } from '../scenario/schema-parts.ts';
+import { formatDuration } from '../../base/numbers.ts';
+import { boundedInt, count, MS_MAX, replica } from '../scenario/schema-parts.ts';
 import { COMMON_FAULTS, PAUSE, recentSectorSchema } from './common.ts';
 import type { FaultDescriptor } from './descriptor.ts';
 import { describeDiskLoss } from './disk-loss.ts';
-import type { CrashPoint } from './fault.ts';
+import type { CrashPoint, Faults } from './fault.ts';
 import { SYSTEM_CALLS } from './fault.ts';
 import { defineReplicaFault } from './replica-faults.ts';
 import { timingFields } from './schema-parts.ts';
@@ -122,6 +123,15 @@ const idle: FaultDescriptor<'idle'> = {
   label: () => 'idle',
 };
 
+const pauseMomentOf = (fault: Faults['pause']): string =>
+  fault.statement ? ` just after ${fault.statement}` : momentOf(fault);
+
+/** An ordinary pause needs no special disk, and a hang does not depend on the number of calls. */
+function simplerPauses({ diskMs, ...pause }: Faults['pause']): Faults['pause'][] {
+  if (diskMs === undefined) return [];
+  return diskMs < pause.forMs ? [pause, { ...pause, diskMs: pause.forMs }] : [pause];
+}
+
 const DESCRIPTORS = {
   ...COMMON_FAULTS,
   partition: withNetworkPoint(COMMON_FAULTS.partition),
@@ -141,9 +151,14 @@ const DESCRIPTORS = {
         statement: z
           .exactOptional(z.string().endsWith('`'))
           .describe('Wait from `atMs` until the target has sent this statement to a database.'),
+        diskMs: z
+          .exactOptional(z.number().positive().max(MS_MAX))
+          .describe(
+            'For servers: keep the process running, and delay each call that changes or syncs a file in its `dir` by this many milliseconds, or until the fault ends.',
+          ),
       },
-      tell: (fault, targetName) =>
-        `${targetName} is paused${fault.statement ? ` just after ${fault.statement}` : momentOf(fault)}`,
+      tell: (fault, targetName) => `${targetName} is paused${pauseMomentOf(fault)}`,
+      simpler: simplerPauses,
     },
   ),
   tear: defineReplicaFault(
@@ -264,6 +279,24 @@ const DESCRIPTORS = {
     },
   ),
 } as const satisfies { [Kind in ServerFaultKind]: FaultDescriptor<Kind> };
+
+const { more: _queuedInput, ...pauseDescriptor } = DESCRIPTORS.pause;
+
+/** Describes a `pause` with `diskMs`. */
+export const SLOW_DISK: FaultDescriptor<'pause'> = {
+  ...pauseDescriptor,
+  state: 'failing',
+  tell(fault, targetName) {
+    const { diskMs = 0, forMs } = fault;
+    const moment = pauseMomentOf(fault);
+    return diskMs >= forMs
+      ? `the disk of ${targetName} hangs${moment}`
+      : `each write or sync on the disk of ${targetName} takes ${formatDuration(diskMs)} longer${moment && `, starting${moment}`}`;
+  },
+  tellEnd: (targetName) => `the disk of ${targetName} works again`,
+  label: ({ diskMs = 0, forMs }, targetName) =>
+    `${diskMs >= forMs ? 'hung' : 'slow'} disk: ${targetName}`,
+};
 
 function withTurn<Kind extends ServerFaultKind>(
   base: FaultDescriptor<Kind>,

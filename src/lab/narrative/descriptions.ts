@@ -3,7 +3,7 @@
 import { unreachable } from '../../base/assert.ts';
 import { escapeInvisible } from '../../base/escape-invisible.ts';
 import type { Fault, Trigger, FaultKind } from '../faults/fault.ts';
-import { targetOf, turnOf, endsOnFailover } from '../faults/fault.ts';
+import { targetOf, turnOf, endsOnFailover, hangsDisk, slowsDisk } from '../faults/fault.ts';
 import type { Naming } from '../faults/describe.ts';
 import {
   describeTarget,
@@ -15,7 +15,7 @@ import {
 import type { MessageAddress, Noise, Override } from '../scenario/scenario.ts';
 import type { KvInput, KvOutput } from 'linlab/porcupine';
 import type { FaultDescriptor } from '../faults/descriptor.ts';
-import { SERVER_FAULTS } from '../faults/server-faults.ts';
+import { SERVER_FAULTS, SLOW_DISK } from '../faults/server-faults.ts';
 import type { KvFormatter } from './key-value.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
 import type { Wording } from './narrator.ts';
@@ -89,10 +89,9 @@ export function describeOperationResult(
   }
 }
 
-export function faultDescriptorOf(
-  { faults }: Wording,
-  { kind }: Fault,
-): FaultDescriptor<FaultKind> {
+export function faultDescriptorOf({ faults }: Wording, fault: Fault): FaultDescriptor<FaultKind> {
+  if (slowsDisk(fault)) return SLOW_DISK;
+  const { kind } = fault;
   return faults[kind] ?? SERVER_FAULTS[kind as keyof typeof SERVER_FAULTS];
 }
 
@@ -118,6 +117,7 @@ export function describeFaultInFull(wording: Wording, fault: Fault, targetName: 
 /** Returns a sentence suffix that states how long a fault lasts or an operator keeps retrying. */
 export function describeFaultDuration(wording: Wording, fault: Fault): string {
   const time = formatDuration(fault.forMs);
+  if (hangsDisk(fault)) return ` for ${time}`;
   if ('most' in fault) return ` (if sent within ${time})`;
   return faultDescriptorOf(wording, fault).isAsked === true
     ? ` (tries for ${time})`

@@ -2,7 +2,7 @@
 
 import { operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
-import { CRASH_KINDS, cutsPower } from '../faults/fault.ts';
+import { CRASH_KINDS, cutsPower, hangsDisk, slowsDisk } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
 import { findWrongResponse } from '../run/wrong-response.ts';
 import type { NarratedRun } from './narrator.ts';
@@ -308,11 +308,14 @@ export function summarizeVerdict(record: NarratedRun): string {
   // The evidence names the faults.
   if (record.cause !== undefined) return summary;
   const crashes = (record.faultPeriods ?? []).flatMap(({ fault, point, replica }) => {
-    const kind = record.scenario.faults[fault]?.kind ?? '';
+    const planned = record.scenario.faults[fault];
+    const kind = planned?.kind ?? '';
     const moment = point === undefined ? '' : ` just after ${describeCrashPoint(point)}`;
     if (moment === '' && kind !== 'power-loss') return [];
     if (kind !== 'pause' && !CRASH_KINDS.some((crash) => crash === kind)) return [];
     const node = nodeName(record, replica ?? 0);
+    if (planned && slowsDisk(planned))
+      return `The disk of ${node} ${hangsDisk(planned) ? 'hung' : 'became slow'}${moment}.`;
     return cutsPower(kind)
       ? `${node} lost power${moment}, which can discard writes that have had no fsync.`
       : `${node} ${kind === 'pause' ? 'was paused' : 'crashed'}${moment}.`;

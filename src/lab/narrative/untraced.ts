@@ -2,7 +2,7 @@
 // their actual times if those were recorded, otherwise their planned times.
 
 import type { Fault } from '../faults/fault.ts';
-import { stopPointOf, targetOf } from '../faults/fault.ts';
+import { hangsDisk, stopPointOf, targetOf } from '../faults/fault.ts';
 import { describeTarget } from '../faults/describe.ts';
 import type { NarratedRun } from './narrator.ts';
 import { clusterSize } from '../scenario/size.ts';
@@ -95,8 +95,10 @@ function faultEvents(record: NarratedRun): RunEvent[] {
     // `virtualMs` ends with the last operation, which may precede a fault that never ended.
     const lastedMs = Math.round((toMs ?? virtualMs) - fromMs);
     const forMs = replica === undefined || lastedMs < 0 ? fault.forMs : lastedMs;
+    // A hang stays a hang if it has lasted longer than planned.
+    const hang = hangsDisk(fault) && { diskMs: forMs };
     return toEvent(
-      { ...faultAsApplied(fault, withNamedSend(record, period)), atMs: fromMs, forMs },
+      { ...faultAsApplied(fault, withNamedSend(record, period)), atMs: fromMs, forMs, ...hang },
       replica,
       fault,
       period.losses,

@@ -7,6 +7,8 @@ import { findStall } from '../../lab/narrative/stall.ts';
 import type { TraceEntry } from '../../lab/run/outcome.ts';
 import { describeFaultInFull, faultDescriptorOf } from '../../lab/narrative/descriptions.ts';
 import type { EventView, PeriodView, RunView } from './run-view.ts';
+import { SLOW_DISK_LABEL } from '../lifeline-legend.ts';
+import { slowsDisk } from '../../lab/faults/fault.ts';
 import { escapeInvisible } from './format.ts';
 import type { ReportedRun, RunDetails } from '../plugin.ts';
 import { findIncorrectResponse } from '../../lab/narrative/narrative.ts';
@@ -51,7 +53,8 @@ function nodeTimelines(record: ReportedRun, endMs: number): Pick<RunView, 'perio
     const kind = fault === undefined ? undefined : faultDescriptorOf(plugin, fault).state;
     if (fault === undefined || kind === undefined || replica === null) continue;
     const lane = nodeName(record, replica);
-    periods.push({ lane, kind, label: kind, fromMs, toMs: toMs ?? endMs });
+    const label = slowsDisk(fault) ? SLOW_DISK_LABEL : kind;
+    periods.push({ lane, kind, label, fromMs, toMs: toMs ?? endMs });
     if (kind !== 'down') continue;
     const sentence = describeFaultInFull(plugin, fault, lane);
     events.push({ lane, kind: 'crash', atMs: fromMs, label: fault.kind, sentence });

@@ -11,6 +11,7 @@ import type { Scheduler } from './scheduler.ts';
 import type { Nemesis } from './definition.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import { requireTriggers } from '../shared/triggers.ts';
+import { rejectSlowDisks } from '../../lab/run/slow-disks.ts';
 
 /**
  * Maps `--nemesis` values to fault kinds. `drop` and `duplicate` are absent, because the network
@@ -38,6 +39,7 @@ function requireSupported(fault: Fault): SupportedFault {
       'unsupported',
       'Maelstrom nodes have no crash points. Remove `point` from the fault',
     );
+  rejectSlowDisks([fault], 'a Maelstrom node');
   requireTriggers([fault], ['answers']);
   return fault;
 }

@@ -12,6 +12,7 @@ import { execute } from './run.ts';
 import { startWatchdog } from './watchdog.ts';
 import { triggersFor } from '../shared/triggers.ts';
 import { withFixedKeyOrder } from '../shared/key-order.ts';
+import { rejectSlowDisks } from '../../lab/run/slow-disks.ts';
 
 /** The normalized fields that all kinds of system definition share. */
 export interface SystemDescription extends Pick<
@@ -42,6 +43,7 @@ function checkOperations({ name, operations }: SystemDescription, { clients }: S
 
 /** Rejects the faults of servers, which would otherwise act as ordinary outages of the dependencies. */
 function checkFaults({ name }: SystemDescription, { faults }: Scenario): void {
+  rejectSlowDisks(faults, `the in-process object ${name}`);
   const fault = faults.find(
     (each) => 'point' in each || (each.kind in SERVER_FAULTS && !(each.kind in COMMON_FAULTS)),
   );

@@ -17,6 +17,8 @@ import { join } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import { isWindows } from '../../platform/host.ts';
 import { createRandom } from './disk/content.ts';
+import type { Disks } from './disks.ts';
+import type { RunningNode } from './platform.ts';
 
 const CHUNK_BYTES = 2 ** 20;
 
@@ -26,7 +28,11 @@ const DAMAGED_BYTES_MAX = 2 ** 28;
 /** `damage` inverts this many bytes. With `recent`, they are within one sector of the end. */
 const [DAMAGE_BYTES, SECTOR] = [8, 512];
 
-export const hasFiles = (dir: string): boolean => existsSync(dir) && readdirSync(dir).length > 0;
+const hasFiles = (dir: string): boolean => existsSync(dir) && readdirSync(dir).length > 0;
+
+/** Returns false if linlab cannot look at the directory now without blocking. */
+export const isKnownEmpty = (disks: Disks | null, { address, dir }: RunningNode): boolean =>
+  disks?.mayBlock?.(address.id) !== true && !hasFiles(dir);
 
 interface ListedFile {
   /** The path below the directory. */

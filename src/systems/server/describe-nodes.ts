@@ -3,7 +3,7 @@
 import { mergeActivities } from '../../lab/run/activity.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { Cluster } from './cluster.ts';
-import { hasFiles } from './data-directory.ts';
+import { isKnownEmpty } from './data-directory.ts';
 import type { Supervisor } from './supervisor.ts';
 
 export function describeNodes(
@@ -22,7 +22,7 @@ export function describeNodes(
   else if (
     !cluster.isSimulated &&
     cluster.disks !== null &&
-    !nodes.some(({ dir }) => hasFiles(dir))
+    nodes.every((node) => isKnownEmpty(cluster.disks, node))
   )
     activities.push({
       calls: [],

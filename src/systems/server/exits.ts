@@ -20,6 +20,7 @@ interface BegunFault {
   readonly kind: Kind;
   /** Null if the fault has no single target. */
   readonly target: RunningNode | null;
+  readonly slowsDisk: boolean;
   hasEnded: boolean;
   /** The nodes whose current process started after the fault, and cannot be affected by it. */
   readonly unaffected: Set<RunningNode>;
@@ -34,6 +35,8 @@ interface Exit extends Ending {
   readonly causes: readonly Kind[];
   /** The fault that has broken the node's own disk. Many databases then abort on purpose. */
   readonly diskError: Kind | undefined;
+  /** Some databases abort on purpose when their disk hangs. */
+  readonly hadSlowDisk: boolean;
   readonly isDeclared: boolean;
 }
 
@@ -51,8 +54,8 @@ function declarationFor({ node: { role }, diskError }: Exit): string {
 }
 
 /** No declaration permits these exits. */
-function isCrash({ signal, stack, diskError, isInStart, isRequested }: Exit): boolean {
-  if (signal !== null) return signal !== 'SIGABRT' || diskError === undefined;
+function isCrash({ signal, stack, diskError, hadSlowDisk, isInStart, isRequested }: Exit): boolean {
+  if (signal !== null) return signal !== 'SIGABRT' || (diskError === undefined && !hadSlowDisk);
   return stack !== null && diskError === undefined && !isInStart && !isRequested;
 }
 
@@ -110,8 +113,12 @@ export class ExitLog {
   }
 
   /** Call this before a fault takes effect, and `end` before it is healed. */
-  addFault(kind: Kind, target: RunningNode | null): Record<'end' | 'skip', () => void> {
-    const fault: BegunFault = { kind, target, hasEnded: false, unaffected: new Set() };
+  addFault(
+    kind: Kind,
+    target: RunningNode | null,
+    slowsDisk = false,
+  ): Record<'end' | 'skip', () => void> {
+    const fault: BegunFault = { kind, target, slowsDisk, hasEnded: false, unaffected: new Set() };
     this.#faults.add(fault);
     return { end: () => void (fault.hasEnded = true), skip: () => void this.#faults.delete(fault) };
   }
@@ -155,6 +162,10 @@ export class ExitLog {
       isInStart,
       causes: causes.map(({ kind }) => kind),
       diskError: faults.findLast(isDiskError)?.kind,
+      hadSlowDisk: faults.some(
+        ({ slowsDisk, target, unaffected }) =>
+          slowsDisk && target === node && !unaffected.has(node),
+      ),
       isDeclared,
     });
   }

@@ -9,6 +9,7 @@ import {
   resolveTarget,
   stopPointOf,
   isLateTurn,
+  slowsDisk,
   turnOf,
 } from '../../lab/faults/fault.ts';
 import { createPartitionFilter } from '../../lab/faults/partition-filter.ts';
@@ -36,6 +37,11 @@ const isSupported = (fault: Fault): fault is SupportedFault =>
 const STOPPING_KINDS: readonly FaultKind[] = kindsWith({ process: ['crashes', 'terminates'] });
 
 function requireOneNode(fault: Fault, customFaults: ProcessDefinition['customFaults']): void {
+  if (slowsDisk(fault))
+    throw new HostError(
+      'unsupported',
+      'a pause with `diskMs` cannot have `turn`, because a correct leader may keep its role while its disk hangs. Remove `turn` or `diskMs`',
+    );
   if (targetOf(fault) === null) {
     const remedy = fault.kind === 'partition' ? 'the shape `isolate` or `one-way`' : '`only`';
     throw new HostError('unsupported', `a ${fault.kind} with \`turn\` needs ${remedy}`);
@@ -82,6 +88,7 @@ function isolatesLeader(
   targetIndex: number,
   { nodes, mainCount: size }: Cluster,
 ): boolean {
+  if (slowsDisk(fault)) return false;
   if (fault.kind !== 'partition')
     return targetIndex === 0 && [...STOPPING_KINDS, 'pause'].includes(fault.kind);
   const isCut = createPartitionFilter(fault.shape, targetIndex, nodes.length);
@@ -181,7 +188,7 @@ export class FaultInjector {
 
   /** Whether a fault has started and not yet begun to heal. */
   get isDisturbing(): boolean {
-    return this.#activeCount > 0;
+    return this.#activeCount > 0 || this.effects.hasSlowDisk;
   }
 
   /** Returns the nodes that the faults of the current turn have struck. */
@@ -256,9 +263,10 @@ export class FaultInjector {
   }
 
   /** A real process that has stopped can only be killed or, after a statement, paused. */
-  #canWait({ kind }: Fault, { stack = [], node }: CrashPoint, target: number): boolean {
+  #canWait(fault: Fault, { stack = [], node }: CrashPoint, target: number): boolean {
     if (this.#cluster.isSimulated) return true;
-    if ((node ?? target) !== target) return false;
+    if ((node ?? target) !== target || slowsDisk(fault)) return false;
+    const { kind } = fault;
     return CRASH_KINDS.includes(kind) || (kind === 'pause' && stack[0]?.endsWith('`') === true);
   }
 
@@ -336,6 +344,7 @@ export class FaultInjector {
     const logged = this.#cluster.exits.addFault(
       fault.kind,
       target === null ? null : this.#cluster.nodeAt(targetIndex),
+      slowsDisk(fault),
     );
     const end = await this.effects.begin(fault, index, targetIndex);
     if (end === null) {

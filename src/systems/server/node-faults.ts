@@ -1,6 +1,7 @@
 // Crashes, pauses and restarts one node.
 
 import type { Cluster } from './cluster.ts';
+import type { DiskDelay } from './disks.ts';
 import type { RunningNode } from './platform.ts';
 import type { SupervisorSettings } from './supervisor.ts';
 import { Supervisor } from './supervisor.ts';
@@ -12,6 +13,8 @@ export const NO_EFFECT = {
     "the process on the node's port is not a descendant of `command`; start the server directly, not through Docker or a service manager",
   disk: "the node's data directory is empty; store its data in {dir}, or leave this fault out",
   full: 'the node needed no new space in {dir} while its disk was full; run more cases, write larger values, or leave this fault out',
+  slow: 'the node changed no file in {dir} while its disk was slow; store its data there and write during the fault, or remove `diskMs`',
+  fuse: '`diskMs` needs a FUSE disk, on which the nodes could not start; run `linlab doctor` for setup instructions, or remove `diskMs`',
   minority: 'a minority needs three nodes; raise `nodes`, or leave this fault out',
   clock:
     'the server has not loaded libfaketime; pass the environment on to it, or leave this fault out',
@@ -32,6 +35,8 @@ export class NodeFaultState {
   #pauses = 0;
   #diskFullFaults = 0;
   #diskFaultsBegun = 0;
+  #slowDisksBegun = 0;
+  #slowDisksEnded = 0;
   /** Whether the last start with damaged data did not become ready. */
   #hasRefusedStart = false;
   /**
@@ -144,7 +149,9 @@ export class NodeFaultState {
     const { waits, isSimulated } = this.#cluster;
     const damagedMs = this.#hasRefusedStart && !isSimulated ? 0 : waits.damagedRestart;
     const withinMs = this.#node.isDamaged ? damagedMs : waits.ready;
+    let slowRounds = 0;
     for (let rounds = 1; ; rounds++) {
+      const slowDisksEnded = this.#slowDisksEnded;
       try {
         if (rounds === 1) this.#cluster.launch(this.#node);
         await Promise.race([
@@ -157,11 +164,17 @@ export class NodeFaultState {
       } catch (error) {
         this.#hasRefusedStart ||= this.#node.isDamaged && !signal.aborted;
         if (signal.aborted || this.#node.isDamaged) return true;
+        // The time limit of a start does not run while the disk is slow.
+        const wasSlow = this.#slowDisksBegun > slowDisksEnded;
+        if (wasSlow && program.group !== null && !this.#cluster.waiter.isAbandoned) {
+          slowRounds = rounds;
+          continue;
+        }
         if (program.untilDrained) await program.untilDrained();
         const hadDiskFault = this.#diskFaultsBegun > diskFaultsBefore;
         if (this.supervisor.retriesStart(isDisturbed || hadDiskFault)) return false;
         const isHanging = this.#settings.isEnabled && program.group !== null;
-        if (isHanging && rounds * waits.ready < waits.restart) continue;
+        if (isHanging && (rounds - slowRounds) * waits.ready < waits.restart) continue;
         if (isHanging) this.supervisor.giveUpOnStart(waits.restart);
         program.isStarting = false;
         throw error;
@@ -194,6 +207,19 @@ export class NodeFaultState {
     });
     program.mayExit = this.#diskFullFaults > 0;
     await this.#start();
+  }
+
+  get hasSlowDisk(): boolean {
+    return this.#slowDisksBegun > this.#slowDisksEnded;
+  }
+
+  /** Resolves to null if the disk cannot be slowed. The result ends the fault, as that of `Disks.slow` does. */
+  async slowDisk(delay: DiskDelay): Promise<(() => Promise<boolean>) | null> {
+    const end = await this.#cluster.disks?.slow?.(this.#node.address.id, delay);
+    if (end === undefined) return null;
+    this.#slowDisksBegun++;
+    this.#diskFaultsBegun++;
+    return () => end().finally(() => this.#slowDisksEnded++);
   }
 
   pause(): Promise<void> {

@@ -28,6 +28,8 @@ export interface Actor {
   readonly isDead: boolean;
   /** The events that came due during a pause, in order. Null unless the process is paused. */
   deferred: Event[] | null;
+  /** Holds the events that come due while the process waits in a synchronous call. */
+  readonly blockage?: { readonly events: Event[] } | null;
   /** Called before each of the actor's events. */
   enter(): void;
   /** Called when an event and its promise callbacks have run. */
@@ -180,7 +182,9 @@ export class World {
   hasWorkFor(actor: Actor): boolean {
     const isWork = (event: Event): boolean =>
       event.actor === actor && event.run !== null && event.hasRef?.() !== false;
-    return this.#heap.some(isWork) || actor.deferred?.some(isWork) === true;
+    return [this.#heap, actor.deferred, actor.blockage?.events].some((events) =>
+      events?.some(isWork),
+    );
   }
 
   pendingEventsOn(machine: Actor['machine']): Event[] {
@@ -189,9 +193,14 @@ export class World {
     );
   }
 
-  /** Ends a pause. The deferred events keep their original times, and therefore run first. */
+  /** The events keep their original times, and therefore run first. */
+  requeue(events: readonly Event[]): void {
+    for (const event of events) push(this.#heap, event);
+  }
+
+  /** Ends a pause. */
   resume(actor: Actor): void {
-    for (const event of actor.deferred ?? []) push(this.#heap, event);
+    this.requeue(actor.deferred ?? []);
     actor.deferred = null;
   }
 
@@ -207,7 +216,7 @@ export class World {
       if (event === undefined) break;
       const { atMs, actor, run } = event;
       if (run === null || actor?.isDead === true) continue;
-      if (actor?.deferred?.push(event) !== undefined) continue;
+      if ((actor?.deferred ?? actor?.blockage?.events)?.push(event) !== undefined) continue;
       if (this.alarm !== null && atMs > this.alarm.atMs) {
         // The alarm may schedule an earlier event.
         push(this.#heap, event);

@@ -26,6 +26,7 @@ import { raisedLeaseMs } from '../world/recovery.ts';
 import type { ReplicaProcessPool } from './process-pool.ts';
 import { unsupportedLiveFaults, LiveFaultInjector } from './lab-faults.ts';
 import { ClientDriver, RunClock } from '../../../systems/shared/clients.ts';
+import { rejectSlowDisks } from '../../../lab/run/slow-disks.ts';
 
 /** Time allowed for a fault-free cluster to elect its first leader. */
 const LEADER_TIMEOUT_MS = 30_000;
@@ -190,6 +191,7 @@ async function run(
 
 /** Throws `HostError` if the scenario uses features that the live host does not support. */
 function rejectUnsupported({ clients, faults, overrides }: Scenario): void {
+  rejectSlowDisks(faults, "kvpaxos's live host");
   const kinds = unsupportedLiveFaults(faults);
   if (kinds.length > 0) {
     throw new HostError(

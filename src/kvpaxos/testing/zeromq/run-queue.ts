@@ -10,6 +10,7 @@ import { repeatRuns } from './lockstep.ts';
 import type { ProcessPool } from './pool.ts';
 import type { LockstepRunOptions, ScriptedRun } from './script-writer.ts';
 import { writeScripts } from './script-writer.ts';
+import { rejectSlowDisks } from '../../../lab/run/slow-disks.ts';
 
 /** A group needs about as many packets as its longest run, so larger groups are cheaper. */
 export const GROUP_RUNS_MAX = 128;
@@ -52,6 +53,7 @@ export class RunQueue {
   /** A replay or a confirmation, which requests the trace hash, overtakes waiting search runs. */
   submit(scenario: Scenario, options: LockstepRunOptions): Promise<RunOutcome> {
     return new Promise((resolve, reject) => {
+      rejectSlowDisks(scenario.faults, "kvpaxos's zeromq host");
       const job = { scenario, options, resolve, reject };
       if (options.hash !== false) return this.#enqueue(this.#simulate(job, true));
       this.#searches.push(job);

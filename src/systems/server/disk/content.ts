@@ -23,6 +23,15 @@ export function createRandom(seed: number): RandomInt {
   return (limit) => Math.floor(hashToUnitInterval(seed, ++count) * limit);
 }
 
+/** Returns a function that gives a map its current entries again. */
+export function checkpointOf<Key, Value>(map: Map<Key, Value>): () => void {
+  const entries = [...map];
+  return () => {
+    map.clear();
+    for (const [key, value] of entries) map.set(key, value);
+  };
+}
+
 export class FileContent {
   size = 0;
   /** The end of the reserved space, which may lie beyond the end of the file. */
@@ -32,7 +41,9 @@ export class FileContent {
   readonly #syncedPages = new Map<number, Buffer | null>();
   #syncedSize = 0;
   /** The pages that a failed sync did not store. Linux marks them as clean, so no later sync stores them. */
-  readonly #abandoned = new Set<number>();
+  #abandoned = new Set<number>();
+  /** The dirty pages that a checkpoint refers to, which a write must copy first. */
+  #shared: Set<number> | null = null;
 
   /** The number of allocated pages. */
   get pages(): number {
@@ -94,11 +105,28 @@ export class FileContent {
   #dirtyPage(pageIndex: number): Buffer {
     const page = this.#pages.get(pageIndex);
     this.#abandoned.delete(pageIndex);
-    if (page !== undefined && this.#syncedPages.has(pageIndex)) return page;
-    this.#syncedPages.set(pageIndex, page ?? null);
+    const isShared = this.#shared?.delete(pageIndex) === true;
+    if (page === undefined || !this.#syncedPages.has(pageIndex))
+      this.#syncedPages.set(pageIndex, page ?? null);
+    else if (!isShared) return page;
     const changed = page === undefined ? Buffer.alloc(PAGE) : Buffer.from(page);
     this.#pages.set(pageIndex, changed);
     return changed;
+  }
+
+  /** Returns a function that restores the current state. It invalidates all other checkpoints. */
+  checkpoint(): () => void {
+    const { size, reservedEnd } = this;
+    const syncedSize = this.#syncedSize;
+    const abandoned = new Set(this.#abandoned);
+    const maps = [checkpointOf(this.#pages), checkpointOf(this.#syncedPages)];
+    this.#shared = new Set(this.#syncedPages.keys());
+    return () => {
+      Object.assign(this, { size, reservedEnd });
+      this.#syncedSize = syncedSize;
+      this.#abandoned = abandoned;
+      for (const restore of maps) restore();
+    };
   }
 
   /** Returns a copy truncated to `size` bytes. */

@@ -6,7 +6,7 @@ import type { DiskLoss, DiskModel } from '../../../lab/faults/fault.ts';
 import type { Unsynced } from '../../../lab/faults/disk-loss.ts';
 import { joinWithAnd } from '../../../lab/faults/describe.ts';
 import type { RandomInt } from './content.ts';
-import { FileContent } from './content.ts';
+import { checkpointOf, FileContent } from './content.ts';
 
 /** The file type bits from <sys/stat.h>. */
 export const FILE_TYPE = {
@@ -77,6 +77,15 @@ function isLevelDbLog(path: string, paths: readonly string[]): boolean {
   return has('CURRENT') && has('LOCK') && !has('OPTIONS-');
 }
 
+function checkpointsOfInode(inode: Inode): (() => void)[] {
+  const fields = { ...inode };
+  return [
+    () => Object.assign(inode, fields),
+    checkpointOf(inode.entries),
+    inode.content.checkpoint(),
+  ];
+}
+
 export class InodeTree {
   readonly root: Inode;
   readonly #inodes = new Map<number, Inode>();
@@ -86,9 +95,9 @@ export class InodeTree {
   /** How many of those changes precede a sync that needed no commit. A cut without `strict` keeps them. */
   #dataSyncedCount = 0;
   /** The files that were created or truncated since the last commit. */
-  readonly #uncommitted = new Set<Inode>();
+  #uncommitted = new Set<Inode>();
   /** The files whose name or attributes have changed since the last commit. */
-  readonly #touched = new Set<Inode>();
+  #touched = new Set<Inode>();
   /** Selects the rule of linlab 0.6.0 and earlier, to replay a failure that it saved. */
   commitsOnEveryFsync = false;
   /** Whether that rule would have made a difference. */
@@ -206,6 +215,24 @@ export class InodeTree {
     this.#dataSyncedCount = 0;
     this.#uncommitted.clear();
     this.#touched.clear();
+  }
+
+  /** Returns a function that restores the current state. It invalidates all other checkpoints. */
+  checkpoint(): () => void {
+    // A file that was moved here from another disk has no number on this one.
+    const inodes = new Set([...this.#inodes.values(), ...this.#files().keys()]);
+    const parts = [checkpointOf(this.#inodes), ...[...inodes].flatMap(checkpointsOfInode)];
+    const changes = [...this.#changes];
+    const dataSyncedCount = this.#dataSyncedCount;
+    const uncommitted = new Set(this.#uncommitted);
+    const touched = new Set(this.#touched);
+    return () => {
+      for (const restore of parts) restore();
+      this.#changes = changes;
+      this.#dataSyncedCount = dataSyncedCount;
+      this.#uncommitted = uncommitted;
+      this.#touched = touched;
+    };
   }
 
   forget(inode: Inode, times: number): void {

@@ -5,6 +5,13 @@ import fs from 'node:fs';
 import { bindingOf, replaceBinding } from '../runtime/bindings.ts';
 import { argumentError } from '../runtime/errors.ts';
 import { FILE_CALLS, checkArguments } from './calls.ts';
+import {
+  disksChangedBy,
+  hasHadSlowDisk,
+  holdingFile,
+  prepareChange,
+  whenDiskAllows,
+} from './changes.ts';
 import { FIRST_DESCRIPTOR, bytesOf, close, open } from './contents.ts';
 import { openDirectory } from './directory.ts';
 import type { Caller } from './paths.ts';
@@ -42,24 +49,34 @@ const isRealDescriptor = ({ machine }: Caller, first: unknown): boolean =>
 const stackFor = ({ machine }: Caller, name: string): readonly string[] =>
   (READS.test(name) ? undefined : machine.calls?.stack()) ?? [];
 
+interface CallDetails {
+  readonly stack?: readonly string[];
+  /** The call's arguments, which show whether it has to wait for a slow disk. */
+  readonly args?: readonly unknown[];
+}
+
 /** Performs a call in a later event, after the time that a call of this name takes. */
 export function later(
   caller: Caller,
   name: string,
   action: () => unknown,
   done: Done,
-  stack = stackFor(caller, name),
+  { stack = stackFor(caller, name), args = [] }: CallDetails = {},
 ): void {
-  caller.after((0.5 + caller.jitter() / 2) * (name.endsWith('sync') ? SYNC_MS : CALL_MS), () => {
+  const complete = (withFile: (call: () => unknown) => unknown): void => {
     let outcome: Parameters<Done>;
     caller.callerStack = stack;
     try {
-      outcome = [null, action()];
+      outcome = [null, withFile(action)];
     } catch (error) {
       outcome = [error];
     }
     caller.callerStack = undefined;
     if (!caller.isDead) done(...outcome);
+  };
+  caller.after((0.5 + caller.jitter() / 2) * (name.endsWith('sync') ? SYNC_MS : CALL_MS), () => {
+    const withFile = holdingFile(caller, args[0]);
+    whenDiskAllows(caller, name, args, () => complete(withFile));
   });
 }
 
@@ -116,10 +133,13 @@ function replaceFileBinding(): void {
       if (caller.isDead) throw new Error('the process has exited');
       if (args.some((argument) => argument instanceof binding.FSReqCallback))
         refuse(`fs.${name} through a reference that was saved before the simulation`);
-      const call = (): unknown => calls[name]?.(caller, ...args);
+      const call = (): unknown => {
+        if (hasHadSlowDisk(caller)) prepareChange(caller, disksChangedBy(caller, name, args))();
+        return calls[name]?.(caller, ...args);
+      };
       if (args.includes(binding.kUsePromises))
         return promiseOf((done) =>
-          mode === 'instant' ? done(null, call()) : later(caller, name, call, done),
+          mode === 'instant' ? done(null, call()) : later(caller, name, call, done, { args }),
         );
       const result = call();
       // `realpathSync` reads the most recent statistics from this array.
@@ -154,8 +174,8 @@ function starterOf(name: string, callSync = Reflect.get(fs, `${name}Sync`) as Ca
     const writes = name === 'writeFile' || name === 'appendFile';
     const options = optionsOf(args[writes ? 2 : 1]);
     const throwIfAborted = abortCheckOf(options);
-    const step = (action: () => unknown, next: Done): void =>
-      later(caller, name, () => (throwIfAborted(), action()), next, stack);
+    const step = (action: () => unknown, next: Done, call = name, callArgs = args): void =>
+      later(caller, call, () => (throwIfAborted(), action()), next, { stack, args: callArgs });
     if (!writes) return step(() => callSync(...args), done);
     const [file, bytes] = [args[0], bytesOf(args[1] as string, options.encoding)];
     if (typeof file === 'number') return step(() => callSync(file, bytes, options), done);
@@ -171,8 +191,12 @@ function starterOf(name: string, callSync = Reflect.get(fs, `${name}Sync`) as Ca
             caller.main.files.delete(descriptor as number);
             done(error);
           },
+          name,
+          [descriptor],
         );
       },
+      'open',
+      [file, flag],
     );
   };
 }

@@ -89,8 +89,11 @@ export function create(
   return inode;
 }
 
-export function notifyWatchers({ environment }: Caller, modified?: Inode): void {
-  for (const onChange of environment.sharedDisk.watchers) onChange(modified);
+export function notifyWatchers(caller: Caller, modified?: Inode): void {
+  caller.blockage?.noteChange();
+  caller.perform(() => {
+    for (const onChange of caller.environment.sharedDisk.watchers) onChange(modified);
+  });
 }
 
 /** Reports a change to a disk. Throws if the process has died at that point, so that no further step follows. */
@@ -101,7 +104,11 @@ export function afterChange(
   data?: Buffer,
 ): void {
   const label = call === 'open' && modified !== undefined ? 'open and truncate' : call;
-  caller.environment.recorder?.local(caller, 'file', label, name, data);
+  const { recorder } = caller.environment;
+  if (recorder !== undefined) {
+    const copy = data && Buffer.from(data);
+    caller.perform(() => recorder.local(caller, 'file', label, name, copy));
+  }
   notifyWatchers(caller, modified);
   caller.afterCall(call);
   if (caller.isDead) throw new Error('the process has exited');

@@ -147,7 +147,8 @@ const none = (): unknown[] => [];
 
 function lifecycleFunctions(process: SimulatedProcess, jobs: Jobs): object {
   const onStore = (location: string, action: (store: Store) => void, callback?: Callback) => {
-    const job: Job = (step) => step('fsync', () => action(new Store(process, location))).then(none);
+    const job: Job = (step) =>
+      step('fsync', () => action(new Store(process, location)), location).then(none);
     return jobs.start(job, callback, { writes: true });
   };
   function close(database: Database, callback?: Callback): unknown {

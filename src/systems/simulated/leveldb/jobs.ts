@@ -50,8 +50,10 @@ export class Jobs {
   }
 
   async #execute(job: Job, stack: readonly string[]): Promise<unknown[]> {
-    const step: Step = (call, action) =>
-      promiseOf((done) => later(this.#process, call, action, done, stack)) as Promise<never>;
+    const step: Step = (call, action, path) =>
+      promiseOf((done) =>
+        later(this.#process, call, action, done, { stack, args: path === undefined ? [] : [path] }),
+      ) as Promise<never>;
     if (this.#busyThreads < threadsOf(this.#process)) this.#busyThreads++;
     else await new Promise<void>((resume) => this.#waiting.push(resume));
     try {

@@ -25,6 +25,13 @@ const CONNECTING = 1;
 type Receive = (bytes: Buffer, address: string, port: number) => void;
 type Lookup = (host: string | undefined, done: (error: null, address: string) => void) => void;
 
+interface Route {
+  readonly host: string;
+  readonly port: number;
+  /** The ID of the receiving machine. */
+  readonly target: number;
+}
+
 interface SocketState {
   handle: { lookup: Lookup; close(): void };
   readonly connectState: number;
@@ -146,12 +153,22 @@ class UdpHandle {
     return 0;
   }
 
-  #transmit(bytes: Buffer, host: string, port: number): Event | null {
+  /** Clearing `run` in the result discards the datagram. */
+  #transmit(bytes: Buffer, host: string, port: number): Pick<Event, 'run'> | null {
+    const local = this.#local;
+    const target = networkOf(this.#process).route(this.#process, host, { protocol: 'udp', port });
+    const depart = (): Event | null => this.#depart(bytes, local, { host, port, target });
+    if (!this.#process.isAhead) return depart();
+    const held: Pick<Event, 'run'> = { run: depart };
+    this.#process.perform(() => held.run?.());
+    return held;
+  }
+
+  #depart(bytes: Buffer, local: AddressInfo | null, { host, port, target }: Route): Event | null {
     const [network, { world, machine }] = [networkOf(this.#process), this.#process];
-    const [address, ownPort] = [{ protocol: 'udp', port } as const, this.#local?.port ?? 0];
-    const target = network.route(this.#process, host, address);
+    const [address, ownPort] = [{ protocol: 'udp', port } as const, local?.port ?? 0];
     const destination = network.destinationOf(host);
-    const source = network.sourceOf(machine.id, destination, this.#local?.address);
+    const source = network.sourceOf(machine.id, destination, local?.address);
     world.traceBytes(this, [bytes]);
     network.carriesUdp ||=
       target !== machine.id && machine.id !== CLIENT_MACHINE && target !== CLIENT_MACHINE;

@@ -163,7 +163,7 @@ function replaceWaits(): void {
       if (owner.isExiting) throw EXIT;
       if (ms === Infinity || (ms > 0 && owner.main.threads > 0))
         refuse('Atomics.wait to block until another thread acts');
-      owner.world.nowMs += Math.max(0, ms);
+      owner.spend(Math.max(0, ms));
       return 'timed-out';
     },
     waitAsync(owner, array: Int32Array, index: number, value: number, ms: number = Infinity) {

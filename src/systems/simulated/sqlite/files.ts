@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { Watchdog } from '../../../platform/watchdog.ts';
 import type { FileContent } from '../../server/disk/content.ts';
 import { FILE_TYPE } from '../../server/disk/tree.ts';
+import { hasHadSlowDisk, prepareChange } from '../fs/changes.ts';
 import type { Place } from '../fs/disk.ts';
 import { isDirectory, tryOr } from '../fs/disk.ts';
 import { locate } from '../fs/paths.ts';
@@ -146,6 +147,18 @@ export class WorkingCopy {
    * the last system call, or null if nothing has changed.
    */
   store(
+    process: SimulatedProcess,
+    synchronous: number,
+    isCheckpoint: boolean,
+  ): 'write' | 'fsync' | null {
+    const disks = hasHadSlowDisk(process) ? [this.#placeOf(process, '').disk] : [];
+    const confirmChange = prepareChange(process, disks);
+    const call = this.#storeFiles(process, synchronous, isCheckpoint);
+    if (call !== null) confirmChange();
+    return call;
+  }
+
+  #storeFiles(
     process: SimulatedProcess,
     synchronous: number,
     isCheckpoint: boolean,
