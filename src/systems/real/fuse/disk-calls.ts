@@ -74,6 +74,15 @@ export class DiskCalls {
     return this.#lastCaller.isServer;
   }
 
+  /** Returns false for the kernel, and for a caller that has exited. */
+  isFromServer({ pid }: FuseRequest): boolean {
+    try {
+      return this.#isServer(pid);
+    } catch {
+      return false;
+    }
+  }
+
   /** Call this before sending the response. A stopped caller then runs none of its own code again. */
   observe(request: FuseRequest, response: Buffer): void {
     const site = response.readInt32LE(4) === 0 ? this.#siteOf(request, response) : null;

@@ -4,19 +4,23 @@
 // size in bytes.
 
 import { spawnSync } from 'node:child_process';
-import { openSync, readSync, writeSync } from 'node:fs';
+import { openSync, read, readSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { createRandom } from '../../server/disk/content.ts';
 import { MemoryFileSystem, WRITE_MAX } from './file-system.ts';
-import { decodeFuseRequest } from './fuse-protocol.ts';
+import { decodeFuseRequest, EMPTY_BODY, encodeFuseResponse } from './fuse-protocol.ts';
 import { DiskCalls } from './disk-calls.ts';
+import { SlowRequests } from './slow-requests.ts';
 
 /** The size of the largest write, plus space for the request headers. */
 const REQUEST_BYTES_MAX = WRITE_MAX + 4096;
 
-const { ENODEV } = constants.errno;
+const { EINTR, ENODEV } = constants.errno;
+
+const readLater = promisify(read);
 
 function mount(path: string): number {
   const disk = openSync('/dev/fuse', 'r+');
@@ -30,24 +34,46 @@ function mount(path: string): number {
   return disk;
 }
 
-function serve(disk: number, size: number, calls: DiskCalls): void {
+/**
+ * If the calling process was killed, the kernel cancels its request and the read or write fails. Such
+ * errors are ignored.
+ */
+function ignoreCanceled(error: unknown): void {
+  if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+}
+
+async function serve(disk: number, size: number, calls: DiskCalls): Promise<void> {
   // Many requests end in an expected error, whose stack would cost more than the request.
   Error.stackTraceLimit = 0;
   const fileSystem = new MemoryFileSystem(size, createRandom);
+  const respond = (response: Buffer): void => {
+    try {
+      writeSync(disk, response);
+    } catch (error) {
+      ignoreCanceled(error);
+    }
+  };
+  const requests = new SlowRequests(fileSystem.delays, {
+    isFromServer: (request) => calls.isFromServer(request),
+    abort: (request) => respond(encodeFuseResponse(request, EINTR, EMPTY_BODY)),
+    perform(request) {
+      const response = fileSystem.handle(request);
+      if (response === null) return;
+      calls.observe(request, response);
+      respond(response);
+    },
+  });
   const bytes = Buffer.alloc(REQUEST_BYTES_MAX);
   for (;;) {
     try {
-      const request = decodeFuseRequest(bytes.subarray(0, readSync(disk, bytes)));
-      const response = fileSystem.handle(request);
-      if (response === null) continue;
-      calls.observe(request, response);
-      writeSync(disk, response);
+      // A synchronous read is faster, but would keep the timers of held requests from running.
+      const length = requests.isEmpty
+        ? readSync(disk, bytes)
+        : (await readLater(disk, bytes, 0, bytes.length, null)).bytesRead;
+      requests.accept(decodeFuseRequest(bytes.subarray(0, length)));
     } catch (error) {
-      // If the calling process was killed, the kernel cancels its request and the read or write
-      // fails. Such errors are ignored.
-      const { errno, syscall } = error as NodeJS.ErrnoException;
-      if (syscall === undefined) throw error;
-      if (errno === -ENODEV) return;
+      ignoreCanceled(error);
+      if ((error as NodeJS.ErrnoException).errno === -ENODEV) return;
     }
   }
 }
@@ -75,5 +101,5 @@ if (isMainThread) {
   const calls = new DiskCalls(join(directory, `calls${id}`), script);
   const disk = mount(join(directory, `disk${id}`));
   parentPort?.postMessage('mounted');
-  serve(disk, Number(size), calls);
+  await serve(disk, Number(size), calls);
 }

@@ -20,13 +20,15 @@ import {
 import type { FuseRequest } from './fuse-protocol.ts';
 import type { RandomInt } from '../../server/disk/content.ts';
 import { FileContent } from '../../server/disk/content.ts';
+import { Delays } from '../../server/disk/delays.ts';
 import type { Inode, PowerCut } from '../../server/disk/tree.ts';
 import { FILE_TYPE, InodeTree } from '../../server/disk/tree.ts';
 import { handleXattr } from './xattrs.ts';
 
 /**
  * The control file in the root of each disk. It accepts `cut SEED OPTIONS`, `fill`, `fail CALL`, `free`,
- * `sync` and `assert-noticed`. After `cut`, it contains the losses as JSON.
+ * `slow FAULT MS`, `end-slow FAULT`, `sync` and `assert-noticed`. After `cut`, it contains the losses as JSON.
+ * `end-slow` takes effect, but fails, if the fault has delayed nothing.
  */
 export const CONTROL_FILE = 'orders';
 
@@ -52,6 +54,8 @@ const PUNCH_HOLE = 2;
 const ZERO_RANGE = 16;
 
 export class MemoryFileSystem {
+  /** The caller of `handle` applies these. */
+  readonly delays = new Delays<string>();
   readonly #tree = new InodeTree();
   readonly #pagesMax: number;
   readonly #createRandom: (seed: number) => RandomInt;
@@ -385,11 +389,14 @@ export class MemoryFileSystem {
   }
 
   #runCommand(line: string): void {
-    const [command, argument, options = '{}'] = line.split(' ');
+    const [command, argument = '', options = '{}'] = line.split(' ');
     if (command === 'cut') this.#cutPower(Number(argument), JSON.parse(options) as PowerCut);
     else if (command === 'fill') this.#isFull = true;
     else if (command === 'fail') this.#failing = argument;
-    else if (command === 'sync') this.#tree.commit();
+    else if (command === 'slow') this.delays.begin(argument, Number(options));
+    else if (command === 'end-slow') {
+      if (!this.delays.end(argument)) throw new ErrnoError('EINVAL');
+    } else if (command === 'sync') this.#tree.commit();
     else if (command === 'free')
       [this.#isFull, this.#wasFullNoticed, this.#failing] = [false, false, undefined];
     else if (command !== 'assert-noticed' || !this.#wasFullNoticed) throw new ErrnoError('EINVAL');
