@@ -27,6 +27,8 @@ export interface WorkloadSettings {
   readonly progressWithinMs?: number | undefined;
   /** Further nodes that the first cases target. Default: none. */
   readonly roleNodes?: readonly number[] | undefined;
+  /** How many of the last nodes of the main role start outside the cluster. Default: `0`. */
+  readonly spares?: number | undefined;
   /** Whether the host has crash points and the other faults of servers. Default: `false`. */
   readonly hasServerFaults?: boolean | undefined;
   /** The only fault kinds that may target each node, by index. Default: all kinds. */

@@ -15,7 +15,7 @@ export async function generatorSettingsFor(
   faults: readonly FaultKind[] = faultsOn(system, host),
 ) {
   const { operations, noise = [], nodes = replicas, failoverMs = 0 } = system;
-  const { triggers, progressWithinMs, roleNodes, nodeFaults, nodesDownMax } = system;
+  const { triggers, progressWithinMs, roleNodes, spares, nodeFaults, nodesDownMax } = system;
   const {
     followsOrder,
     runsServers = false,
@@ -29,6 +29,7 @@ export async function generatorSettingsFor(
     triggers,
     progressWithinMs,
     roleNodes,
+    spares,
     nodeFaults,
     isRealTime: runsServers,
     hasServerFaults,

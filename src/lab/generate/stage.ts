@@ -11,6 +11,8 @@ export interface Stage {
   readonly replicas: number;
   /** The number of nodes that serve clients. */
   readonly servers: number;
+  /** The number of those nodes that are not spares. They come first. */
+  readonly members: number;
   /** The leader, a follower and one node of each other role, in ascending order. */
   readonly targets: readonly number[];
   /** The duration of a fault that outlasts a failover. */
@@ -31,16 +33,19 @@ export type ScenarioParts = Pick<
   Partial<Pick<Scenario, 'noise'>>;
 
 export function stageOf(
-  { roleNodes = [], failoverMs = 0, nodeFaults, nodesDownMax, callsFailover }: WorkloadSettings,
+  settings: WorkloadSettings,
   replicas: number,
   faults: readonly FaultKind[],
 ): Stage {
+  const { roleNodes = [], failoverMs = 0, nodeFaults, nodesDownMax, callsFailover } = settings;
   const [servers = replicas] = roleNodes;
+  const members = servers - (settings.spares ?? 0);
   return {
     faults,
     replicas,
     servers,
-    targets: [...(servers > 1 ? [0, 1] : [0]), ...roleNodes],
+    members,
+    targets: [...(members > 1 ? [0, 1] : [0]), ...roleNodes],
     outageMs: 300 + 2 * failoverMs,
     // The callback fails if the node that it promotes is unavailable too.
     overlapMsMax: callsFailover === true ? Math.ceil(failoverMs / 2) : Infinity,
@@ -51,6 +56,9 @@ export function stageOf(
 }
 
 export const firstNodes = (count: number): number[] => [...Array(count).keys()];
+
+export const isSpare = ({ members, servers }: Stage, node: number): boolean =>
+  node >= members && node < servers;
 
 /** Identifies a node's role by the first node that has it. */
 export const roleOf = ({ servers, targets }: Stage, node: number): number =>

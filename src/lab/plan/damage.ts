@@ -35,7 +35,7 @@ export function damageEntries(
   { asked, stage, complete, pollMs }: CaseSettings,
   tolerances: readonly Tolerance[],
 ): Entry[] {
-  if (stage.servers < 3 || !allowsKind(stage, 'damage', FOLLOWER)) return [];
+  if (stage.members < 3 || !allowsKind(stage, 'damage', FOLLOWER)) return [];
   return firstNodes(FILES.planned).map((nth) => ({
     place: 'an old value on a follower',
     fault: 'damage',

@@ -100,4 +100,4 @@ export async function tryOutage(
   };
 }
 
-export const minorityOf = ({ servers }: Stage): number => Math.max(1, (servers - 1) >> 1);
+export const minorityOf = ({ members }: Stage): number => Math.max(1, (members - 1) >> 1);

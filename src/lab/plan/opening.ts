@@ -78,13 +78,13 @@ const allOf = ({ servers }: Stage): Scope => ({ name: 'all nodes', targets: firs
 const scopeOf = (target: Target): Scope => ({ name: 'each role', targets: [target] });
 
 function scopesOf(stage: Stage, kind: FaultKind): Scope[] {
-  const { targets, servers, replicas, downMax } = stage;
+  const { targets, servers, members, replicas, downMax } = stage;
   const single = targets
     .filter((target) => allowsKind(stage, kind, target))
     .map((target) => scopeOf(target === 0 && replicas > 1 ? 'leader' : target));
   if (servers === 1 || strikesOneNode(kind)) return single;
-  const majority = { name: 'a majority', targets: firstNodes((servers >> 1) + 1) };
-  const groups = [allOf(stage), ...(servers > 2 ? [majority] : [])];
+  const majority = { name: 'a majority', targets: firstNodes((members >> 1) + 1) };
+  const groups = [allOf(stage), ...(members > 2 ? [majority] : [])];
   return [
     ...single,
     ...groups.filter((group) => !takesDown(kind) || group.targets.length <= downMax),
@@ -307,7 +307,7 @@ function sequencesOf(settings: CaseSettings): Row[] {
     );
   // A follower that has missed many writes needs a snapshot, and may then have to lead.
   const lag = outage(1, 0, IDLE_MS).at(-1);
-  if (servers > 2 && lag !== undefined)
+  if (stage.members > 2 && lag !== undefined)
     add(scopeOf(1), `${lag.kind} during many writes`, () => ({
       faults: withinDownLimit(stage, [lag, ...outage(0, IDLE_MS + outageMs, outageMs).slice(0, 1)]),
       writes: MANY_WRITES,

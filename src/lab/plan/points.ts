@@ -1,7 +1,7 @@
 // Turns the steps of a probe into entries: each new point, times its faults, times their durations.
 
 import { describeCrashPoint } from '../faults/server-faults.ts';
-import { allowsFault, roleOf } from '../generate/stage.ts';
+import { allowsFault, isSpare, roleOf } from '../generate/stage.ts';
 import { isStatementSite } from '../run/activity.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import type { Durations } from './durations.ts';
@@ -135,6 +135,8 @@ export class Points {
       if (request) this.#dependencies.add(this.#roleOf(request.peer));
     // No client notices when a worker is interrupted, so workers hide the most bugs.
     const ordered = steps
+      // A spare runs the same program, so it could take the place of a follower at a point.
+      .filter(({ node }) => !isSpare(this.#settings.stage, node))
       .map((step) => this.#withRoleOfNode(step))
       .sort((left, right) => this.#roleOf(right.node) - this.#roleOf(left.node));
     const siteOf = ({ node, point, request }: Step): string =>

@@ -84,7 +84,7 @@ function laterProbes(
     restartWriters((2 * MANY_WRITES * endMs) / basic.length),
   );
   const follower =
-    stage.servers > 1 ? [probe([`operations on ${nameOf(1)}`, 1], basic, [], 1)] : [];
+    stage.members > 1 ? [probe([`operations on ${nameOf(1)}`, 1], basic, [], 1)] : [];
   return [...idle, ...recoveries, many, ...follower];
 }
 

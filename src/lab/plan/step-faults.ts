@@ -35,8 +35,8 @@ const LEAD_MS = 4;
 
 const justBefore = ({ timeMs }: Step): number => Math.max(0, Math.floor(timeMs - LEAD_MS));
 
-export const otherServer = ({ servers }: Stage, node: number): number =>
-  node < servers ? (node + 1) % servers : 0;
+export const otherServer = ({ members }: Stage, node: number): number =>
+  node < members ? (node + 1) % members : 0;
 
 const totalLoss = (kind: CrashKind) => cutsPower(kind) && { seed: TOTAL_LOSS_SEED };
 

@@ -97,8 +97,8 @@ export function turnsFavoring(
   node: number,
 ): Fault[] {
   const { count = 1 } = tolerances.find(({ nodes }) => nodes.includes(node)) ?? {};
-  const others = { nodes: firstNodes(stage.servers).toSpliced(node, 1), count: Math.min(1, count) };
-  const [kind] = absenceKinds(stage, others, stage.servers).filter(silencesNode);
+  const others = { nodes: firstNodes(stage.members).toSpliced(node, 1), count: Math.min(1, count) };
+  const [kind] = absenceKinds(stage, others, stage.members).filter(silencesNode);
   if (kind === undefined) return [];
   return firstNodes(ELECTIONS).flatMap((first) => faultsOf({ ...others, kind, first }, first + 1));
 }
@@ -129,7 +129,7 @@ export function turnEntries(
   { asked, stage, complete, pollMs }: CaseSettings,
   tolerances: readonly Tolerance[],
 ): Entry[] {
-  const assumed = { nodes: firstNodes(stage.servers), count: Number(stage.servers > 2) };
+  const assumed = { nodes: firstNodes(stage.members), count: Number(stage.members > 2) };
   return (tolerances.length > 0 ? tolerances : [assumed]).flatMap((role) => {
     const [kind] = absenceKinds(stage, role).filter(
       (each) => role !== assumed || silencesNode(each),

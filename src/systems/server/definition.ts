@@ -305,6 +305,11 @@ export interface ProcessDefinition<
   /** The number of nodes that serve clients. Default: `1`. */
   readonly nodes?: number;
   /**
+   * How many of the last `nodes` run outside the cluster until a custom fault adds them. A fault that is
+   * meant for a follower or a majority never strikes them. Default: `0`.
+   */
+  readonly spares?: number;
+  /**
    * The number of nodes of one role that may be down at once. A node that has crashed counts for the
    * rest of its case, because it may still be recovering. Default: all nodes. Without `strict`, a
    * cluster that fails a trial restart of all nodes gets a doubt, and most cases crash only a minority.

@@ -86,7 +86,7 @@ export function requireSupportedFaults(
 function isolatesLeader(
   fault: SupportedFault,
   targetIndex: number,
-  { nodes, mainCount: size }: Cluster,
+  { nodes, memberCount: size }: Cluster,
 ): boolean {
   if (slowsDisk(fault)) return false;
   if (fault.kind !== 'partition')
@@ -138,7 +138,10 @@ export class FaultInjector {
   readonly #pointsClosed = new AbortController();
   /** Resolves when the planned idle periods have ended. */
   idleEnded: Promise<unknown> = Promise.resolve();
-  readonly #leaders = new SeenLeaders((leader) => (leader + 1) % this.#cluster.nodes.length);
+  readonly #leaders = new SeenLeaders((leader) => {
+    const next = (leader + 1) % this.#cluster.nodes.length;
+    return this.#cluster.isSpare(next) ? 0 : next;
+  });
 
   constructor(
     { definition, cluster, isSupervised, isImpatient, actsAs070 }: InjectorTarget,

@@ -40,6 +40,7 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
   ],
   perform: FUNCTION,
   nodes: ['a positive integer', isCount],
+  spares: ['a non-negative integer', (value) => value === 0 || isCount(value)],
   nodesDownMax: ['a positive integer', isCount],
   toleratedFailures: ['a non-negative integer', (value) => value === 0 || isCount(value)],
   ports: [
@@ -153,6 +154,18 @@ function validateTolerance(
     );
 }
 
+function validateSpares(definition: ProcessDefinition): void {
+  const { name, nodes = 1, spares = 0, toleratedFailures = 0 } = definition;
+  if (spares >= nodes)
+    throw new TypeError(
+      `${name}: \`spares\` is ${String(spares)}, but must be less than \`nodes\`, which is ${String(nodes)}. Count the spares in \`nodes\` too`,
+    );
+  if (toleratedFailures >= nodes - spares)
+    throw new TypeError(
+      `${name}: \`toleratedFailures\` is ${String(toleratedFailures)}, but must be less than \`nodes\` minus \`spares\`, which is ${String(nodes - spares)}`,
+    );
+}
+
 /** Throws a TypeError for the first option that has an invalid value. */
 export function validateOptions(definition: ProcessDefinition): void {
   const { name, role: mainRole = 'n', roles = {} } = definition;
@@ -160,6 +173,7 @@ export function validateOptions(definition: ProcessDefinition): void {
   const problem = findGuaranteeProblem(definition, definition.guarantees ?? []);
   if (problem !== null) throw new TypeError(`${name}: ${problem}`);
   validateTolerance(name, definition, definition);
+  validateSpares(definition);
   const { kinds } = definition.operations;
   const unknownKind = Object.keys(definition.retries ?? {}).find((kind) => !kinds.includes(kind));
   if (unknownKind !== undefined)

@@ -67,7 +67,9 @@ export class Turns {
     this.#parts.stalls.expect(mustServe ? 'all' : 'nothing');
     const failed = await this.#probe(absent, ['read', 'write']);
     this.#parts.stalls.expect('nothing');
-    this.#hasServed ||= failed === null;
+    // Any cluster serves without its spares.
+    const lacksMember = !absent.every((node) => cluster.isSpare(node));
+    this.#hasServed ||= lacksMember && failed === null;
     const kinds = faults.lastingKinds;
     const atMs = driver.nowMs();
     await faults.endTurn();
@@ -76,7 +78,7 @@ export class Turns {
     const isLastRun = this.#restsFromTurn < Infinity || !statesTolerance(this.#parts.definition);
     const needsControl = isLastRun && this.#mayBeIntended(failed);
     if (needsControl && !(await this.#servesWithAllNodes(['write']))) return;
-    if (absent.length === 1 && role === null) this.#indispensable.add(absent[0] as number);
+    if (absent.length === 1 && role === null && lacksMember) this.#indispensable.add(absent[0] as number);
     const names = joinWithAnd(absent.map((node) => cluster.nodeAt(node).name));
     const state = kinds.every(silencesNode)
       ? `without ${names}`
@@ -129,10 +131,10 @@ export class Turns {
       await faults.effects.untilRecovered();
     }
     if (this.#stall) this.outcome = { stalledTurn: this.#stall };
-    if (isStated || this.#indispensable.size < cluster.mainCount) return;
+    if (isStated || this.#indispensable.size < cluster.memberCount) return;
     const doubt = {
       id: 'availability',
-      observation: `the cluster stopped serving for ${formatDuration(waits.turn)} whenever one of its ${String(cluster.mainCount)} nodes was out`,
+      observation: `the cluster stopped serving for ${formatDuration(waits.turn)} whenever one of its ${String(cluster.memberCount)} nodes was out`,
       remedy:
         'If it must tolerate that, add `toleratedFailures: 1` to the definition. If it needs all nodes, add `toleratedFailures: 0`',
     };
