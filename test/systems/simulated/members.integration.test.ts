@@ -38,7 +38,7 @@ async function judge(store: SystemUnderTest, bug: string): Promise<string> {
 
 describe('the store `members` of the scoreboard', () => {
   it.for([
-    ['removals-overlap', 'invariant:same index, same data'],
+    ['removals-overlap', 'lost-update'],
     ['learner-never-votes', 'liveness'],
     ['prevote-ignores-old-terms', 'liveness'],
     ['transfer-keeps-lease', 'stale-read'],

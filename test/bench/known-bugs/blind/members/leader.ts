@@ -119,7 +119,7 @@ export class Leader {
     }
   }
 
-  /** Sends what the peer lacks. A heartbeat sends at least one message, and repeats the current chunk. */
+  /** Sends the missing entries. A heartbeat sends at least one message, and repeats the current chunk. */
   #replicate(peer: Peer, isHeartbeat = false): void {
     const log = this.#log;
     const stamp = { round: this.#round, sentAt: now() };
@@ -177,7 +177,7 @@ export class Leader {
     this.#replicate(peer, true);
   }
 
-  /** Commits what a majority has stored, and continues whatever has waited for that. */
+  /** Commits the entries that a majority has stored, and continues reads, changes and transfers. */
   advance(): void {
     const node = this.#node;
     const log = this.#log;

@@ -66,7 +66,7 @@ async function addSpare(nodes: Nodes, { config }: NodeStatus, after: number): Pr
 }
 
 /** Takes one step, and throws until enough voters are committed. */
-async function restoreVoters({ node, nodes }: FaultTools): Promise<void> {
+async function restoreVoters({ node, nodes }: FaultTools<Tickets>): Promise<void> {
   const leader = await findLeader(nodes);
   if (!leader?.isSettled) throw new Error('no leader');
   const { index, voters } = leader.config;
@@ -79,7 +79,7 @@ function requireAccepted(isAccepted: boolean): void {
   if (!isAccepted) throw new Error('no leader accepted the request');
 }
 
-const customFaults: Record<string, CustomFault> = {
+const customFaults: Record<string, CustomFault<Tickets>> = {
   transfer: {
     apply: async ({ node, nodes }) => requireAccepted(await ask(nodes, 'transfer', node.id)),
   },
@@ -182,6 +182,7 @@ export const systemAt = (entry: URL): SystemUnderTest =>
     model: kvModel,
     operations: { get: { key }, put: { key, value: fresh() }, append: { key, value: fresh() } },
     nodes: 4,
+    spares: 1,
     toleratedFailures: 1,
     nodesDownMax: 4,
     ports: ['http', 'peer'],
