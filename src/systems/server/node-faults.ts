@@ -35,8 +35,7 @@ export class NodeFaultState {
   #pauses = 0;
   #diskFullFaults = 0;
   #diskFaultsBegun = 0;
-  #slowDisksBegun = 0;
-  #slowDisksEnded = 0;
+  #slowDiskFaults = 0;
   /** Whether the last start with damaged data did not become ready. */
   #hasRefusedStart = false;
   /**
@@ -149,9 +148,7 @@ export class NodeFaultState {
     const { waits, isSimulated } = this.#cluster;
     const damagedMs = this.#hasRefusedStart && !isSimulated ? 0 : waits.damagedRestart;
     const withinMs = this.#node.isDamaged ? damagedMs : waits.ready;
-    let slowRounds = 0;
     for (let rounds = 1; ; rounds++) {
-      const slowDisksEnded = this.#slowDisksEnded;
       try {
         if (rounds === 1) this.#cluster.launch(this.#node);
         await Promise.race([
@@ -164,17 +161,11 @@ export class NodeFaultState {
       } catch (error) {
         this.#hasRefusedStart ||= this.#node.isDamaged && !signal.aborted;
         if (signal.aborted || this.#node.isDamaged) return true;
-        // The time limit of a start does not run while the disk is slow.
-        const wasSlow = this.#slowDisksBegun > slowDisksEnded;
-        if (wasSlow && program.group !== null && !this.#cluster.waiter.isAbandoned) {
-          slowRounds = rounds;
-          continue;
-        }
         if (program.untilDrained) await program.untilDrained();
         const hadDiskFault = this.#diskFaultsBegun > diskFaultsBefore;
         if (this.supervisor.retriesStart(isDisturbed || hadDiskFault)) return false;
         const isHanging = this.#settings.isEnabled && program.group !== null;
-        if (isHanging && (rounds - slowRounds) * waits.ready < waits.restart) continue;
+        if (isHanging && rounds * waits.ready < waits.restart) continue;
         if (isHanging) this.supervisor.giveUpOnStart(waits.restart);
         program.isStarting = false;
         throw error;
@@ -210,16 +201,16 @@ export class NodeFaultState {
   }
 
   get hasSlowDisk(): boolean {
-    return this.#slowDisksBegun > this.#slowDisksEnded;
+    return this.#slowDiskFaults > 0;
   }
 
   /** Resolves to null if the disk cannot be slowed. The result ends the fault, as that of `Disks.slow` does. */
   async slowDisk(delay: DiskDelay): Promise<(() => Promise<boolean>) | null> {
     const end = await this.#cluster.disks?.slow?.(this.#node.address.id, delay);
     if (end === undefined) return null;
-    this.#slowDisksBegun++;
+    this.#slowDiskFaults++;
     this.#diskFaultsBegun++;
-    return () => end().finally(() => this.#slowDisksEnded++);
+    return () => end().finally(() => this.#slowDiskFaults--);
   }
 
   pause(): Promise<void> {
