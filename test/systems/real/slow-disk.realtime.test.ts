@@ -15,7 +15,7 @@ import {
   runOn,
   scenarioOf,
   slowDisk,
-} from '../server/journal.ts';
+} from '../simulated/journal.ts';
 
 /** Without `toMs`, no later event waits for the response. */
 type Step = readonly [operation: object, fromMs: number, toMs?: number];

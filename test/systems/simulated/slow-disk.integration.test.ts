@@ -6,15 +6,8 @@ import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { describeUnapplied } from '../../../src/lab/narrative/unapplied.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
-import type { JournalMode } from '../server/journal.ts';
-import {
-  EXPERIMENTS,
-  journal,
-  responseTo,
-  runOn,
-  scenarioOf,
-  slowDisk,
-} from '../server/journal.ts';
+import type { JournalMode } from './journal.ts';
+import { EXPERIMENTS, journal, responseTo, runOn, scenarioOf, slowDisk } from './journal.ts';
 
 const MODES: readonly JournalMode[] = isBuiltin('node:sqlite')
   ? ['async', 'level', 'sync', 'sqlite']

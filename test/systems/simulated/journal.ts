@@ -7,7 +7,7 @@ import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { scenarioWith } from '../simulated/systems.ts';
+import { scenarioWith } from './systems.ts';
 
 export type JournalMode = 'async' | 'hasty' | 'sync' | 'level' | 'sqlite';
 
