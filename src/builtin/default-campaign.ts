@@ -45,7 +45,7 @@ export function listUntested(campaigns: readonly Tested[]): string[] {
     return [
       ...(ran(DEFAULT_SYSTEM)
         ? []
-        : [`commits, listings, watches and membership changes (--system ${DEFAULT_SYSTEM})`]),
+        : [`commits, listings, watches and quorum changes (--system ${DEFAULT_SYSTEM})`]),
       ...(ran(DEPLOYED.name, 'live')
         ? []
         : [`the real zeromq addon and file system (${deployed} --host live)`]),
