@@ -39,6 +39,8 @@ function outboxOf(peer: number): Push {
     sendHighWaterMark: 64,
     linger: 0,
     reconnectInterval: 50,
+    // A peer that vanishes during the handshake would otherwise stay unreachable for 30 seconds.
+    handshakeInterval: 2000,
   });
   outbox.connect(addresses.split(',')[peer] as string);
   outboxes.set(peer, outbox);
