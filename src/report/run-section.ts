@@ -130,10 +130,16 @@ function runFacts(
   const { scenario } = record;
   const { provenance } = scenario;
   const clusterSettings = record.plugin.describeSettings?.(scenario).join('; ') ?? '';
+  const family = provenance?.family === undefined ? '' : ` (${provenance.family})`;
   const origin: Fact[] =
     provenance === undefined
       ? [['Seed', String(scenario.seed)]]
-      : [['Found in', `case ${String(provenance.case)} of seed ${String(provenance.seed)}`]];
+      : [
+          [
+            'Found in',
+            `case ${String(provenance.case)} of seed ${String(provenance.seed)}${family}`,
+          ],
+        ];
   return [
     ['System', escapeInvisible(record.system)],
     ['Host', record.host],

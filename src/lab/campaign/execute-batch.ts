@@ -96,9 +96,10 @@ export async function executeBatch(
   for (const [position, index] of cases.entries()) {
     if (watch?.signal.aborted) break;
     const generatedCase = generateCase(generator, seed, index, plans?.[position]);
-    const scenario = scenarioFrom(generatedCase, { seed, case: index });
+    const assigned = plans?.[position]?.assigned;
+    const provenance = { seed, case: index, ...(assigned?.family && { family: assigned.family }) };
+    const scenario = scenarioFrom(generatedCase, provenance);
     try {
-      const assigned = plans?.[position]?.assigned;
       const options = runOptionsOf(settings, index, scenario, assigned);
       const outcome = await running.execute(scenario, options);
       if (assigned)

@@ -91,7 +91,7 @@ export class PlannedBackend implements Backend {
 
   #start(
     index: number,
-    { entry, scenario }: PlannedCase,
+    { family, entry, scenario }: PlannedCase,
     given?: Plan,
   ): Promise<BatchResult | null> {
     const { backend, generator, seed, observations, planner } = this.#settings;
@@ -99,7 +99,7 @@ export class PlannedBackend implements Backend {
     const isProbe = entry?.expand !== undefined;
     const plan: Plan = {
       ...(given ?? defaultPlan(generator, seed, index)),
-      assigned: { scenario: scenario?.() ?? null, isProbe },
+      assigned: { family, scenario: scenario?.() ?? null, isProbe },
     };
     const pending = backend.run([index], [plan]).then((result): BatchResult | null => {
       if (result === null) return null;

@@ -33,7 +33,7 @@ export interface CampaignState {
 }
 
 /** Raise this when the order of the planned cases changes, because observations are saved by case number. */
-const PLAN_VERSION = 2;
+const PLAN_VERSION = 3;
 
 /**
  * A checkpoint may come from another plan. Its results stay, and the current plan starts at the next

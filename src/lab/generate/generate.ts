@@ -103,7 +103,11 @@ export interface Plan {
    * For servers: the case's scenario, or null for a random one. The result of a probe must
    * include its `observation`. Default: none.
    */
-  readonly assigned?: { readonly scenario: Scenario | null; readonly isProbe: boolean };
+  readonly assigned?: {
+    readonly family?: string;
+    readonly scenario: Scenario | null;
+    readonly isProbe: boolean;
+  };
 }
 
 /** Returns the generator's strategies. Repeated entries give a strategy more weight. */

@@ -4,23 +4,32 @@
 
 import fc from 'fast-check';
 import type { Fault, FaultTiming } from '../faults/fault.ts';
-import type { Operation } from '../run/operations.ts';
-import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
+import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
+import type { RequestSettings } from './one-shot.ts';
+import { needsSearch, oneShotParts, writeKindsOf } from './one-shot.ts';
 import { pick } from './pick.ts';
 import type { ScenarioParts, Stage } from './stage.ts';
-import { allowsKind, crashKindsOf, crashOf, firstNodes, roleOf, withinDownLimit } from './stage.ts';
-import type { StormSettings } from './storms.ts';
+import {
+  allowsKind,
+  crashKindsOf,
+  crashOf,
+  firstNodes,
+  isSpare,
+  roleOf,
+  withinDownLimit,
+} from './stage.ts';
 import { exactly } from './storms.ts';
 
-export interface RotationSettings extends Omit<StormSettings, 'lengthMs'> {
+export interface RotationSettings extends RequestSettings {
+  readonly unitMs: number;
   readonly turns: number;
-  /** Whether the checker searches for an order. By default, that depends on the model and the writes. */
-  readonly isSearched?: boolean | undefined;
 }
 
-/** A search may try every order of the open writes, at every later operation. */
-const SEARCHED = { turns: 16, openWritesMax: 5 } as const;
+/** The checker's search is slow if many writes stay open. */
+const SEARCHED_TURNS = 16;
+
+/** One-shot requests are never repeated, so some rotations also have clients that retry. */
+const RETRYING = { clients: 2, turnsPerWrite: 3 } as const;
 
 const TURN_MS_MIN = 10;
 
@@ -45,6 +54,8 @@ const styles = fc.record({
   read: fc.constantFrom(0.2, 0.4),
   usesAllWrites: fc.constantFrom(false, false, false, false, false, false, false, true),
   hasOneKey: fc.boolean(),
+  /** Their requests keep a leader busy, which hides some bugs. */
+  hasRetryingClients: fc.boolean(),
 });
 
 const fraction = fc.nat(999).map((thousandths) => thousandths / 1000);
@@ -82,7 +93,7 @@ interface Turn {
 
 /** Returns the nodes of the largest role, which are the likeliest to be replicas. */
 function membersOf(stage: Stage): number[] {
-  const nodes = firstNodes(stage.replicas);
+  const nodes = firstNodes(stage.replicas).filter((node) => !isSpare(stage, node));
   return stage.targets
     .map((first) => nodes.filter((node) => roleOf(stage, node) === first))
     .reduce((largest, role) => (role.length > largest.length ? role : largest));
@@ -203,66 +214,53 @@ function scheduleOf(
         .sort(byTime)
         .map((fault) => ({ ...fault, forMs: Math.min(fault.forMs, stage.overlapMsMax) })),
     ],
-    requests: sent.sort(byTime),
+    requests: sent,
   };
 }
 
-/** A read asks for the key of the latest write, because a lost or stale value is likeliest there. */
-function clientsOf(
-  { stage, operations }: RotationSettings,
-  style: Style,
+/** Returns ordinary clients, which follow the leader and repeat a write whose outcome is unknown. */
+function retryingClients(
+  { stage, operations, turns, unitMs }: RotationSettings,
   writeKinds: readonly string[],
   sent: readonly Request[],
 ): ClientPlan[] {
-  const readKinds = readKindsOf(operations);
-  const plans = firstNodes(stage.servers).map((): PlannedOperation[] => []);
-  let lastWrite: Operation | undefined;
-  for (const [nth, { read, choice, seed, node, atMs }] of sent.entries()) {
-    const kind = pick(
-      read < style.read ? readKinds : writeKinds,
-      choice,
-      pick(operations.kinds, choice, ''),
-    );
-    const isRead = readKinds.includes(kind);
-    let operation = operations.draw(kind, seed, nth);
-    const sharesKey = isRead || style.hasOneKey || operations.appendingKinds?.includes(kind);
-    if (sharesKey && lastWrite?.['key'] !== undefined && operations.mayShareKey?.(kind, lastWrite))
-      operation = { ...operation, key: lastWrite['key'] };
-    if (!isRead) lastWrite = operation;
-    plans[node]?.push({ afterMs: atMs, operation: operation as unknown as ClientOperation });
-  }
-  return plans.map((planned, firstReplica) => ({
-    firstReplica,
-    oneShot: true,
-    operations: planned,
+  const count = Math.ceil(turns / RETRYING.turnsPerWrite);
+  return firstNodes(RETRYING.clients).map((client) => ({
+    firstReplica: client % stage.servers,
+    operations: sent
+      .slice(client * count, (client + 1) * count)
+      .map(({ choice, seed, read }, nth) => {
+        const kind = pick(writeKinds, choice, pick(operations.kinds, choice, ''));
+        const operation = operations.draw(kind, seed, sent.length + client * count + nth);
+        return {
+          afterMs: Math.ceil(read * unitMs),
+          operation: operation as unknown as ClientOperation,
+        };
+      }),
   }));
 }
 
 export function generateRotation(settings: RotationSettings, seed: number): ScenarioParts {
-  const { stage, operations } = settings;
+  const { stage } = settings;
   const turn = fc.record({ move: moves, load: exactly(stage.servers, loads) });
   const rotation = fc.tuple(styles, exactly(settings.turns, turn));
   const [style, turns] = fc.sample(fc.noBias(rotation), { seed, numRuns: 1 })[0] as ValueOf<
     typeof rotation
   >;
-  const { kinds, overwritingKinds = [], appendingKinds = [] } = operations;
-  // An append keeps the evidence of all earlier writes.
-  const preferred = appendingKinds.length > 0 ? appendingKinds : overwritingKinds;
-  const writeKinds =
-    style.usesAllWrites || preferred.length === 0
-      ? kinds.filter((kind) => !readKindsOf(operations).includes(kind))
-      : preferred;
-  const {
-    isSearched = writeKinds.some(
-      (kind) => ![...overwritingKinds, ...appendingKinds].includes(kind),
-    ),
-  } = settings;
-  const schedule = scheduleOf(settings, style, isSearched ? turns.slice(0, SEARCHED.turns) : turns);
+  const writeKinds = writeKindsOf(settings, style.usesAllWrites);
+  const isSearched = needsSearch(settings, writeKinds);
+  const schedule = scheduleOf(settings, style, isSearched ? turns.slice(0, SEARCHED_TURNS) : turns);
+  const sent = schedule.requests.map((request) => ({
+    ...request,
+    isRead: request.read < style.read,
+  }));
+  const load = oneShotParts(settings, { ...style, writeKinds }, sent);
+  const retries = style.hasRetryingClients && !isSearched;
   return {
+    ...load,
     replicas: stage.replicas,
-    clients: clientsOf(settings, style, writeKinds, schedule.requests),
+    clients: [...load.clients, ...(retries ? retryingClients(settings, writeKinds, sent) : [])],
     faults: withinDownLimit(stage, schedule.faults),
     seed,
-    ...(isSearched && { openWritesMax: SEARCHED.openWritesMax }),
   };
 }

@@ -77,6 +77,10 @@ export const allowsKind = (
 export const allowsFault = (allowed: AllowedFaults, fault: Fault): boolean =>
   allowsKind(allowed, listedKindOf(fault), targetOf(fault));
 
+/** Returns the enabled custom faults. */
+export const actionsOf = ({ faults }: Stage): FaultKind[] =>
+  faults.filter((kind) => customNameOf(kind) !== null);
+
 /** `restart` does not count, because it stops one node at a time. */
 export const takesDown = (kind: FaultKind): boolean =>
   hasTraits(kind, { process: ['crashes', 'may-exit'] });
@@ -117,6 +121,9 @@ export const harshestCrash = (stage: Stage): CrashKind | undefined =>
   crashKindsOf(stage).find(cutsPower) ?? crashKindsOf(stage)[0];
 
 export const DOWN_MS = 50;
+
+/** A node is back this soon, before its peers notice or its messages expire. */
+export const IMMEDIATE_MS = 5;
 
 export const crashOf = (
   kind: CrashKind,

@@ -11,14 +11,13 @@ import type {
   PartitionShape,
   Target,
 } from '../faults/fault.ts';
-import { customNameOf } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
 import { formsOf } from './forms.ts';
 import { pick } from './pick.ts';
 import type { ScenarioParts, Stage } from './stage.ts';
-import { crashKindsOf, firstNodes, withinDownLimit } from './stage.ts';
+import { actionsOf, crashKindsOf, firstNodes, IMMEDIATE_MS, withinDownLimit } from './stage.ts';
 
 export interface StormSettings {
   readonly stage: Stage;
@@ -40,9 +39,6 @@ interface Strike {
 }
 
 type Move = (strike: Strike) => Fault | Fault[];
-
-/** A node is back this soon, before its peers notice or its messages expire. */
-const IMMEDIATE_MS = 5;
 
 const STRIKES_MAX = 32;
 
@@ -106,7 +102,7 @@ function movesOf({ stage, unitMs }: StormSettings): Record<'network' | 'node', M
       ...(['pause', 'client-link', 'clock'] as const).flatMap((kind) =>
         ifEnabled(kind, onNode(kind)),
       ),
-      ...stage.faults.filter((kind) => customNameOf(kind) !== null).map(onNode),
+      ...actionsOf(stage).map(onNode),
     ],
   };
 }

@@ -49,6 +49,8 @@ interface Pending extends Ambush {
 }
 
 export class FileSites {
+  /** Whether a simulated storm is waiting or running, which may strike further sites. */
+  hasStormLeft = false;
   readonly #settings: CaseSettings;
   readonly #seed: number;
   readonly #kinds: readonly CrashKind[];
@@ -56,7 +58,6 @@ export class FileSites {
   readonly #pending = new Map<string, Pending>();
   readonly #struck = new Set<string>();
 
-  /** The stage must allow a crash of the nodes that serve clients. */
   constructor(settings: CaseSettings, seed: number) {
     [this.#settings, this.#seed] = [settings, seed];
     this.#kinds = crashKindsOf(settings.stage, 0);
@@ -83,12 +84,14 @@ export class FileSites {
     );
   }
 
-  /** Returns the storm with this number, or nothing if no site is left. */
+  /** Returns the storm with this number, or nothing if no site is left or no node may crash. */
   storm(nth: number): Entry[] {
     const { asked, stage, complete, pollMs } = this.#settings;
     const open = [...this.#pending.values()].filter(({ attempts }) => attempts < ATTEMPTS_MAX);
     const isExploring = asked.isLive || nth === 0 || (nth < 3 && this.#sites.size > 0);
-    if (nth >= STORMS_MAX || (open.length === 0 && !isExploring)) return [];
+    const isWanted = this.#kinds.length > 0 && nth < STORMS_MAX && (open.length > 0 || isExploring);
+    this.hasStormLeft = isWanted && !asked.isLive;
+    if (!isWanted) return [];
     const isLong =
       nth % 3 === 2 || (open.length > 0 && open.every(({ site }) => site.needsManyWrites));
     const shape = { ...SHAPES[isLong ? 'long' : 'short'], ...(asked.isLive && { rounds: 1 }) };

@@ -36,6 +36,10 @@ function restartsOf(stage: Stage, dice: Dice): Episode[] {
   ];
 }
 
+/** A run can call `failover` only once. */
+export const hasLongCases = ({ retiresKeys, asked }: CaseSettings): boolean =>
+  retiresKeys === true && !asked.callsFailover;
+
 /** Returns one long case for each storm. */
 export function longCases(
   { asked, stage, complete, pollMs }: CaseSettings,

@@ -14,8 +14,10 @@ import { sweepsOf } from './sweeps.ts';
 import { TURN_MS } from './workload.ts';
 
 /** A system that leaves out `idle` may let its data expire, unless its checks wait for long anyway. */
-export const allowsLongFaults = ({ stage, settles }: PlanSettings): boolean =>
-  settles || stage.faults.includes('idle');
+export const allowsLongFaults = ({
+  stage,
+  settles,
+}: Pick<PlanSettings, 'stage' | 'settles'>): boolean => settles || stage.faults.includes('idle');
 
 const probeOf = (
   fault: string,

@@ -3,7 +3,7 @@
 import type { Fault, FaultKind } from '../faults/fault.ts';
 import type { Dice } from '../generate/dice.ts';
 import { formsOf } from '../generate/forms.ts';
-import type { Stage } from '../generate/stage.ts';
+import type { ScenarioParts, Stage } from '../generate/stage.ts';
 import { allowsKind, crashKindsOf, firstNodes, roleOf, takesDown } from '../generate/stage.ts';
 import { WARM_MS } from '../generate/steady-load.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -104,12 +104,12 @@ export function turnsFavoring(
 }
 
 /** Adds turns that follow the scenario's own faults and checks. */
-export function withTurns(
+export function withTurns<Parts extends Pick<Scenario, 'faults'>>(
   stage: Stage,
   tolerances: readonly Tolerance[],
-  scenario: Scenario,
+  scenario: Parts,
   dice: Dice,
-): Scenario {
+): Parts {
   const ways = tolerances.flatMap((role) =>
     absenceKinds(stage, role).map((kind) => ({ ...role, kind })),
   );
@@ -119,6 +119,42 @@ export function withTurns(
   const way = dice.oneOf(...ways);
   const turns = eachInTurn({ ...way, first: dice.oneOf(...way.nodes.keys()) });
   return { ...scenario, faults: [...scenario.faults, ...turns] };
+}
+
+/** A node that has lost its memory counts as failed until it has recovered, which may need all others. */
+const keepsCrashedData = ({ downMax }: Stage, { nodes }: Tolerance): boolean =>
+  downMax >= nodes.length;
+
+export const allowsLastingEnd = (stage: Stage, tolerances: readonly Tolerance[]): boolean =>
+  tolerances.some((role) => absenceKinds(stage, role, role.count).some(silencesNode));
+
+/**
+ * Takes nodes out during the last fault, until the final checks have passed. The other faults heal, and the
+ * remaining nodes must then recover from all of them alone.
+ */
+export function withLastingEnd(
+  stage: Stage,
+  tolerances: readonly Tolerance[],
+  parts: ScenarioParts,
+  dice: Dice,
+): ScenarioParts {
+  const role = dice.oneOf(...tolerances.filter((each) => allowsLastingEnd(stage, [each])));
+  const faults = parts.faults.filter(
+    ({ kind }) => keepsCrashedData(stage, role) || !takesDown(kind),
+  );
+  const kind = dice.oneOf(...absenceKinds(stage, role, role.count).filter(silencesNode));
+  const last = faults.findLast((fault) => targetOf(fault) !== null && fault.atMs > 0);
+  const { atMs: startMs = 0, forMs = 0 } = last ?? {};
+  const own = (last && targetOf(last)) ?? 0;
+  const target = dice.oneOf(own, stage.hasLeader ? 'leader' : own, dice.oneOf(...role.nodes));
+  // The target of the last fault stays out. Another node fails while that fault is still active.
+  const atMs = target === own ? startMs : startMs + Math.floor(dice.random() * forMs);
+  const isInRole = role.nodes.includes(typeof target === 'number' ? target : 0);
+  const [first = 0, ...others] = role.nodes.filter((node) => node !== target);
+  const lasting = [isInRole ? target : first, ...others.slice(0, role.count - 1)].map(
+    (node) => ({ ...dice.oneOf(...formsOf(kind, node, { atMs, forMs: 0 })), turn: 0 }) as Fault,
+  );
+  return { ...parts, faults: [...faults, ...lasting] };
 }
 
 /**

@@ -157,6 +157,8 @@ export interface Expectation {
 export interface Provenance {
   readonly seed: number;
   readonly case: number;
+  /** For servers: the family of the plan that chose the case, such as `rotations`. */
+  readonly family?: string;
   readonly note?: string;
 }
 

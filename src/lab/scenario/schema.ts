@@ -162,6 +162,17 @@ interface SchemaExtensions<
   readonly endFields: EndFields;
 }
 
+const provenanceSchema = z
+  .exactOptional(
+    z.strictObject({
+      seed: count('Seed of the campaign.'),
+      case: count('Case number within the campaign.'),
+      family: z.exactOptional(z.string().describe('The family of cases in the plan.')),
+      note: z.exactOptional(z.string()),
+    }),
+  )
+  .describe('The campaign and case that produced the scenario. This does not affect execution.');
+
 /** Builds the schema of a scenario file. Fields are written in the order of these keys. */
 export const createScenarioSchema = <
   F extends string,
@@ -221,17 +232,7 @@ export const createScenarioSchema = <
       .default(null),
     ...endFields,
     expected: z.exactOptional(expectationSchema),
-    provenance: z
-      .exactOptional(
-        z.strictObject({
-          seed: count('Seed of the campaign.'),
-          case: count('Case number within the campaign.'),
-          note: z.exactOptional(z.string()),
-        }),
-      )
-      .describe(
-        'The campaign and case that produced the scenario. This does not affect execution.',
-      ),
+    provenance: provenanceSchema,
   });
 
 /** Checks that the triggers of operations refer only to replicas that exist. */

@@ -14,6 +14,8 @@ export interface CustomTarget {
   readonly cluster: Cluster;
   readonly node: RunningNode;
   readonly state: NodeFaultState;
+  /** Called when the action stops its node. */
+  readonly onStop: () => void;
   readonly settings: Pick<SupervisorSettings, 'hasActiveFaults' | 'nowMs'>;
 }
 
@@ -33,7 +35,7 @@ function describeFailedResponse(result: unknown): string | null {
 export function beginCustomFault(
   name: string,
   { apply, undo }: CustomFault,
-  { cluster, node, state, settings }: CustomTarget,
+  { cluster, node, state, onStop, settings }: CustomTarget,
 ): () => Promise<string | null> {
   const { hasActiveFaults, nowMs } = settings;
   const { waits, waiter } = cluster;
@@ -44,6 +46,7 @@ export function beginCustomFault(
     if (!node.isDamaged && cluster.nodes.some(({ isDamaged }) => isDamaged))
       throw new Error('`stop` is unavailable, because another node is damaged');
     isStopped = true;
+    onStop();
     await state.crash(() => undefined);
   };
   const start = async (): Promise<void> => {

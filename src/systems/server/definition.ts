@@ -215,6 +215,11 @@ export interface CustomFault<Context = unknown> {
    * Some cases then keep it active until the other nodes have served. Default: `false`.
    */
   readonly isTolerated?: boolean;
+  /**
+   * States that the fault may be active together with other custom faults that have this option, as two
+   * requests to change the members may. Default: `false`, so it is skipped while another one is active.
+   */
+  readonly mayOverlap?: boolean;
 }
 
 /**

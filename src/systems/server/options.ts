@@ -98,9 +98,15 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
       value !== null &&
       !Array.isArray(value) &&
       Object.entries(value).every(([name, fault]) => {
-        const { apply, undo = apply, isTolerated = false } = Object(fault) as Partial<CustomFault>;
+        const {
+          apply,
+          undo = apply,
+          isTolerated = false,
+          mayOverlap = false,
+        } = Object(fault) as Partial<CustomFault>;
         const hasCallbacks = !isFunction(fault) && isFunction(apply) && isFunction(undo);
-        return /^[\w-]+$/.test(name) && hasCallbacks && typeof isTolerated === 'boolean';
+        const hasFlags = typeof isTolerated === 'boolean' && typeof mayOverlap === 'boolean';
+        return /^[\w-]+$/.test(name) && hasCallbacks && hasFlags;
       }),
   ],
   faults: [

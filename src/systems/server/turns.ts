@@ -63,7 +63,10 @@ export class Turns {
     }
     const { role, toleratedFailures = 0 } = cluster.nodeAt(absent[0] as number);
     const hasOneRole = absent.every((node) => cluster.nodeAt(node).role === role);
-    const mustServe = hasOneRole && absent.length <= toleratedFailures;
+    // Before the first turn ends, such a node may have had no chance to recover.
+    const unrecovered = turn === 0 ? faults.effects.stoppedByActions : [];
+    const failures = new Set([...absent.map((node) => cluster.nodeAt(node)), ...unrecovered]).size;
+    const mustServe = hasOneRole && failures <= toleratedFailures;
     this.#parts.stalls.expect(mustServe ? 'all' : 'nothing');
     const failed = await this.#probe(absent, ['read', 'write']);
     this.#parts.stalls.expect('nothing');
@@ -78,7 +81,8 @@ export class Turns {
     const isLastRun = this.#restsFromTurn < Infinity || !statesTolerance(this.#parts.definition);
     const needsControl = isLastRun && this.#mayBeIntended(failed);
     if (needsControl && !(await this.#servesWithAllNodes(['write']))) return;
-    if (absent.length === 1 && role === null && lacksMember) this.#indispensable.add(absent[0] as number);
+    if (absent.length === 1 && role === null && lacksMember)
+      this.#indispensable.add(absent[0] as number);
     const names = joinWithAnd(absent.map((node) => cluster.nodeAt(node).name));
     const state = kinds.every(silencesNode)
       ? `without ${names}`

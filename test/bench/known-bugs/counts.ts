@@ -33,6 +33,18 @@ function changeOf({ before, after }: Row): string {
 export const isRegression = (row: Row): boolean =>
   changeOf(row) === 'lost' || ['fails', 'error', 'timeout'].includes(row.after.verdict);
 
+/** Sums the searches for bugs, because a correct program can give no family a find. */
+function renderFamilies(rows: readonly Row[]): string {
+  const searches = rows.map(({ after }) => after).filter(({ verdict }) => verdict !== 'passes');
+  const names = new Set(searches.flatMap(({ families = {} }) => Object.keys(families)));
+  const cells = [...names].map((name) => [
+    name,
+    String(searches.reduce((sum, { families }) => sum + (families?.[name] ?? 0), 0)),
+    String(searches.filter(({ verdict, finder }) => verdict === 'found' && finder === name).length),
+  ]);
+  return names.size === 0 ? '' : `${table(['Family', 'Steps', 'Finds'], cells)}\n\n`;
+}
+
 export function renderScoreboard(rows: readonly Row[]): string {
   const compares = rows.some(({ before }) => before);
   const cells = rows.map((row) => [
@@ -45,5 +57,5 @@ export function renderScoreboard(rows: readonly Row[]): string {
     rows.filter((row) => row[side]?.verdict === 'found').length;
   return `${table(['Name', 'Seed', 'Result', ...(compares ? ['Before', 'Change'] : [])], cells)}
 
-Finds: ${finds('after')}${compares ? ` (before: ${finds('before')})` : ''}. Regressions: ${rows.filter(isRegression).length}.`;
+${renderFamilies(rows)}Finds: ${finds('after')}${compares ? ` (before: ${finds('before')})` : ''}. Regressions: ${rows.filter(isRegression).length}.`;
 }

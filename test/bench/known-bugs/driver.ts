@@ -128,7 +128,9 @@ async function countToFirstFailure(
   { guarantees, faults, strategies }: linlab.TestOptions,
 ): Promise<never> {
   // A later case may have run by the time that a failure is announced.
-  const totals = new Map<string, number>();
+  const totals = new Map<string, Pick<Effort, 'steps' | 'families'>>();
+  const families: Record<string, number> = {};
+  const familyOfCase = new Map<number, string>();
   const keyOf = (run?: linlab.Scenario): string =>
     JSON.stringify([run?.seed, run?.clients, run?.faults]);
   let steps = 0;
@@ -136,8 +138,13 @@ async function countToFirstFailure(
     const running = await system.start(...args);
     const execute = running.execute.bind(running);
     running.execute = async (scenario, options) => {
+      const { case: index = -1, family } = scenario.provenance ?? {};
+      // A failure may be announced before its run has ended.
+      if (family !== undefined) familyOfCase.set(index, family);
       const outcome = await execute(scenario, options);
-      totals.set(keyOf(scenario), (steps += outcome.steps));
+      steps += outcome.steps;
+      if (family !== undefined) families[family] = (families[family] ?? 0) + outcome.steps;
+      totals.set(keyOf(scenario), { steps, families: { ...families } });
       return outcome;
     };
     return running;
@@ -155,7 +162,8 @@ async function countToFirstFailure(
     limits: { ...(faults && { faults }), ...(strategies && { strategies }) },
     onFailure(index, explanation, run) {
       if (run) writeFileSync(`${OUT}.failure.json`, linlab.formatScenario(run.scenario));
-      const effort = { cases: index + 1, steps: totals.get(keyOf(run?.scenario)) ?? steps };
+      const work = totals.get(keyOf(run?.scenario)) ?? { steps, families };
+      const effort = { ...work, cases: index + 1, finder: familyOfCase.get(index) };
       void finish(new linlab.ViolationError(explanation, null, null, null), effort);
     },
     onUnknown({ case: index, record }) {
@@ -167,6 +175,7 @@ async function countToFirstFailure(
   return finish(isOpen ? new linlab.InconclusiveError(result) : null, {
     cases: result.cases,
     steps,
+    families,
   });
 }
 

@@ -28,6 +28,10 @@ export interface Script {
 export interface Effort {
   readonly cases: number;
   readonly steps: number;
+  /** The steps of each family of the plan, if the build names them. */
+  readonly families?: Readonly<Record<string, number>>;
+  /** The family of the failing case. */
+  readonly finder?: string | undefined;
 }
 
 /** A script announces a failure before it confirms and shrinks it, and may then refute it. */

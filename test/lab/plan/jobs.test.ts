@@ -66,8 +66,8 @@ async function plannedPoints(changes = {}, outcome = OUTCOME) {
   return Array.from({ length: 30 }).flatMap(() => {
     for (let due = planner.due; due; due = planner.due)
       planner.learn(due[0], observe({ faults: [] } as never, outcome));
-    const { kind, entry } = planner.next();
-    return kind === 'point' && entry ? { ...entry, ...entry.scenario(null) } : [];
+    const { family, entry } = planner.next();
+    return family === 'points' && entry ? { ...entry, ...entry.scenario(null) } : [];
   });
 }
 

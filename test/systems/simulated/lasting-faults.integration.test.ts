@@ -16,6 +16,7 @@ import { newDice } from '../../../src/lab/generate/dice.ts';
 import { tolerancesOf, withTurns } from '../../../src/lab/plan/turns.ts';
 import type { fragile } from '../server/fragile.ts';
 import { around, runOn } from '../server/fragile.ts';
+import { recovering } from './recovering.ts';
 
 const entry = new URL('fixtures/leased.mjs', import.meta.url);
 const key = fc.constant('x');
@@ -100,6 +101,44 @@ describe('a custom fault with `turn`', () => {
     expect(system.toleratedFaults).toEqual(['custom:halt']);
   });
 });
+
+it.for([
+  [true, true, 2],
+  [true, false, 1],
+  [false, true, 1],
+] as const)(
+  'custom faults with `mayOverlap` %s and %s give %i periods',
+  async ([one, other, count]) => {
+    const apply = () => null;
+    const customFaults = { one: { apply, mayOverlap: one }, other: { apply, mayOverlap: other } };
+    const faults = ['one', 'other'].map((name, nth): Fault => ({
+      kind: 'custom',
+      name,
+      target: 0,
+      atMs: 100 + nth,
+      forMs: 50,
+    }));
+    const { outcome } = await runOn('sim', leased('keeps', { customFaults }), around(faults));
+    expect(outcome.faultPeriods).toHaveLength(count);
+  },
+);
+
+it.for([
+  ['only sends a request', () => null, 'violation'],
+  ['has stopped another node', ({ stop }: { stop: () => unknown }) => stop(), 'linearizable'],
+] as const)(
+  'a stall in the first turn after an action that %s gets the right verdict',
+  async ([, apply, verdict]) => {
+    const action: Fault = { kind: 'custom', name: 'act', target: 1, atMs: 10, forMs: 10 };
+    const system = recovering('plain', {
+      toleratedFailures: 1,
+      progressWithinMs: 2000,
+      customFaults: { act: { apply } },
+    });
+    const scenario = around([action, lasting({ kind: 'crash', atMs: 100, turn: 0 })]);
+    expect((await runOn('sim', system, scenario)).judgement.verdict).toBe(verdict);
+  },
+);
 
 it.for([
   '{ kind: io-error, call: write, target: 0',

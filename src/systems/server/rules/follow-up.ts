@@ -14,9 +14,9 @@ import { stepsOf } from './control.ts';
 import { withPatience, withSavedEnd, withSavedWait } from './patience.ts';
 import type { Attention, WatchOptions } from '../../../lab/run/watch.ts';
 import { attentionOf } from '../../../lab/run/watch.ts';
+import { judgeStalledTurn } from '../stalled-turn.ts';
 import { withInterruptions } from '../interruptions.ts';
 import { withLateReads } from '../late-reads.ts';
-import type { ServerOutcome } from '../dead-nodes.ts';
 import type { ProcessDefinition } from '../definition.ts';
 import { judgeClient } from '../answers/controls.ts';
 import type { FollowUpOptions } from '../run-state.ts';
@@ -91,40 +91,6 @@ async function judgeSuspicions(
   return { ...outcome, undecided: `${String(outcome.undecided)}. ${String(objections[0])}` };
 }
 
-/**
- * A turn starts as soon as the cluster answers, although one of its nodes may still be joining or recovering.
- * A stall is therefore a failure only if it recurs when every node has had the whole deadline for that.
- */
-async function judgeStalledTurn(
-  running: RunningSystem,
-  scenario: Scenario,
-  { stalledTurn, ...outcome }: ServerOutcome,
-  options: WatchOptions,
-): Promise<RunOutcome> {
-  if (!stalledTurn || outcome.undecided !== undefined || outcome.failures.length > 0)
-    return outcome;
-  const { failure } = stalledTurn;
-  if (options.isImpatient) return { ...outcome, failures: [failure], mayCatchUp: true };
-  const { expected: _, ...rest } = scenario;
-  const runRested = async (restsFromTurn: number): Promise<ServerOutcome> => {
-    const rested: FollowUpOptions = { ...CONTROL_OPTIONS, ...attentionOf(options), restsFromTurn };
-    const run: ServerOutcome = await running.execute(rest, rested);
-    const turn = run.stalledTurn?.turn ?? Infinity;
-    return turn < restsFromTurn ? runRested(turn) : run;
-  };
-  const control = await runRested(stalledTurn.turn);
-  if (control.stalledTurn) return { ...outcome, failures: [failure] };
-  const problem =
-    control.failures[0]?.detail ??
-    control.undecided ??
-    (control.isCutShort && 'it reached the step limit');
-  if (!problem) return outcome;
-  return {
-    ...outcome,
-    undecided: `${failure.detail}. A slower run could not confirm that: ${problem}`,
-  };
-}
-
 export function withFollowUps(
   system: SystemUnderTest,
   definition: ProcessDefinition,
@@ -140,7 +106,7 @@ export function withFollowUps(
       stop: () => running.stop(),
       async execute(scenario, options: WatchOptions = {}) {
         const first = await running.execute(scenario, options);
-        const stalled = await judgeStalledTurn(running, scenario, first, options);
+        const stalled = await judgeStalledTurn({ running, definition }, scenario, first, options);
         const outcome = options.isImpatient
           ? stalled
           : await judgeClient(scenario, stalled, definition, (control, brief) =>

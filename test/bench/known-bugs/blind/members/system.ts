@@ -81,9 +81,11 @@ function requireAccepted(isAccepted: boolean): void {
 
 const customFaults: Record<string, CustomFault<Tickets>> = {
   transfer: {
+    mayOverlap: true,
     apply: async ({ node, nodes }) => requireAccepted(await ask(nodes, 'transfer', node.id)),
   },
   resize: {
+    mayOverlap: true,
     async apply({ node, nodes }) {
       const leader = await findLeader(nodes);
       if (!leader) return requireAccepted(false);
@@ -93,10 +95,12 @@ const customFaults: Record<string, CustomFault<Tickets>> = {
     },
   },
   leave: {
+    mayOverlap: true,
     apply: async ({ node, nodes }) => requireAccepted(await ask(nodes, 'remove', node.id)),
     undo: restoreVoters,
   },
   'scale-in': {
+    mayOverlap: true,
     async apply({ node, nodes }) {
       const accepted: boolean[] = [];
       for (const { id } of nodes) if (id !== node.id) accepted.push(await ask(nodes, 'remove', id));
