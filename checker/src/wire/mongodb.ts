@@ -12,7 +12,7 @@ import {
   hasMoreToCome,
 } from './mongodb-messages.ts';
 import { createMongoMonitor } from './mongodb-monitor.ts';
-import type { Codec, Collections, Protocol, Response } from './protocol.ts';
+import type { Codec, Collections, Protocol, Response, Row, Summary } from './protocol.ts';
 import { HANDSHAKE } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 
@@ -67,6 +67,27 @@ function findStages(value: unknown, stages: RegExp): unknown[] {
   ]);
 }
 
+const keysIn = (value: unknown): string[] =>
+  Array.isArray(value) || isDocument(value)
+    ? Object.entries(value).flatMap(([name, field]) => [name, ...keysIn(field)])
+    : [];
+
+function rowOf(command: Document): Row {
+  const { documents, updates, deletes, pipeline } = command;
+  const [statement = command, other] = [documents ?? updates ?? deletes ?? []].flat() as Document[];
+  const { q, filter = q, query = filter, u, update = u } = statement;
+  const fields = documents ? statement : (query ?? findStages(pipeline, /^\$match$/)[0]);
+  const row = new Map<string, string>();
+  if (other !== undefined || !isDocument(fields)) return row;
+  const assigned = documents ? [] : keysIn(update);
+  for (const [name, field] of Object.entries(fields)) {
+    const value: unknown = Object(field).toJSON?.() ?? field;
+    const isScalar = typeof value === 'string' || typeof value === 'number';
+    if (isScalar && !assigned.includes(name)) row.set(name, String(value));
+  }
+  return row;
+}
+
 function collectionsOf(name: string, command: Document, bytes: Buffer): Collections {
   const { [name]: target, collection = target, pipeline, out, to, $db } = command;
   const resolve = (own: unknown, stages: RegExp): string[] =>
@@ -77,6 +98,8 @@ function collectionsOf(name: string, command: Document, bytes: Buffer): Collecti
     outputs:
       name === 'renameCollection' ? [target, to].map(String) : resolve(out, /^\$(out|merge)$/),
     usesClock: bytes.includes('$$NOW'),
+    startsTransaction: command['startTransaction'] === true,
+    row: () => rowOf(command),
   };
 }
 
@@ -90,8 +113,17 @@ function findUnsupported(name: string, command: Document, bytes: Buffer): string
     : undefined;
 }
 
+const documentsOf = (reply: Document): readonly unknown[] | undefined =>
+  'value' in reply ? [reply['value'] ?? []].flat() : batchOf(reply);
+
+function summarize(reply: Document, hasFailed: boolean): Summary {
+  // The response to findAndModify has its count in a nested document.
+  const { n } = (reply['lastErrorObject'] ?? reply) as Document;
+  return { count: documentsOf(reply)?.length ?? 0, isUnchanged: hasFailed || n === 0 };
+}
+
 function describeResult(reply: Document): string {
-  const batch = 'value' in reply ? [reply['value'] ?? []].flat() : batchOf(reply);
+  const batch = documentsOf(reply);
   if (batch === undefined) return formatPayload(Object.entries(reply)) || 'OK';
   const more = batch.length > DOCUMENTS_SHOWN ? [`and ${batch.length - DOCUMENTS_SHOWN} more`] : [];
   return [...batch.slice(0, DOCUMENTS_SHOWN).map(format), ...more].join(', ') || 'no documents';
@@ -109,7 +141,7 @@ const codec: Codec<MongoRequest> = {
       name,
       ...content.collections.slice(0, 1).map((each) => each.replace(/.*?\./, '')),
     ];
-    const start = command['startTransaction'] === true ? 'startTransaction; ' : '';
+    const start = content.startsTransaction ? 'startTransaction; ' : '';
     return {
       id,
       command,
@@ -131,6 +163,7 @@ const codec: Codec<MongoRequest> = {
       error,
       describe: () =>
         error === undefined ? describeResult(decodeMessage(bytes)) : `error: ${error}`,
+      summarize: () => summarize(decodeMessage(bytes), error !== undefined),
     };
   },
 

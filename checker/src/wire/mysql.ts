@@ -13,7 +13,7 @@ import { HANDSHAKE, UNUSED_NAME, UnsupportedError, decodePart } from './protocol
 import type { Parser, Reader } from './reader.ts';
 import { Fields } from './reader.ts';
 import type { Column } from './sql.ts';
-import { SqlResult, formatStatement, guessIdSource, sqlRequest } from './sql.ts';
+import { SqlResult, guessIdSource, sqlRequest } from './sql.ts';
 
 interface Statement {
   readonly text: string;
@@ -111,7 +111,7 @@ class MysqlCodec implements Codec<MysqlRequest> {
     const text = packet.toString('utf8', 1).replace(NO_ATTRIBUTES, '');
     const request = sqlRequest(
       text,
-      () => formatStatement(text, []),
+      () => [],
       () => this.#database,
     );
     if (command === COMMAND.query)
@@ -139,9 +139,12 @@ class MysqlCodec implements Codec<MysqlRequest> {
         : this.#readParameters(executed, fields);
     // The number of parameters is unknown until the server has prepared the statement.
     let parameters = id === LAST_STATEMENT_ID ? null : read();
-    const describe = (): string => formatStatement(text, (parameters ??= read()));
     return {
-      ...sqlRequest(text, describe, () => this.#database),
+      ...sqlRequest(
+        text,
+        () => (parameters ??= read()),
+        () => this.#database,
+      ),
       command: COMMAND.execute,
       executed,
     };
@@ -177,9 +180,9 @@ class MysqlCodec implements Codec<MysqlRequest> {
       else if (request.statement !== undefined) {
         if (request.command === COMMAND.prepare)
           yield* this.#readPrepared(reader, packet, request.statement);
-        else if (packet[0] === PACKET.ok) this.#complete(packet, result, false);
+        else if (packet[0] === PACKET.ok) this.#complete(packet, request.label, result, false);
       } else if (packet[0] === PACKET.localFile) throw new UnsupportedError('LOAD DATA LOCAL');
-      else if (packet[0] === PACKET.ok) this.#complete(packet, result, false);
+      else if (packet[0] === PACKET.ok) this.#complete(packet, request.label, result, false);
       else yield* this.#readRows(reader, packet, request, result);
       const response = result.toResponse();
       const hasMore = (this.#status & STATUS.moreResults) !== 0;
@@ -201,7 +204,7 @@ class MysqlCodec implements Codec<MysqlRequest> {
   *#readRows(
     reader: Reader,
     header: Buffer,
-    { command, executed }: MysqlRequest,
+    { command, executed, label }: MysqlRequest,
     result: SqlResult,
   ): Parser<void> {
     const isBinary = command === COMMAND.execute;
@@ -221,7 +224,7 @@ class MysqlCodec implements Codec<MysqlRequest> {
     }
     for (; packet[0] !== PACKET.error; packet = yield* readPacket(reader)) {
       if (packet[0] === PACKET.end && packet.length < PACKET_LENGTH_MAX)
-        return this.#complete(packet, result, true);
+        return this.#complete(packet, label, result, true);
       const row = new Fields(packet.subarray(isBinary ? 1 : 0));
       const cells = isBinary
         ? readBinaryValues(row, types, row.take(Math.ceil((count + 2) / 8)), 2)
@@ -232,13 +235,16 @@ class MysqlCodec implements Codec<MysqlRequest> {
   }
 
   /** Reads the OK or EOF packet that ends a statement. */
-  #complete(packet: Buffer, result: SqlResult, hasRows: boolean): void {
+  #complete(packet: Buffer, label: string, result: SqlResult, hasRows: boolean): void {
     const fields = new Fields(packet.subarray(1));
     const isEof = packet.length === EOF_LENGTH;
     const [changed, insertId] = isEof ? [0, 0] : [readLength(fields), readLength(fields)];
     this.#status = isEof ? packet.readUInt16LE(3) : fields.take(2).readUInt16LE();
     if (insertId > 0) result.addGeneratedId({ id: String(insertId), table: '', column: '' });
-    result.complete(hasRows ? 'no rows' : changed === 0 ? 'OK' : `OK, ${changed} affected`);
+    const summary = hasRows ? 'no rows' : changed === 0 ? 'OK' : `OK, ${changed} affected`;
+    // Other statements, such as CALL, may write without reporting a count.
+    const isCounted = /^(insert|update|delete|replace)\b/.test(label);
+    result.complete(summary, isCounted && !hasRows && changed === 0);
   }
 
   async identify(query: Query): Promise<Session | null> {

@@ -19,6 +19,7 @@ import type {
   Request,
   Response,
   Session,
+  Sql,
 } from './protocol.ts';
 import { HANDSHAKE, UNUSED_NAME } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
@@ -41,7 +42,7 @@ interface Portal {
 interface PostgresRequest extends Request {
   /** The message that ends the request: `S` for Sync, `H` for Flush, or `ssl` for SSLRequest. */
   readonly ending: string;
-  readonly content?: { readonly sql: string };
+  readonly content?: Sql;
   readonly isOwn?: boolean;
   /** One entry for each message that the server acknowledges. */
   readonly steps: readonly Portal[];
@@ -155,10 +156,12 @@ class PostgresCodec implements Codec<PostgresRequest> {
       if (!'QSHFcf'.includes(type)) continue;
       const describe = (): string =>
         executed.map((each) => formatStatement(each.statement.text, each.parameters)).join('; ');
+      const parameters = (): readonly Cell[] => executed[0]?.parameters ?? [];
       return {
-        ...sqlRequest(executed[0]?.statement.text ?? '', describe),
+        ...sqlRequest(executed[0]?.statement.text ?? '', parameters),
+        describe,
         ...(executed.length === 0 && { kind: 'silent' }),
-        content: { sql: executed.map(({ statement }) => statement.text).join('\n;') },
+        content: { sql: executed.map(({ statement }) => statement.text).join('\n;'), parameters },
         isOwn,
         ending: type,
         steps,
@@ -247,8 +250,13 @@ class PostgresCodec implements Codec<PostgresRequest> {
   }
 
   #collect(type: string, fields: Fields, { statement, formats }: Portal, result: SqlResult): void {
-    if (type === 'C' || type === 's')
-      result.complete(fields.string().replace(/^SELECT 0$/, 'no rows'));
+    if (type === 'C' || type === 's') {
+      const tag = fields.string();
+      result.complete(
+        tag === 'SELECT 0' ? 'no rows' : tag,
+        /^(UPDATE|DELETE|INSERT 0) 0$/.test(tag),
+      );
+    }
     if (type === 'D') {
       const { columns } = statement;
       const read = (index: number): Cell =>

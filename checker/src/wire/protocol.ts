@@ -4,6 +4,9 @@ import { randomBytes } from 'node:crypto';
 import type { Sender } from './sender.ts';
 import type { Parser, Reader } from './reader.ts';
 
+/** Values of columns or fields, as text. */
+export type Row = ReadonlyMap<string, string>;
+
 /** A MongoDB command. Collections have the form "database.collection". */
 export interface Collections {
   readonly command: string;
@@ -12,11 +15,15 @@ export interface Collections {
   /** The collections that receive its output. */
   readonly outputs: readonly string[];
   readonly usesClock: boolean;
+  readonly startsTransaction?: boolean;
+  /** Returns the fields that its only document has, or that its filter fixes and its update keeps. */
+  readonly row?: () => Row;
 }
 
 /** The full text of a request's statements. */
 export interface Sql {
   readonly sql: string;
+  readonly parameters?: () => readonly Cell[];
   /** Returns the default database of a MySQL session. */
   readonly database?: () => string;
 }
@@ -72,8 +79,19 @@ export interface Request {
 
 export type Cell = string | null;
 
+/** The facts in a response that guide the search. No verdict may depend on them. */
+export interface Summary {
+  /** The number of rows, documents or values that the response contains or counts. */
+  readonly count: number;
+  /** Whether the response shows that a write has failed or has matched nothing. */
+  readonly isUnchanged: boolean;
+  /** The values that it reports for an inserted row. */
+  readonly row?: Row;
+}
+
 export interface Response {
   describe(): string;
+  readonly summarize?: () => Summary;
   /** Whether the server sent the message on its own, and not in response to the current request. */
   readonly isNotification?: boolean;
   /** Whether the client must send another handshake message. */

@@ -38,6 +38,16 @@ function* readValue(reader: Reader): Parser<Value> {
 const flatten = (value: Value): Cell[] =>
   value === null || typeof value === 'string' ? [value] : value.flatMap(flatten);
 
+/** An empty list inside a reply counts as one value. */
+const lengthOf = (value: Value): number =>
+  value === null || typeof value === 'string'
+    ? 1
+    : value.reduce((sum: number, item) => sum + Math.max(1, lengthOf(item)), 0);
+
+/** A small number usually counts members or changes. */
+const countOf = (value: Value): number =>
+  typeof value === 'string' && /^[0-3]$/.test(value) ? Number(value) : lengthOf(value);
+
 function formatValue(value: Value): string {
   if (value === null) return 'nil';
   if (typeof value !== 'string') return `[${value.map(formatValue).join(', ')}]`;
@@ -168,6 +178,7 @@ class RedisCodec implements Codec<RedisRequest> {
       rows: [flatten(value)],
       error,
       describe: () => (error === undefined ? formatValue(value) : `error: ${error}`),
+      summarize: () => ({ count: countOf(value), isUnchanged: error !== undefined }),
     };
   }
 

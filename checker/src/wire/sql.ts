@@ -1,6 +1,6 @@
 /** Names and describes SQL statements and their results, for both SQL protocols. */
 
-import type { Cell, GeneratedId, IdSource, Request, Response } from './protocol.ts';
+import type { Cell, GeneratedId, IdSource, Request, Response, Summary } from './protocol.ts';
 
 export interface Column {
   readonly name: string;
@@ -20,7 +20,11 @@ const ROWS_SHOWN = 3;
 export const guessIdSource = (name: string): IdSource | undefined =>
   /^(id|nextval)$/.test(name) ? { table: '', column: name === 'id' ? name : '' } : undefined;
 
-export function sqlRequest(text: string, describe: () => string, database?: () => string): Request {
+export function sqlRequest(
+  text: string,
+  parameters: () => readonly Cell[],
+  database?: () => string,
+): Request {
   const code = text.replaceAll(/\/\*[^]*?\*\/|--.*/g, ' ');
   const [, verb = 'sql', word] = /(\w+)(?:\s+([a-z_]+)\b)?/i.exec(code) ?? [];
   const table = /\b(?:from|into|update)\s+(?:[\w"`]+\.)?["`]?(\w+)/i.exec(code)?.[1] ?? word;
@@ -29,8 +33,8 @@ export function sqlRequest(text: string, describe: () => string, database?: () =
     kind: DRIVER_STATEMENT.test(code) ? 'silent' : 'scheduled',
     label,
     holdsSession: SESSION_LOCK.test(code),
-    describe,
-    content: { sql: text, ...(database && { database }) },
+    describe: () => formatStatement(text, parameters()),
+    content: { sql: text, parameters, ...(database && { database }) },
   };
 }
 
@@ -49,10 +53,13 @@ export class SqlResult {
   readonly #summaries: string[] = [];
   #shownRows: string[] = [];
   #rowCount = 0;
+  #firstColumns: readonly Column[] | undefined;
+  #isUnchanged = true;
   #error: string | undefined;
 
   addRow(columns: readonly Column[], cells: readonly Cell[]): void {
     this.#rows.push(cells);
+    this.#firstColumns ??= columns;
     for (const [index, id] of cells.entries()) {
       const source = columns[index]?.idSource;
       if (id !== null && source !== undefined) this.addGeneratedId({ ...source, id });
@@ -66,8 +73,9 @@ export class SqlResult {
     this.#generatedIds.push(id);
   }
 
-  /** Ends a statement. `summary` is shown if the statement returned no rows. */
-  complete(summary: string): void {
+  /** Ends a statement. `summary` is shown if it returned no rows. `isMiss` marks a write that matched none. */
+  complete(summary: string, isMiss: boolean): void {
+    this.#isUnchanged &&= isMiss;
     const hidden = this.#rowCount - this.#shownRows.length;
     if (hidden > 0) this.#shownRows.push(`and ${hidden} more`);
     this.#summaries.push(this.#rowCount === 0 ? summary : this.#shownRows.join(', '));
@@ -86,6 +94,20 @@ export class SqlResult {
       error: this.#error,
       generatedIds: this.#generatedIds,
       describe: () => this.#summaries.join('; '),
+      summarize: () => this.#summarize(),
     };
+  }
+
+  #summarize(): Summary {
+    const row = new Map<string, string>();
+    for (const [index, { name }] of this.#firstColumns?.entries() ?? []) {
+      const cell = this.#rows[0]?.[index];
+      if (typeof cell === 'string') row.set(name, cell);
+    }
+    // MySQL reports a generated ID without a row, and does not name its column.
+    const [generated] = this.#generatedIds;
+    if (generated !== undefined && this.#rows.length === 0) row.set('id', generated.id);
+    const isUnchanged = this.#isUnchanged && this.#summaries.length > 0;
+    return { count: this.#rows.length, isUnchanged, row };
   }
 }

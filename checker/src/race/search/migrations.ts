@@ -6,10 +6,12 @@ import type { Run } from '../engine/run.ts';
 import { eventMessages } from '../services/message-text.ts';
 
 /** Even with `IF NOT EXISTS`, such a statement checks and changes the catalog in separate steps. */
-const SCHEMA_CHANGE = /^\s*create (schema|table|extension|type|(unique )?index)\b/i;
+const SCHEMA_CHANGE = /^\s*create\s+(schema|table|extension|type|(unique\s+)?index)\b/i;
 
-const changesSchema = ({ turn }: Run['trace'][number]): boolean =>
-  turn.kind === 'question' && SCHEMA_CHANGE.test(eventMessages.get(turn)?.[0].describe()[0] ?? '');
+function changesSchema({ turn }: Run['trace'][number]): boolean {
+  const content = eventMessages.get(turn)?.[0].content;
+  return content !== undefined && 'sql' in content && SCHEMA_CHANGE.test(content.sql);
+}
 
 export class Migrations {
   #plan: Plan | undefined;

@@ -6,7 +6,13 @@ import type { Access } from '../engine/pending-event.ts';
 import type { EventSpec, World } from '../engine/world.ts';
 import type { Watch } from './data/store.ts';
 import type { ServiceSettings } from './options.ts';
-import type { Content, GeneratedId, HttpRequest, MonitorLimit } from '../../wire/protocol.ts';
+import type {
+  Content,
+  GeneratedId,
+  HttpRequest,
+  MonitorLimit,
+  Summary,
+} from '../../wire/protocol.ts';
 import type { Sender } from '../../wire/sender.ts';
 
 /** Something that `race` could not schedule or see in a service. */
@@ -56,6 +62,7 @@ export interface Message extends Pick<EventSpec, 'kind' | 'label' | 'fire'> {
   /** The read and write sets of a request that has no `content`. */
   readonly access?: Access;
   readonly generatedIds?: readonly GeneratedId[] | undefined;
+  readonly summarize?: (() => Summary) | undefined;
   /** Returns the message's text, followed by remarks such as a lock wait. */
   describe(): readonly string[];
 }

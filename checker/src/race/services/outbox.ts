@@ -54,7 +54,7 @@ export class Outbox {
 
   answer(
     exchange: Exchange,
-    { describe, generatedIds, isRejection }: Response,
+    { describe, summarize, generatedIds, isRejection }: Response,
     users: ConnectionUsers,
     deliver: () => void,
   ): void {
@@ -62,7 +62,7 @@ export class Outbox {
     const { label, http } = request;
     const message = { label: `${label}=`, origin, generatedIds, http, isRejection, mayFail };
     this.respond(
-      { kind: 'answer', describe: () => [`⇒ ${describe()}`], ...message },
+      { kind: 'answer', describe: () => [`⇒ ${describe()}`], summarize, ...message },
       isScheduled(exchange),
       deliver,
     );

@@ -1,8 +1,7 @@
-/** Estimates from their text which rows requests read, lock and change. No verdict may depend on it. */
+/** Estimates which rows requests read, lock and change. No verdict may depend on it. */
 
 import type { Access } from '../../engine/pending-event.ts';
-
-type Row = ReadonlyMap<string, string>;
+import type { Cell, Content, Row, Summary } from '../../../wire/protocol.ts';
 
 export interface RowAccess {
   /** The tables, collections, keys or files that the request names. */
@@ -15,16 +14,43 @@ export interface RowAccess {
 }
 
 const EXCLUSIVE_LOCK = /\bfor (update|no key)\b|advisory|\bget_lock\b/i;
-const NO_CHANGE = /^((UPDATE|DELETE|INSERT 0) 0$|error|no documents|n: 0\b)/;
-const SQL_WRITE = /^(insert|update|delete|replace) /i;
-const LITERAL = String.raw`"(?:\\.|[^"\\])*"|'[^']*'|-?\d[\d.]*`;
-const PARAMETER = new RegExp(`${LITERAL}|[^, ]+`, 'g');
-const EQUALITY = new RegExp(String.raw`(\w+)(?: ?= ?|: )(\$\d+|${LITERAL})`, 'g');
+const LITERAL = String.raw`'[^']*'|-?\d[\d.]*`;
+const CELL = new RegExp(`${LITERAL}|[^, ]+`, 'g');
+const EQUALITY = new RegExp(String.raw`(\w+) ?= ?(\$\d+|${LITERAL})`, 'g');
 
-const unquote = (value: string): string => value.replaceAll(/["'`]/g, '').trim();
+const sqlOf = (content?: Content): string =>
+  content && 'sql' in content ? content.sql.replaceAll(/\s+/g, ' ').trim() : '';
 
-const rowOf = (pairs: readonly string[][]): Row =>
-  new Map(pairs.map(([column = '', value = '']) => [column, unquote(value)]));
+/** Returns the names of the Redis or MongoDB commands in a request. */
+function commandsOf(content?: Content): string[] {
+  if (content === undefined || 'sql' in content) return [];
+  if ('command' in content) return [content.command];
+  return content.commands.map(([name = '']) => name.toLowerCase());
+}
+
+/** The effects of a request on the transaction or WATCH of its connection. */
+export interface Control {
+  readonly begins: boolean;
+  readonly rollsBack: boolean;
+  readonly endsWatch: boolean;
+  readonly takesSnapshot: boolean;
+  /** Whether the request does nothing but end a WATCH. */
+  readonly isEmpty: boolean;
+}
+
+export function controlOf(content?: Content): Control {
+  const sql = sqlOf(content);
+  const [command, next] = commandsOf(content);
+  const starts =
+    content !== undefined && 'command' in content && content.startsTransaction === true;
+  return {
+    begins: starts || command === 'watch' || /^(begin|start transaction)\b/i.test(sql),
+    rollsBack: command === 'abortTransaction' || /^(rollback|abort)/i.test(sql),
+    endsWatch: command === 'multi' || command === 'unwatch',
+    takesSnapshot: starts || /level (repeatable|serializable)/i.test(sql),
+    isEmpty: command === 'unwatch' || next === 'exec',
+  };
+}
 
 /** An update may move a row into the range of another request, so an assigned column restricts nothing. */
 function equalitiesIn(condition: string, assignments: string): string[][] {
@@ -34,61 +60,47 @@ function equalitiesIn(condition: string, assignments: string): string[][] {
     .filter(([column = '']) => !assigned.includes(column));
 }
 
-function sqlRow(text: string): Row {
-  const [, code = text, list = ''] = /^(.*?) \[(.*)\]$/s.exec(text) ?? [];
-  const parameters = list.match(PARAMETER) ?? [];
+function sqlRow(text: string, parameters: readonly Cell[]): Row {
   let count = 0;
-  const sql = code.replaceAll(/["`]/g, '').replaceAll('?', () => `$${++count}`);
+  const sql = text.replaceAll(/["`]/g, '').replaceAll('?', () => `$${++count}`);
   if (/ (or|join|not) (?!null)|.\bselect\b|\), ?\(/i.test(sql)) return new Map();
   const [, columns, cells = ''] = /^insert [^(]*\(([^)]*)\) values ?\(([^)]*)/i.exec(sql) ?? [];
   const [head = '', condition = ''] = sql.split(/ where /i);
-  const values = cells.match(PARAMETER) ?? [];
+  const values = cells.match(CELL) ?? [];
   const inserted = columns?.split(',').map((column, at) => [column.trim(), values[at] ?? '']);
   // An upsert may meet a row that shares only its key, which is usually the first column.
   const pairs = / (conflict|duplicate|ignore)\b/i.test(sql) ? inserted?.slice(0, 1) : inserted;
   const row = new Map<string, string>();
   for (const [column = '', cell = ''] of pairs ?? equalitiesIn(condition, head)) {
-    const value = cell.startsWith('$') ? parameters[parseInt(cell.slice(1)) - 1] : cell;
-    if (value !== undefined && /^["'\d-]/.test(value)) row.set(column, unquote(value));
+    const literal = /^['\d-]/.test(cell) ? cell.replaceAll("'", '') : null;
+    const value = cell.startsWith('$') ? parameters[parseInt(cell.slice(1)) - 1] : literal;
+    if (typeof value === 'string') row.set(column, value);
   }
   // The whole statement identifies a named lock.
-  return !/ from /i.test(sql) && EXCLUSIVE_LOCK.test(sql) ? row.set('', text) : row;
+  const isNamedLock = !/ from /i.test(sql) && EXCLUSIVE_LOCK.test(sql);
+  return isNamedLock ? row.set('', [text, ...parameters].join()) : row;
 }
 
-function documentRow(text: string): Row {
-  const [, filter = '', rest = ''] =
-    /\b(?:filter|query|q|match|documents): \[?\{([^{}]*)(.*)/s.exec(text) ?? [];
-  const isBatch = /^\w+ \S+ (documents|updates|deletes): .*\}, \{/s.test(text);
-  return rowOf(isBatch ? [] : equalitiesIn(filter, rest.split(/\b(?:u|update): /)[1] ?? ''));
+function rowOf(content?: Content): Row {
+  if (content === undefined || 'commands' in content) return new Map();
+  if ('sql' in content) return sqlRow(sqlOf(content), content.parameters?.() ?? []);
+  return content.row?.() ?? new Map();
 }
 
-/** `id` is the ID that the server has generated, which the text of a MySQL response omits. */
-export function rowAccess(
-  request: string,
-  response: string,
-  access: Access,
-  id?: string,
-): RowAccess {
+/** A request without `content`, such as a file operation, may use every row of its tables. */
+export function rowAccess(access: Access, content?: Content, response?: Summary): RowAccess {
   const { reads, writes, inserts = [] } = access;
   const tables = [...reads, ...writes];
-  const isCommand = /^\w+ \S+ \w+: /.test(request);
-  const row = isCommand ? documentRow(request) : sqlRow(request);
+  const sql = sqlOf(content);
+  const row = rowOf(content);
   const unchanged = { tables, changed: [], row };
-  if (request.startsWith('WATCH')) return { ...unchanged, kind: 'watch' };
+  if (commandsOf(content)[0] === 'watch') return { ...unchanged, kind: 'watch' };
   // A function, whose tables are unknown, may write.
-  if (/^select\b/i.test(request) && !writes.includes('*'))
-    return { ...unchanged, kind: EXCLUSIVE_LOCK.test(request) ? 'lock' : 'read' };
-  // MySQL adds a count to its OK if it has changed a row.
-  const hasMissed = NO_CHANGE.test(response) || (response === 'OK' && SQL_WRITE.test(request));
-  if (writes.length === 0 || (hasMissed && !request.includes('upsert: true')))
-    return { ...unchanged, kind: 'read' };
+  if (/^select\b/i.test(sql) && !writes.includes('*'))
+    return { ...unchanged, kind: EXCLUSIVE_LOCK.test(sql) ? 'lock' : 'read' };
+  if (writes.length === 0 || response?.isUnchanged) return { ...unchanged, kind: 'read' };
   if (inserts.length === 0) return { tables, changed: writes, row, kind: 'update' };
-  const generated = rowOf(
-    id !== undefined && response.startsWith('OK')
-      ? [['id', id]]
-      : equalitiesIn(isCommand ? '' : response, ''),
-  );
-  const inserted = row.size === 0 ? row : new Map([...generated, ...row]);
+  const inserted = row.size === 0 ? row : new Map([...(response?.row ?? []), ...row]);
   return { tables, changed: writes, row: inserted, kind: 'insert' };
 }
 

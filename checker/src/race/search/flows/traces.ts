@@ -7,12 +7,13 @@ import type { Call, PlannedCall } from '../../engine/plan.ts';
 import { FIXED_SETUP } from '../../engine/plan.ts';
 import { mapReferences, referencesIn } from '../../engine/references.ts';
 import type { Run } from '../../engine/run.ts';
+import type { Message } from '../../services/host.ts';
 import { eventMessages } from '../../services/message-text.ts';
 import { hasSucceeded } from '../coverage.ts';
 import { kindOf } from '../directed/paths.ts';
 import { responseTo } from '../directed/pauses.ts';
 import type { RowAccess } from './rows.ts';
-import { feeds, rowAccess } from './rows.ts';
+import { controlOf, feeds, rowAccess } from './rows.ts';
 
 export interface Use extends RowAccess {
   /** The name of the request without its owner. */
@@ -20,7 +21,7 @@ export interface Use extends RowAccess {
   /** The accesses of the open transaction or WATCH, up to and including this one. */
   readonly held: readonly RowAccess[];
   /** The rough number of rows in the response. */
-  readonly size: string;
+  readonly size: number;
 }
 
 export interface Trace extends PlannedCall {
@@ -34,12 +35,11 @@ export interface Trace extends PlannedCall {
   readonly isSnapshot: boolean;
 }
 
-const textOf = (turn: PendingEvent): string =>
-  eventMessages.get(turn)?.[0].describe()[0] ?? turn.tell();
+/** The search does not distinguish larger responses. */
+const SIZE_MAX = 3;
 
-const sizeOf = (response: string): string =>
-  /^([0-3]|null|no \w+|\[\])$/.exec(response)?.[0] ??
-  String(Math.min(3, response.split(response.includes('{') ? '}, ' : ',').length));
+const messageOf = (turn?: PendingEvent): Message | undefined =>
+  turn && eventMessages.get(turn)?.[0];
 
 export function usesOf(turns: readonly PendingEvent[]): Use[] {
   const byName = new Map(turns.map((turn) => [turn.name, turn]));
@@ -48,20 +48,19 @@ export function usesOf(turns: readonly PendingEvent[]): Use[] {
   const uses: Use[] = [];
   for (const turn of turns.filter(({ kind }) => kind === 'question')) {
     const { access = UNKNOWN_ACCESS, of, owner } = turn;
-    const text = textOf(turn);
-    if (/^(begin|start ?transaction|watch)\b/i.test(text) && !transactions.has(of))
-      transactions.set(of, []);
-    if (access.ends === true && /^(rollback|abort)/i.test(text))
+    const content = messageOf(turn)?.content;
+    const { begins, rollsBack, endsWatch, isEmpty } = controlOf(content);
+    if (begins && !transactions.has(of)) transactions.set(of, []);
+    if (access.ends === true && rollsBack)
       for (const use of transactions.get(of) ?? []) undone.add(use);
-    if (access.ends === true || /^(MULTI|UNWATCH)/.test(text)) transactions.delete(of);
-    const answer = byName.get(responseTo(turn.name));
-    const response = answer === undefined ? '' : textOf(answer).replace(/^.*?⇒ /s, '');
-    const id = answer && eventMessages.get(answer)?.[0].generatedIds?.[0]?.id;
-    const rows = rowAccess(text.replace('startTransaction; ', ''), response, access, id);
-    if (rows.tables.length === 0 || /^(MULTI; EXEC|UNWATCH)$/.test(text)) continue;
+    if (access.ends === true || endsWatch) transactions.delete(of);
+    const response = messageOf(byName.get(responseTo(turn.name)))?.summarize?.();
+    const rows = rowAccess(access, content, response);
+    if (rows.tables.length === 0 || isEmpty) continue;
+    const size = Math.min(SIZE_MAX, response?.count ?? 0);
     const open = transactions.get(of);
     const held = [...[...transactions.values()].flat(), ...(open === undefined ? [] : [rows])];
-    const use = { ...rows, name: turn.name.slice(owner.length + 1), held, size: sizeOf(response) };
+    const use = { ...rows, name: turn.name.slice(owner.length + 1), held, size };
     open?.push(use);
     uses.push(use);
   }
@@ -101,7 +100,7 @@ export function tracesOf({ history, trace, tracePositions }: Run): Trace[] {
       ),
       isSnapshot:
         writes.length === 0 &&
-        own.some((turn) => /level (repeatable|serializable)|^startTransaction/i.test(textOf(turn))),
+        own.some((turn) => controlOf(messageOf(turn)?.content).takesSnapshot),
     });
   }
   return traces;
