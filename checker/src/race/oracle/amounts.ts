@@ -122,6 +122,8 @@ export class Amounts {
   readonly #unrestored = new Set<string>();
   /** The measures that have differed between sequential executions, as those of a random value do. */
   readonly #irregular = new Map<string, Set<Measure>>();
+  /** For each field, whether its first measure has been the same in all sequential executions. */
+  readonly #isRegular = new Map<string, boolean>();
 
   constructor(tolerance: Tolerance) {
     this.#tolerance = tolerance;
@@ -129,6 +131,11 @@ export class Amounts {
 
   get hasUnrestored(): boolean {
     return [...this.#unrestored].some(this.#isUnrestored);
+  }
+
+  /** Returns whether a lost update would show in the change of a field. */
+  covers(slot: string): boolean {
+    return this.#isUnrestored(slot) && this.#isRegular.get(slot) === true;
   }
 
   /** Takes two executions of the same sequential calls. */
@@ -142,6 +149,11 @@ export class Amounts {
       const key = keyOf(methods, wanted);
       const irregular = MEASURES.filter((each) => !agree(each, wanted, found, methods.length));
       this.#irregular.set(key, new Set([...(this.#irregular.get(key) ?? []), ...irregular]));
+      const measure = MEASURES.find((each) => Number.isFinite(changeOf(wanted, each)));
+      const isRegular =
+        measure !== undefined && !irregular.includes(measure) && !isReplacedText(wanted);
+      const { slot } = wanted.place;
+      this.#isRegular.set(slot, isRegular && this.#isRegular.get(slot) !== false);
     }
   }
 

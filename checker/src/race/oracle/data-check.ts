@@ -72,6 +72,12 @@ export class DataCheck {
     return kinds.includes('time') ? 'renewed' : 'varying';
   }
 
+  /** Returns whether the calls change a field of this data by an amount that is compared. */
+  comparesAmounts(name: string): boolean {
+    const slots = [...(this.written.get(name)?.writes.keys() ?? [])];
+    return slots.some((slot) => this.comparer.amounts.covers(slot));
+  }
+
   readonly #isComparable = (write: Mismatch): boolean => {
     const { tolerance } = this.comparer;
     if (write.kind !== 'value') return !tolerance.varies('count', write.place);

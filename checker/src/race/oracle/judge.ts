@@ -16,7 +16,7 @@ import { Comparer } from './comparer.ts';
 import type { Acceptance, Damage, Harm } from './damage.ts';
 import { nameAssertion, nameData, nameError } from './damage.ts';
 import type { Difference, Mismatch } from './difference.ts';
-import { isFewer, toDifference } from './difference.ts';
+import { isFewer, rootOf, toDifference } from './difference.ts';
 import type { DataScope } from './data-check.ts';
 import { DataCheck, excusing } from './data-check.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -220,6 +220,10 @@ export class Judge {
     const { dataCheck } = this;
     if (!dataCheck || !this.#traces || !this.#services || run.changes === null) return null;
     const { data, dataUse } = this.#services.gate;
+    for (const { name, service } of run.changes.filter(({ requests }) => requests === 'unknown')) {
+      const varies = dataCheck.comparer.tolerance.varies('count', rootOf('data', name));
+      if (varies || !withResults || !isUndisturbed(run)) data.requests.uncounted.set(name, service);
+    }
     const history = withResults
       ? undefined
       : this.#withoutReaders(run, withOptionalRejections(run));

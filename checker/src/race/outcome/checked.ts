@@ -12,6 +12,8 @@ interface CheckedWrite {
   readonly state: Comparability | 'unreadable' | 'unread';
   /** Whether a method whose results vary uses the data. */
   readonly isReadBack: boolean;
+  /** Whether a race would cause the code `repeated-requests` or `unrestored-data`. */
+  readonly isWatched: boolean;
 }
 
 export interface CheckedMethod {
@@ -29,6 +31,9 @@ function listWrites(runner: Runner, ignored: Ignored): Attributed[] {
   const { data, dataUse } = services.gate;
   const { varied } = observations;
   const writes: Attributed[] = [];
+  const isCounted = (service: string): boolean =>
+    data.usesHttp(service) &&
+    [...data.requests.uncounted].every(([name, owner]) => owner !== service || ignored.has(name));
   // No request of a call names the writes of a worker or of an embedded database.
   const add = (names: string[], state: CheckedWrite['state'], suspects: Iterable<string>): void => {
     const [name = ''] = names;
@@ -37,6 +42,7 @@ function listWrites(runner: Runner, ignored: Ignored): Attributed[] {
       name,
       state: ignored.has(name) ? 'ignored' : state,
       isReadBack: dataUse.methodsThat('named', names).some((method) => varied.has(method)),
+      isWatched: isCounted(name) || dataCheck?.comparesAmounts(name) === true,
       methods: writers.length > 0 ? writers : [...suspects],
     });
   };

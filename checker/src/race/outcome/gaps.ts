@@ -116,9 +116,8 @@ function ofServices(
   const silent = checked.filter(({ results }) => results !== 'compared');
   const unjudged = silent.flatMap(({ method, writes }) =>
     writes
-      .filter(
-        ({ state, isReadBack }) => (state === 'unreadable' || state === 'varying') && !isReadBack,
-      )
+      .filter(({ state }) => state === 'unreadable' || state === 'varying')
+      .filter(({ isReadBack, isWatched }) => !isReadBack && !isWatched)
       .map(({ name }) => `${method} to ${name}`),
   );
   const unread = methodsWhere(checked, ({ writes }) =>

@@ -26,7 +26,7 @@ interface Suspect extends FailedRun, Signature {
 export interface TriageListener {
   /** Is called when the search has confirmed the last of `findings`. */
   onFinding(findings: readonly Finding[]): void;
-  /** Is called for wrong data that does not fail the test, or not yet. */
+  /** Is called for wrong data whose examination has to wait. */
   onSuspicion(finding: Finding): void;
 }
 
@@ -148,7 +148,6 @@ export class Triage {
     if (warning === null || newDamage(known, warning.finding).length === 0) return;
     this.#warnings.push(warning);
     runner.judge.noteWarning(warning.code, warning.finding);
-    this.#listener.onSuspicion(warning.finding);
   }
 
   async #hold(suspect: Suspect): Promise<void> {

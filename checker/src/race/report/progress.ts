@@ -23,9 +23,10 @@ export function createProgressPrinter(context: ReportContext, now: Clock): Print
   const print = (text: string): void => void process.stderr.write(`${titleOf(context)}: ${text}\n`);
   const startMs = now();
   let dueMs: number = PAUSE_MS.min;
-  const suspicions: Finding[] = [];
+  let suspicions: Finding[] = [];
   return {
     onFinding(findings, saved) {
+      suspicions = suspicions.filter((each) => newDamage(findings, each).length > 0);
       const [finding] = findings.slice(-1);
       // The final report lists the other races with the same damage.
       if (finding === undefined || newDamage(findings.slice(0, -1), finding).length === 0) return;

@@ -323,8 +323,10 @@ function fill(template: string, { names = [], detail, count }: Unchecked): strin
 export const describeReason = (unchecked: Unchecked): string =>
   fill(MESSAGES[unchecked.code][0], unchecked);
 
-export function describeUnchecked(unchecked: Unchecked): string {
+export function describeRemedy(unchecked: Unchecked): string {
   const { code, obstacle } = unchecked;
-  const remedy = obstacle === undefined ? MESSAGES[code][1] : OBSTACLES[obstacle];
-  return `${describeReason(unchecked).replace(/\.$/, '')}. ${fill(remedy, unchecked)}`;
+  return fill(obstacle === undefined ? MESSAGES[code][1] : OBSTACLES[obstacle], unchecked);
 }
+
+export const describeUnchecked = (unchecked: Unchecked): string =>
+  `${describeReason(unchecked).replace(/\.$/, '')}. ${describeRemedy(unchecked)}`;

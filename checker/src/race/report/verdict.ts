@@ -14,6 +14,7 @@ import { formatBriefly, isShortReplay, reportFinding } from './finding.ts';
 import { abridge, formatSignature, formatSummary } from './headline.ts';
 import { isRepeatedRequest, suggestWrites } from './repeated-requests.ts';
 import { describeReason, describeUnchecked } from './unchecked.ts';
+import { groupWarnings } from './warnings.ts';
 
 export interface Conclusion extends ReportContext, Observed, Outcome<Finding> {
   readonly acceptedFile: string | null;
@@ -36,9 +37,9 @@ function describeWithRemedy(each: Unchecked, context: ReportContext): string {
   return context.redact(describeUnchecked(full));
 }
 
-function describeFully(each: Unchecked, context: ReportContext, withLongReplay = true): string {
+function describeFully(each: Unchecked, context: ReportContext): string {
   const text = describeWithRemedy(each, context);
-  return each.finding ? `${text}\n  ${formatBriefly(each.finding, context, withLongReplay)}` : text;
+  return each.finding ? `${text}\n  ${formatBriefly(each.finding, context, true)}` : text;
 }
 
 const listUnchecked = (conclusion: Conclusion): RaceResult['unchecked'] =>
@@ -63,9 +64,7 @@ function describeOmissions(conclusion: Conclusion): string[] {
   // The hints of such a finding explain why it has ended the search.
   const isExplained = findings.some(({ endsSearch }) => endsSearch);
   const lines = unchecked.flatMap((each) => {
-    if (each.finding && hasEffect(each, 'warning'))
-      return `Warning: ${describeFully(each, conclusion, false)}`;
-    if (each.finding)
+    if (each.finding && !hasEffect(each, 'warning'))
       return `Not confirmed (${each.code}): ${formatSummary([each.finding], redact)}`;
     if (each.code === 'aborted' && !isExplained)
       return `The search ended early: ${redact(describeReason(each))}`;
@@ -73,6 +72,13 @@ function describeOmissions(conclusion: Conclusion): string[] {
       ? `Also failed, but not examined: ${abridge(each.names ?? [])}.`
       : [];
   });
+  // An error has no `unchecked` list, so its message gives the details.
+  for (const { line, warnings } of groupWarnings(unchecked, conclusion)) {
+    const details = warnings.flatMap(({ finding }) =>
+      finding ? formatBriefly(finding, conclusion) : [],
+    );
+    if (details.length > 0) lines.push([`Warning: ${line}`, ...details].join('\n  '));
+  }
   const { unfinishedPairs = [], untriedPairs = 0 } = progress?.plan ?? {};
   const isCutShort =
     untriedPairs > 0 ||
@@ -175,7 +181,7 @@ function formatOpening(conclusion: Conclusion, runs: number): string {
   const names = new Set(repeated.flatMap((each) => each.names ?? []));
   const warning = `concurrent calls repeated ${abridge([...names])}`;
   const remedy = `To fail on a request that has an effect, ${suggestWrites(repeated, conclusion)}`;
-  return `${outcome}, but ${redact(`${warning}. ${remedy}`)}.\n  ${describeEvidence(evidence)}`;
+  return `${outcome}, but ${redact(`${warning}. ${remedy}`)}. If it has none, list it in \`ignore\`.\n  ${describeEvidence(evidence)}`;
 }
 
 function formatPass(conclusion: Conclusion, runs: number): string {
@@ -220,8 +226,9 @@ function formatPass(conclusion: Conclusion, runs: number): string {
 export function reportPass(conclusion: Conclusion): RaceResult {
   const { unchecked, evidence, coverage, progress, test, redact } = conclusion;
   const { runs = test.replay === undefined ? 0 : 1, complete = false } = progress ?? {};
-  for (const each of unchecked)
-    if (hasEffect(each, 'warning')) console.warn(`race: ${describeFully(each, conclusion)}`);
+  // The first line of the summary has the repeated requests.
+  const others = unchecked.filter((each) => !isRepeatedRequest(each));
+  for (const { line } of groupWarnings(others, conclusion)) console.warn(`race: ${line}`);
   process.stderr.write(formatPass(conclusion, runs));
   const limits = unchecked
     .filter((each) => hasEffect(each, 'limit'))

@@ -79,14 +79,16 @@ describe.skipIf(missing('postgres'))('wrong data in PostgreSQL', () => {
       model: { model: { name: 'any', init: () => 0, step: () => 0 } },
     }),
   )(
-    'beside `%s` fails with `compareData`, and otherwise prints a warning with its replay',
+    'beside `%s` fails with `compareData`, and otherwise warns and returns its replay',
     async (name, check) => {
       const warn = vi.spyOn(console, 'warn').mockReturnValue();
       const first = pausedAt('update.stats', name === 'then' ? 'then [["ping"]] ' : '');
       const { unchecked } = await raceOn(count, { ...check, replay: first });
       expect(unchecked).toMatchObject([{ code: 'excused-data', effect: 'warning' }]);
       const [, replay] =
-        /stats\.n[^]*`compareData: true`[^]*replay: '(.*)'/.exec(String(warn.mock.lastCall)) ?? [];
+        /stats\.n[^]*`compareData: true`[^]*replay: '(.*)'/.exec(String(unchecked?.[0]?.message)) ??
+        [];
+      expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^.*stats\.n.*$/));
       expect(
         await damageOf(count, { ...check, replay: String(replay), compareData: true }),
       ).toEqual(['stats.n']);

@@ -134,6 +134,45 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       expect(codes).not.toContain('repeated-requests');
     });
 
+    describe('that is not listed, from a method with constant results', () => {
+      const codesOf = async (op: () => Promise<unknown>, more?: Options) => {
+        const write = async () => void (await op(), await redis.set('id', 'sent'));
+        const warnings = await warningsOf(write, withProvider([], more));
+        return warnings.map(({ code }) => code);
+      };
+      const put = () => post('/mail', { method: 'PUT' });
+
+      it('causes no warning if its number is compared', async () => {
+        expect(await codesOf(() => post('/mail'))).toEqual([]);
+      });
+
+      it('is unjudged if it is a PUT, until `ignore` lists it', async () => {
+        expect(await codesOf(put)).toEqual(['unjudged-writes']);
+        expect(await codesOf(put, { ignore: ['PUT /mail'] })).toEqual([]);
+      });
+
+      it('is unjudged if a refused call prevents the comparison', async () => {
+        const object = () => ({
+          op: async (n: number) => {
+            if (n === 2) return 'busy';
+            await post('/mail');
+            return void (await redis.set('id', 'sent'));
+          },
+          read() {},
+        });
+        const options = { object, mayRefuse: (result: unknown) => result === 'busy' };
+        expect(await codesOf(put, options)).toEqual(['unjudged-writes']);
+      });
+
+      it('is printed only in the headline if concurrent calls repeat it', async () => {
+        const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+        const warnings = await warningsOf(postOnce('/token'), withProvider([]));
+        expect(warnings.map(({ code }) => code)).toEqual(['repeated-requests']);
+        expect(console.warn).not.toHaveBeenCalled();
+        expect(write.mock.lastCall?.[0]).toMatch(/^.*writes: \['POST \/token'\].*`ignore`\.\n/);
+      });
+    });
+
     describe('whose response is stored', () => {
       const chargeOnce = async () => {
         if ((await redis.get('id')) !== null) return;
@@ -227,6 +266,23 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
     it('only causes a warning without `compareData`', async () => {
       const warnings = await warningsOf(subtract, { ...options, compareData: undefined as never });
       expect(warnings.map(({ code }) => code)).toContain('unrestored-data');
+    });
+
+    it.each([
+      ['has no warning if calls add a fixed amount', (n: number) => n, []],
+      [
+        'is unjudged if calls add a random amount',
+        () => Math.ceil(Math.random() * 1e6),
+        ['unjudged-writes'],
+      ],
+    ])('%s', async (_name, amountOf, expected) => {
+      const op = async (n: number) => {
+        await redis.get('stock');
+        await redis.multi().incrby('stock', amountOf(n)).incr('updates').exec();
+      };
+      const restore = async () => (await reset(), redis.del('updates'));
+      const warnings = await warningsOf(op, { ...options, reset: restore });
+      expect(warnings.map(({ code }) => code)).toEqual(expected);
     });
 
     it.each([

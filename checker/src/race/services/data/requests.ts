@@ -29,6 +29,8 @@ const keyOf = (http: HttpRequest, keyField: string | undefined): string | undefi
 
 export class Requests {
   readonly #sent = new Map<Message['http'], Sent>();
+  /** Maps each unlisted write whose number was not compared, such as a PUT, to its service. */
+  readonly uncounted: Map<string, string> = new Map();
 
   beginCalls(): void {
     this.#sent.clear();
@@ -42,13 +44,15 @@ export class Requests {
       new Ignored([pattern]).has(`${method} ${path}`),
     );
     const isListed = listed !== undefined;
+    const name = listed?.pattern ?? nameRequest(method, path);
     if (isListed || /^(POST|PATCH)$/.test(method))
       this.#sent.set(http, {
         service: service.name,
-        name: listed?.pattern ?? nameRequest(method, path),
+        name,
         key: keyOf(http, listed?.keyField),
         requests: isListed ? 'writes' : 'unknown',
       });
+    else this.uncounted.set(name, service.name);
     return isListed;
   }
 

@@ -81,11 +81,15 @@ export class WrittenData implements Recording {
       ? !this.unreadable.has(service) && !this.unreadable.has(name)
       : requests === 'writes';
 
+  usesHttp(service: string): boolean {
+    return this.unreadable.get(service) === USES_HTTP;
+  }
+
   get unchecked(): ServiceLimit[] {
     const [unseen, untraced] = [new Map<string, string>(), new Map(this.untraced)];
     // An HTTP server reports no writes, and the method of a request is no evidence of one.
     for (const [name, reason] of this.unreadable)
-      (reason === USES_HTTP ? untraced : unseen).set(name, reason);
+      (this.usesHttp(name) ? untraced : unseen).set(name, reason);
     for (const { source } of this.#entries.values())
       if (source.blindSpot !== undefined && !unseen.has(source.name))
         unseen.set(source.name, source.blindSpot);
