@@ -7,6 +7,7 @@ import { Arguments } from '../../src/race/search/directed/arguments.ts';
 import { Candidates } from '../../src/race/search/flows/candidates.ts';
 import { excludes, feeds, rowAccess } from '../../src/race/search/flows/rows.ts';
 import type { Trace, Use } from '../../src/race/search/flows/traces.ts';
+import { Siblings } from '../../src/race/search/flows/siblings.ts';
 import { Walks } from '../../src/race/search/flows/walks.ts';
 import type { Document } from '../../src/wire/bson.ts';
 import { encodeMessage as encodeMongo } from '../../src/wire/mongodb-messages.ts';
@@ -57,6 +58,8 @@ const match = (id: number): Exchange => ({ aggregate: 't', pipeline: [{ $match: 
 it.each<[Exchange, typeof select]>([
   [['update t set n = $1\n  where id = $2', ['2', '1']], select],
   [['update `t` set n = ? where `id` = ?', ['2', '1']], select],
+  [['update t set n = 2 where id = any($1)', ['{"1"}']], select],
+  ['update t set n = 2 where id in (1)', select],
   ["insert into t (name, id) values ('a, b', 1)", select],
   [['insert into t (n) values ($1)', ['2'], { row: new Map([['id', '1']]) }], select],
   [{ update: 't', updates: [{ q: { _id: 1 }, u: { $set: { n: 2 } } }] }, find],
@@ -68,6 +71,8 @@ it.each<[Exchange, typeof select]>([
 it.each<[Exchange, boolean]>([
   [['update t set n = 1', [], { isUnchanged: true }], false],
   ['SET t 1', true],
+  [['update t set n = 1 where id = any($1)', ['{2,1}']], true],
+  ['update t set n = 1 where id in (2, 1)', true],
   ['update t set id = 1 where id = 2', true],
   ['update t set n = 1 where id = 2 or n = 0', true],
   [{ update: 't', updates: [{ q: { id: 2 }, u: { $set: { id: 1 } } }] }, true],
@@ -172,4 +177,78 @@ it.each<[string, Exchange]>([
     (each) => `${each?.paused.id} ${each?.request} ${each?.rivals[0]?.id}`,
   );
   expect(races).toContain('bid insert? other');
+});
+
+/** Returns the sequences for the last of `steps`, each of which needs all earlier ones. */
+async function siblingsOf(
+  values: Record<string, unknown[][]>,
+  steps: readonly (readonly [Call, ...Exchange[]])[],
+  isShared = false,
+): Promise<string[]> {
+  const traces: Trace[] = [];
+  for (const [call, ...statements] of steps)
+    traces.push(traceOf(call, ['insert into t (id) values (0)', ...statements], [...traces]));
+  const siblings = new Siblings(new Arguments(new Map(Object.entries(values))), []);
+  for (const step of traces.slice(-1)) siblings.add(step, traces.slice(0, -1));
+  const sequences: string[] = [];
+  const format = (call: Call) => call.map((arg) => Object(arg).nth ?? arg).join(':');
+  async function walk(calls: readonly Call[]) {
+    sequences.push(calls.map(format).join(' '));
+    return isShared ? traces : [];
+  }
+  while (await siblings.step(walk));
+  return sequences;
+}
+
+const [ORDERS, TEAMS, AMOUNTS] = [['a', 'b'], ['red'], [20, 30, 10]];
+
+it.each([
+  [
+    'varies the amounts of siblings whose steps share data',
+    true,
+    [
+      [20, 20],
+      [10, 30],
+      [30, 30],
+    ],
+  ],
+  ['runs siblings once if their steps share no data', false, [[20, 20]]],
+])('the search %s', async (_, isShared, amounts) => {
+  const sequences = await siblingsOf(
+    { fund: [TEAMS, AMOUNTS], order: [TEAMS, ORDERS, AMOUNTS], pay: [TEAMS, ORDERS] },
+    [[['fund', 'red', 30]], [['order', 'red', 'a', 20]], [['pay', 'red', 'a']]],
+    isShared,
+  );
+  expect(sequences).toEqual(
+    amounts.map(([a, b]) => `fund:red:30 order:red:a:${a} order:red:b:${b} pay:red:a pay:red:b`),
+  );
+});
+
+it('a sibling omits the earlier calls on its name', async () => {
+  const sequences = await siblingsOf({ order: [ORDERS], cancel: [ORDERS], pay: [ORDERS] }, [
+    [['order', 'a']],
+    [['cancel', 'b']],
+    [['pay', 'a']],
+  ]);
+  expect(sequences).toEqual(['order:a order:b pay:a pay:b']);
+});
+
+it('a sibling gets its own generated ID', async () => {
+  const id = { $result: 'order', path: '', call: 'order' };
+  const sequences = await siblingsOf({}, [[['order']], [['approve', id]], [['pay', id]]]);
+  expect(sequences).toEqual(['order order approve:0 approve:1 pay:0 pay:1']);
+});
+
+it('two parties whose rows a step locks change roles in its sibling', async () => {
+  const lock = (name: string) => `select n from t where name = '${name}' for update`;
+  const [first] = await siblingsOf(
+    {
+      bid: [
+        ['lamp', 'vase'],
+        ['ann', 'bob'],
+      ],
+    },
+    [[['bid', 'lamp', 'ann']], [['bid', 'lamp', 'bob'], lock('bob'), lock('ann')]],
+  );
+  expect(first).toBe('bid:lamp:ann bid:vase:bob bid:lamp:bob bid:vase:ann');
 });

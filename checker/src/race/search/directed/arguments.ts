@@ -66,6 +66,19 @@ export class Arguments {
     return [method, ...shifted];
   }
 
+  /** Exchanges two values in the arguments that can take both. */
+  swap([method, ...args]: Call, a: unknown, b: unknown): Call {
+    const swapped = args.map((arg, at) => {
+      const other = [b, a][indexIn([a, b], arg)];
+      return other !== undefined && indexIn(this.valuesOf(method, at), other) >= 0 ? other : arg;
+    });
+    return [method, ...swapped];
+  }
+
+  valuesOf(method: string, position: number): Values {
+    return this.#of(method)[position] ?? [];
+  }
+
   /** Returns the calls that differ in one argument, in all but the first, or by a swap. */
   variants(call: Call): Call[] {
     const [method, ...args] = call;

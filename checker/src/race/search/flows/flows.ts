@@ -15,6 +15,7 @@ import type { Deviation } from '../directed/preemptions.ts';
 import { Candidates } from './candidates.ts';
 import type { Trace, Use } from './traces.ts';
 import { callsOf, tracesOf } from './traces.ts';
+import { Siblings } from './siblings.ts';
 import { Walks } from './walks.ts';
 
 export interface FlowContext {
@@ -22,23 +23,26 @@ export interface FlowContext {
   readonly clients: number;
   readonly random: Rng;
   readonly fixedSetup: readonly PlannedCall[];
-  walk(calls: readonly Call[]): Promise<unknown>;
+  walk(calls: readonly Call[]): Promise<Run>;
   race(each: Case, order: readonly Deviation[]): Promise<unknown>;
 }
 
 export class Flows {
   readonly #context: FlowContext;
   readonly #walks: Walks;
+  readonly #siblings: Siblings;
   readonly #candidates = new Candidates();
   /** The methods that read each table or family of keys. */
   readonly #readers = new Map<string, Set<string>>();
   /** The calls of walks, less the weighted calls of races. A walk is due when it is negative. */
   #credit = 0;
   #fruitlessSteps = 0;
+  #isSiblingDue = false;
 
   constructor(context: FlowContext) {
     this.#context = context;
     this.#walks = new Walks(context.args, context.random, context.fixedSetup);
+    this.#siblings = new Siblings(context.args, context.fixedSetup);
   }
 
   /** The number of steps for each method since a walk found a new path, or a race had new paths. */
@@ -62,6 +66,7 @@ export class Flows {
     for (const [index, trace] of traces.entries()) {
       const earlier = traces.slice(0, index);
       this.#walks.add(trace, earlier);
+      this.#siblings.add(trace, earlier);
       this.#candidates.add(trace, earlier);
       // A lone update, such as an increment, tends to return the stored value.
       const showsData = ({ kind }: Use): boolean =>
@@ -103,10 +108,15 @@ export class Flows {
     );
   }
 
+  /** Siblings take turns with random walks. */
   async #walk(): Promise<void> {
-    const calls = this.#walks.next();
-    this.#credit += 1 + calls.length;
-    await this.#context.walk(calls);
+    const walk = async (calls: readonly Call[]): Promise<Trace[]> => {
+      this.#credit += 1 + calls.length;
+      return tracesOf(await this.#context.walk(calls));
+    };
+    const hasRunSiblings = this.#isSiblingDue && (await this.#siblings.step(walk));
+    this.#isSiblingDue = !hasRunSiblings;
+    if (!hasRunSiblings) await walk(this.#walks.next());
     if (this.#walks.fruitless === 0) this.#fruitlessSteps = 0;
   }
 

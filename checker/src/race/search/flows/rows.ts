@@ -16,7 +16,9 @@ export interface RowAccess {
 const EXCLUSIVE_LOCK = /\bfor (update|no key)\b|advisory|\bget_lock\b/i;
 const LITERAL = String.raw`'[^']*'|-?\d[\d.]*`;
 const CELL = new RegExp(`${LITERAL}|[^, ]+`, 'g');
-const EQUALITY = new RegExp(String.raw`(\w+) ?= ?(\$\d+|${LITERAL})`, 'g');
+/** Matches `=`, `= any(`, and `in (` with a list of one value. */
+const EQUALS = String.raw` ?= ?(?:any ?\()?| in ?\((?=[^,)]*\))`;
+const EQUALITY = new RegExp(String.raw`(\w+)(?:${EQUALS})(\$\d+|${LITERAL})`, 'gi');
 
 const sqlOf = (content?: Content): string =>
   content && 'sql' in content ? content.sql.replaceAll(/\s+/g, ' ').trim() : '';
@@ -60,6 +62,10 @@ function equalitiesIn(condition: string, assignments: string): string[][] {
     .filter(([column = '']) => !assigned.includes(column));
 }
 
+/** An array fixes a column only if it has one element. */
+const scalarOf = (parameter?: Cell): Cell | undefined =>
+  parameter?.startsWith('{') ? /^\{"?([^",]*)"?\}$/.exec(parameter)?.[1] : parameter;
+
 function sqlRow(text: string, parameters: readonly Cell[]): Row {
   let count = 0;
   const sql = text.replaceAll(/["`]/g, '').replaceAll('?', () => `$${++count}`);
@@ -73,7 +79,9 @@ function sqlRow(text: string, parameters: readonly Cell[]): Row {
   const row = new Map<string, string>();
   for (const [column = '', cell = ''] of pairs ?? equalitiesIn(condition, head)) {
     const literal = /^['\d-]/.test(cell) ? cell.replaceAll("'", '') : null;
-    const value = cell.startsWith('$') ? parameters[parseInt(cell.slice(1)) - 1] : literal;
+    const value = cell.startsWith('$')
+      ? scalarOf(parameters[parseInt(cell.slice(1)) - 1])
+      : literal;
     if (typeof value === 'string') row.set(column, value);
   }
   // The whole statement identifies a named lock.
@@ -117,7 +125,7 @@ export const feeds = (writer: RowAccess, reader: RowAccess): boolean =>
   reader.kind !== 'watch' &&
   overlaps(writer.changed, writer.row, reader);
 
-const takesLock = ({ kind }: RowAccess): boolean => kind === 'lock' || kind === 'update';
+export const takesLock = ({ kind }: RowAccess): boolean => kind === 'lock' || kind === 'update';
 
 /** Returns whether `other` waits for, or aborts, an open transaction that has made the access `held`. */
 export function excludes(held: RowAccess, other: RowAccess): boolean {

@@ -115,7 +115,7 @@ export function causesOf(roots: readonly Trace[], traces: readonly Trace[]): Tra
 }
 
 /** Returns calls for a new plan, whose references count their producers among `fixed` and `traces`. */
-export function callsOf(traces: readonly Trace[], fixed: readonly PlannedCall[]): Call[] {
+export function callsOf(traces: readonly PlannedCall[], fixed: readonly PlannedCall[]): Call[] {
   return traces.map(({ call }) => {
     if (referencesIn(call).length === 0) return call;
     return mapReferences(call, ({ $result, path, call: producer }) => {
