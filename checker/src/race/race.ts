@@ -16,7 +16,7 @@ import type { Observed } from './outcome/investigation.ts';
 import { Investigation } from './outcome/investigation.ts';
 import type { TestId } from './outcome/saved-failures.ts';
 import { currentTest, saveFailure } from './outcome/saved-failures.ts';
-import { interruptedMethods } from './outcome/signature.ts';
+import { NAMING, interruptedMethods } from './outcome/signature.ts';
 import { redactError } from './report/errors.ts';
 import type { FindingReport, ReportContext } from './report/finding.ts';
 import { reportFinding } from './report/finding.ts';
@@ -113,8 +113,9 @@ function accept(
   if ((acceptedFile === null ? findings : newlyAccepted).length === 0) return;
   const added = newlyAccepted.map((finding) => {
     const { summary, harm, damage, methods, replay } = reportFinding([finding], context);
+    const { trigger } = finding;
     const interrupted = interruptedMethods(finding.run);
-    return { summary, harm, damage, methods, trigger: finding.trigger, interrupted, replay };
+    return { summary, harm, damage, methods, trigger, interrupted, naming: NAMING, replay };
   });
   if (acceptedFile !== null) saveAccepted(acceptedFile, [...accepted, ...added]);
   reportAccepted(added, acceptedFile, context);

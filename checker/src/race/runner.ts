@@ -3,8 +3,9 @@
 import type { CheckedRun, FailedRun, FailureKind } from './oracle/check-run.ts';
 import type { Assessment, Round } from './oracle/judge.ts';
 import { Judge } from './oracle/judge.ts';
+import { learnGeneratedWords } from './oracle/generated-words.ts';
 import { UndecidedError } from './oracle/renaming.ts';
-import { findHang } from './oracle/check-run.ts';
+import { findHang, isMismatch } from './oracle/check-run.ts';
 import type { Clock, Conditions } from './engine/conditions.ts';
 import { AcceptedDamage } from './outcome/acceptance.ts';
 import type { AcceptedEntry } from './outcome/accepted.ts';
@@ -13,7 +14,7 @@ import { MethodCoverage } from './search/method-coverage.ts';
 import type { DataCheck } from './oracle/data-check.ts';
 import { EvidenceTracker } from './outcome/evidence.ts';
 import type { Limit } from './engine/limits.ts';
-import { DEFAULT_STEP_LIMITS, Limits } from './engine/limits.ts';
+import { Limits } from './engine/limits.ts';
 import type { Observations } from './oracle/observations.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './engine/pending-event.ts';
@@ -29,6 +30,7 @@ import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
 import { requireMethods, validateReferences, validateSetupRun } from './validate.ts';
 import { TimedOutError } from './engine/timed-out-error.ts';
+import { Vocabulary } from './engine/vocabulary.ts';
 import { planFixedSetup } from './engine/workflow.ts';
 
 const DEFAULT_MAX_DELAY_MS = 60_000;
@@ -46,9 +48,6 @@ const REPEATED_WAIT_MS = 3_000;
  * the sequential calls are sampled this many more times. A time limit would cause false alarms.
  */
 export const SAMPLES = 30;
-
-const isMismatch = (fault: CheckedRun['fault']): boolean =>
-  fault?.kind === 'violation' || fault?.kind === 'data';
 
 export interface AttemptConditions extends Conditions {
   /** Recognizes an endless run that need not be repeated with higher step limits. */
@@ -131,6 +130,7 @@ export class Runner {
     };
     this.#subject = {
       ...factory,
+      vocabulary: new Vocabulary(settings?.filter((each) => each.kind === 'directory')),
       setup: this.setup,
       invariant,
       comparesData: services?.gate.data.isRecording === true,
@@ -143,6 +143,7 @@ export class Runner {
       object: factory,
       reference: make && { ...factory, make },
       services,
+      vocabulary: this.#subject.vocabulary,
       execute: (plan) => this.#execute(plan),
     });
     this.sequentialModel = this.judge.sequentialModel;
@@ -346,24 +347,29 @@ export class Runner {
     );
   }
 
-  /** Before version 0.4, the steps of `object` counted toward the limit of a replayed schedule. */
-  async attemptWithOldLimit(plan: Plan, setupSteps: number): Promise<CheckedRun> {
-    const { steps } = this.limits;
-    const schedule = Math.max(0, DEFAULT_STEP_LIMITS.schedule - setupSteps);
-    this.limits.steps = { ...steps, schedule };
-    const attempt = await this.attempt(plan);
-    if (attempt.fault === null) this.limits.steps = steps;
-    return attempt;
-  }
-
   /** Like `attempt`, but a failure at a step limit is provisional. */
   async attemptOnce(plan: Plan, schedule?: Schedule, conditions?: Conditions): Promise<CheckedRun> {
+    const { run, fault } = await this.#executeAndCheck(plan, schedule, conditions);
+    if (fault === null && this.judge.exemptionOf(run) === undefined) return { run, fault };
+    const hasWaitedLong = this.watchWaiting();
+    const hasLearned = await learnGeneratedWords(run, async (seed) =>
+      hasWaitedLong() ? null : this.#execute(run.plan, undefined, { ...conditions, seed }),
+    );
+    // The damage may be accepted under its new name.
+    return { run, fault: hasLearned && fault !== null ? await this.check(run) : fault };
+  }
+
+  async #executeAndCheck(
+    plan: Plan,
+    schedule?: Schedule,
+    conditions?: Conditions,
+  ): Promise<CheckedRun> {
     const idColumns = this.services?.gate.rowIds.columnCount;
     const run = await this.#execute(plan, schedule, conditions);
     const fault = await this.#check(run);
     // The origins of the IDs in a newly discovered column are known only from the next run on.
     if (isMismatch(fault) && idColumns !== this.services?.gate.rowIds.columnCount)
-      return this.attemptOnce(run.plan, undefined, conditions);
+      return this.#executeAndCheck(run.plan, undefined, conditions);
     if (isMismatch(fault) && this.services !== null)
       return { run, fault: await this.recheck(run, 0) };
     const facts = this.knownFacts.size;
@@ -386,15 +392,6 @@ export class Runner {
   #withRepetitions<T>({ history }: Run, round: Round, work: () => Promise<T>): Promise<T> {
     const skippedMs = this.#waitsForTime ? 0 : (history.at(-1)?.time ?? 0);
     return this.judge.withRepetitions(round, skippedMs, work);
-  }
-
-  /** Returns whether a failure that does not recur came from a value that varies only rarely. */
-  async isExplained({ run, fault }: FailedRun): Promise<boolean> {
-    if (!isMismatch(fault) || this.services === null) return false;
-    const hasWaitedLong = this.watchWaiting();
-    for (let round = 0; round <= SAMPLES && !hasWaitedLong(); round++)
-      if ((await this.recheck(run, round)) === null) return true;
-    return (await this.recheck(run, 'after a tick')) === null;
   }
 
   assess(failure: FailedRun): Promise<Assessment> {

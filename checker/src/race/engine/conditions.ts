@@ -14,4 +14,6 @@ export interface Conditions {
   readonly rotatesRows?: boolean;
   /** Whether only the results matter, so that the run takes no snapshots of the data. */
   readonly skipsSnapshots?: boolean;
+  /** Selects other random values than those of every ordinary run. */
+  readonly seed?: number;
 }

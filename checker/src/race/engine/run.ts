@@ -27,6 +27,7 @@ import { createSlow } from './slow.ts';
 import type { ExecutedStep, Schedule, PendingEvent } from './pending-event.ts';
 import { defaultSchedule } from './pending-event.ts';
 import { isReference, isThenable, unwrap } from './values.ts';
+import type { Vocabulary } from './vocabulary.ts';
 import { World, currentWorld } from './world.ts';
 
 /** A call and its invocation time, as recorded in the history. */
@@ -58,6 +59,7 @@ export interface Subject extends ObjectFactory {
   readonly setup: readonly PlannedCall[];
   readonly invariant: Invariant | undefined;
   readonly comparesData: boolean;
+  readonly vocabulary: Vocabulary;
   /**
    * Returns whether a result or error, such as "busy", is always allowed and means that the call
    * had no effect.
@@ -83,6 +85,8 @@ export interface Run extends Readonly<
 > {
   readonly plan: Plan;
   readonly provenance: Provenance;
+  /** All runs of a test share it. */
+  readonly vocabulary: Vocabulary;
   readonly trace: readonly ExecutedStep[];
   readonly history: readonly RunEvent[];
   /** For each history event, the length of the trace when the event was recorded. */
@@ -129,7 +133,7 @@ export async function execute(
   conditions: Conditions = {},
 ): Promise<Run> {
   for (;;) {
-    const world = new World();
+    const world = new World({ seed: conditions.seed });
     world.tracksJobs = hasMode(plan, 'backlog');
     const run = await executeOnce(subject, plan, schedule, world, conditions);
     if (world.learned && run.timedOut === null) continue;
@@ -144,6 +148,8 @@ const needsBackground = (subject: Subject, { calls, last }: Plan, { services }: 
   subject.invariant !== undefined ||
   subject.comparesData ||
   (Boolean(services?.deployment) && calls.every(isSetup));
+
+const racingCalls = ({ calls }: Plan): PlannedCall[] => calls.filter((call) => !isSetup(call));
 
 async function executeOnce(
   subject: Subject,
@@ -160,8 +166,7 @@ async function executeOnce(
   const isConcurrent = world.services !== null && hasMode(plan, 'concurrent');
   world.isConcurrent = isConcurrent;
   const isDone = (): boolean => hasFinished && clients.activeCount === 0;
-  const racing = plan.calls.filter((call) => !isSetup(call));
-  if (isDone()) hasFinished = await clients.run(racing, schedule);
+  if (isDone()) hasFinished = await clients.run(racingCalls(plan), schedule);
   if (isDone() && needsBackground(subject, plan, world)) {
     await finishBackground(world, schedule);
     hasFinished = await clients.run(plan.last);
@@ -186,6 +191,7 @@ async function executeOnce(
       ? plan
       : new RecordedPlan(plan, trace.slice(world.setupSteps), pendingEvents),
     provenance,
+    vocabulary: subject.vocabulary,
     trace,
     history,
     tracePositions,

@@ -146,6 +146,9 @@ interface SlowDependency {
   readonly inOrder: boolean;
 }
 
+/** All runs draw the same random values, which keeps replays exact. */
+export const DEFAULT_SEED = 1;
+
 /**
  * The simulated environment of one run: its virtual clock, seeded randomness, pending events and
  * trace.
@@ -226,9 +229,9 @@ export class World {
   readonly #occurrences = new Map<PendingEvent, number>();
   readonly #countsByName = new Map<string, number>();
 
-  constructor(options: { readonly direct?: boolean; readonly seed?: number } = {}) {
+  constructor(options: { readonly direct?: boolean; readonly seed?: number | undefined } = {}) {
     this.direct = options.direct ?? false;
-    this.seed = options.seed ?? 1;
+    this.seed = options.seed ?? DEFAULT_SEED;
   }
 
   /**

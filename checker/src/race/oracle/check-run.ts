@@ -34,6 +34,10 @@ export interface FailedRun extends CheckedRun {
   readonly fault: Failure;
 }
 
+/** Returns whether a failure is a difference from the sequential calls. */
+export const isMismatch = (fault: Failure | null): boolean =>
+  fault?.kind === 'violation' || fault?.kind === 'data';
+
 /** A sequential model, with a function that converts calls into its inputs. */
 export interface Oracle<S, I> {
   readonly model: Model<S, I, unknown>;

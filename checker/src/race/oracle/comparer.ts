@@ -2,14 +2,15 @@
 
 import type { Change } from '../engine/changes.ts';
 import type { Provenance } from '../engine/provenance.ts';
+import { Vocabulary } from '../engine/vocabulary.ts';
 import { Amounts } from './amounts.ts';
 import type { Mode } from './comparison.ts';
 import { Match } from './comparison.ts';
-import type { Mismatch } from './difference.ts';
+import type { Mismatch, Pair } from './difference.ts';
 import { rootOf } from './difference.ts';
 import type { Ignored } from './ignored.ts';
 import type { DecodedChange } from './stored-data.ts';
-import { addData, decodeChanges } from './stored-data.ts';
+import { addData, decodeChanges, isSourceName } from './stored-data.ts';
 import type { Tolerance } from './tolerance.ts';
 import type { Tree } from './tree.ts';
 import { toTree } from './tree.ts';
@@ -44,10 +45,12 @@ export class Comparer {
   readonly tolerance: Tolerance;
   readonly ignored: Ignored;
   readonly amounts: Amounts;
+  readonly #vocabulary: Vocabulary;
   readonly #trees = new WeakMap<Outcome, Tree>();
   readonly #data = new WeakMap<Outcome, readonly DecodedChange[]>();
 
-  constructor(tolerance: Tolerance, ignored: Ignored) {
+  constructor(tolerance: Tolerance, ignored: Ignored, vocabulary: Vocabulary = new Vocabulary()) {
+    this.#vocabulary = vocabulary;
     this.tolerance = tolerance;
     this.ignored = ignored;
     this.amounts = new Amounts(tolerance);
@@ -82,15 +85,33 @@ export class Comparer {
   async learn(first: Outcomes, repeat: () => Promise<Outcomes>, isProbe = false): Promise<void> {
     const { tolerance } = this;
     const probes = isProbe ? new WeakMap<Tree, Tree[]>() : undefined;
+    const pairs: Pair[][] = [];
     for (let count = 0, needed = isProbe ? 2 : 1; count < needed; count++) {
       const known = tolerance.variations.size;
       const again = await repeat();
-      tolerance.learn(this.compare(first, again, 'learn'), probes);
+      const match = this.compare(first, again, 'learn');
+      tolerance.learn(match, probes);
+      pairs.push(match.pairs);
       const [wanted, found] = [first.at(-1), again.at(-1)];
       if (wanted?.method === DATA_METHOD && found?.method === DATA_METHOD)
         this.amounts.learn(methodsOf(first), this.#decodeData(wanted), this.#decodeData(found));
       if (tolerance.variations.size > known) needed = FIRST_SAMPLES;
     }
+    this.#learnNames(pairs);
+  }
+
+  /** Missing data is named after the expected file or key, which no repetition of a failure shows. */
+  #learnNames(repetitions: readonly (readonly Pair[])[]): void {
+    const samples = new Map<Tree, string[]>();
+    for (const { place, expected, actual } of repetitions.flat()) {
+      // One repetition may pair unrelated files, whereas a record pairs only the keys that differ.
+      const isName =
+        place.slot.includes('.*.key') || (isSourceName(place) && repetitions.length > 1);
+      if (!isName || !this.tolerance.variations.get(place.slot)?.isIdentifier) continue;
+      const texts = samples.get(expected) ?? [String(expected.value)];
+      samples.set(expected, [...texts, String(actual.value)]);
+    }
+    for (const texts of samples.values()) this.#vocabulary.learn(texts);
   }
 
   #decode(outcome: Outcome): Tree {

@@ -7,6 +7,7 @@ import { pairEvents } from '../../index.ts';
 import type { Call, Plan } from '../engine/plan.ts';
 import type { Invocation, ObjectFactory, Run } from '../engine/run.ts';
 import { textOfError } from '../engine/thrown.ts';
+import type { Vocabulary } from '../engine/vocabulary.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Services } from '../services/services.ts';
 import type { FailedRun, Failure, Oracle } from './check-run.ts';
@@ -52,6 +53,7 @@ interface Subjects {
   readonly object: ObjectFactory;
   readonly reference: ObjectFactory | undefined;
   readonly services: Services | null;
+  readonly vocabulary: Vocabulary;
   execute(plan: Plan): Promise<Run>;
 }
 
@@ -89,10 +91,17 @@ export class Judge {
   readonly #warned = new Set<string>();
   readonly #doubted = new Set<string>();
 
-  constructor(test: AnyRaceOptions, { object, reference, services, execute }: Subjects) {
+  constructor(
+    test: AnyRaceOptions,
+    { object, reference, services, vocabulary, execute }: Subjects,
+  ) {
     const { input = (call: Call) => call } = test;
     const createComparer = (): Comparer =>
-      new Comparer(new Tolerance(services?.gate.rowIds.connectionIds), new Ignored(test.ignore));
+      new Comparer(
+        new Tolerance(services?.gate.rowIds.connectionIds),
+        new Ignored(test.ignore),
+        vocabulary,
+      );
     const comparer = createComparer();
     const isOwnModel = (test.model ?? test.invariant ?? reference) === undefined;
     // The object's own variations must not loosen the comparison with its specification.

@@ -12,6 +12,8 @@ import { toTree } from './tree.ts';
 /** The field that holds the name of a key or file, which may itself be generated. */
 const NAME_FIELD = '(name)';
 
+export const isSourceName = ({ field }: Place): boolean => field === `.${NAME_FIELD}`;
+
 /** Returns a common name for similar keys, such as `user:*`. Their full names are still compared. */
 export const groupOf = (key: string): string => key.replaceAll(/[\w-]*\d[\w-]*|[\w-]{20,}/g, '*');
 

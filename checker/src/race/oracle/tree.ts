@@ -33,7 +33,7 @@ const NO_CHILDREN: Tree['children'] = new Map();
 const DATE =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:[\d.]+(?:Z|[+-][\d:]+)?|\w{3},? \w+ \w+ \d{4} [\d:]{8} GMT(?:[+-]\d{4})?/;
 const WHOLE_DATE = new RegExp(`^(?:${DATE.source})$`);
-const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/;
+export const UUID: RegExp = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/;
 const WORD_BREAK = new RegExp(`(${DATE.source}|${UUID.source}|[\\s"',:;(){}?&]+)`, 'i');
 const WEB_TOKEN = /^eyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]*$/;
 /** A stack shows the route to an error, on which no caller relies. */

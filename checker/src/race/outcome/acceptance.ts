@@ -2,10 +2,11 @@
 
 import type { Run } from '../engine/run.ts';
 import type { Acceptance, Damage } from '../oracle/damage.ts';
+import { formerNamesOf } from '../oracle/damage.ts';
 import { looksRejected } from '../search/coverage.ts';
 import type { AcceptedEntry } from './accepted.ts';
-import type { Accepted, Calls, Signature } from './signature.ts';
-import { accepts, callsOf, interruptedMethods, keyOf } from './signature.ts';
+import type { Accepted, Calls, Harm, Signature } from './signature.ts';
+import { NAMING, accepts, callsOf, interruptedMethods, keyOf } from './signature.ts';
 
 export class AcceptedDamage {
   readonly entries: Accepted[];
@@ -22,23 +23,35 @@ export class AcceptedDamage {
 
   add({ harm, damage, methods, trigger, run }: Signature & { readonly run: Run }): void {
     const interrupted = interruptedMethods(run);
-    const entry = { harm, damage: damage.map(this.#redact), methods, trigger, interrupted };
+    const entry = {
+      harm,
+      damage: damage.map(this.#redact),
+      methods,
+      trigger,
+      interrupted,
+      naming: NAMING,
+    };
     this.entries.push(entry);
     this.recognized.set(keyOf(entry), entry);
   }
 
   in(run: Run): Acceptance {
     let calls: Calls | undefined;
-    const has: Acceptance['has'] = (harm, name) =>
-      this.entries.some((entry) =>
-        accepts(entry, { ...(calls ??= callsOf(run)), harm }, this.#redact(name)),
-      );
+    const acceptedNames = (harm: Harm, name: string): string[] =>
+      this.entries.flatMap((entry) => {
+        const found = { ...(calls ??= callsOf(run)), harm };
+        const formerNames = entry.naming === undefined ? formerNamesOf(name, run) : [];
+        return [name, ...formerNames]
+          .map(this.#redact)
+          .filter((each) => accepts(entry, found, each));
+      });
+    const has: Acceptance['has'] = (harm, name) => acceptedNames(harm, name).length > 0;
     return {
       isEmpty: this.entries.length === 0,
       has,
       subtract: ({ harm, damage }) => {
-        for (const name of damage.filter((each) => has(harm, each))) {
-          const signature = { ...callsOf(run), harm, damage: [this.#redact(name)] };
+        for (const name of damage.flatMap((each) => acceptedNames(harm, each))) {
+          const signature = { ...callsOf(run), harm, damage: [name] };
           this.recognized.set(`${keyOf(signature)} ${signature.exposed?.join()}`, signature);
         }
         return [...new Set(damage)].filter((name) => !has(harm, name));

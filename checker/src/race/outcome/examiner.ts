@@ -17,6 +17,7 @@ import { RETURN_DATA_HINT, hasIdentity, isLazy } from '../engine/results.ts';
 import type { Run } from '../engine/run.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { FailedRun } from '../oracle/check-run.ts';
+import { isMismatch } from '../oracle/check-run.ts';
 import type { Assessment } from '../oracle/judge.ts';
 import { ANY_WRONG_VALUE } from '../oracle/wrong-results.ts';
 import type { Runner } from '../runner.ts';
@@ -29,6 +30,7 @@ import { groupByDamage } from './decide.ts';
 import type { Caveat, Finding } from './finding.ts';
 import { findInterrupted } from './finding.ts';
 import { isCausedByOtherWriter } from './other-writers.ts';
+import { isExplained } from './rare-values.ts';
 import type { ShrinkContext } from './shrink.ts';
 import { shrink } from './shrink.ts';
 import { RANKS, callsOf, isSymptom, newDamage } from './signature.ts';
@@ -193,7 +195,7 @@ export class Examiner {
     { clock, hasOtherUsers, hasLateWork }: Services,
     failure: FailedRun,
   ): Promise<'retry' | null> {
-    if (await this.#runner.isExplained(failure)) return null;
+    if (await isExplained(this.#runner, failure)) return null;
     // A job that is due by a server's clock finishes only in the runs that happen to take long enough.
     const isEarly = !failure.run.isConcurrent && mayHaveEndedEarly(failure);
     if (
@@ -321,7 +323,7 @@ export class Examiner {
 
   /** Returns whether a failure remains after its expected results have been sampled again. */
   async #persists({ run, fault }: FailedRun): Promise<boolean> {
-    if (fault.kind !== 'violation' && fault.kind !== 'data') return true;
+    if (!isMismatch(fault)) return true;
     const hasWaitedLong = this.#runner.watchWaiting();
     for (let round = 1; round <= (this.#hasFailed ? LATER_SAMPLES : SAMPLES); round++) {
       if ((await this.#runner.recheck(run, round)) === null) return false;

@@ -18,6 +18,20 @@ export function loadPlan({ methods, setup }: Runner, source: string, replay: str
   return plan;
 }
 
+/** Before version 0.4, the steps of `object` counted toward the limit of a replayed schedule. */
+async function attemptWithOldLimit(
+  runner: Runner,
+  plan: Plan,
+  setupSteps: number,
+): Promise<CheckedRun> {
+  const { steps } = runner.limits;
+  const schedule = Math.max(0, DEFAULT_STEP_LIMITS.schedule - setupSteps);
+  runner.limits.steps = { ...steps, schedule };
+  const attempt = await runner.attempt(plan);
+  if (attempt.fault === null) runner.limits.steps = steps;
+  return attempt;
+}
+
 /**
  * Replays a saved plan. If it passes, tries substituting similar events for the steps that no
  * longer match an event, or for all steps if `variesAll` is true.
@@ -31,7 +45,7 @@ export async function replayPlan(
   if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
   const { setupSteps, trace } = exact.run;
   if (setupSteps > 0 && trace.length > DEFAULT_STEP_LIMITS.schedule) {
-    const attempt = await runner.attemptWithOldLimit(plan, setupSteps);
+    const attempt = await attemptWithOldLimit(runner, plan, setupSteps);
     if (attempt.fault !== null) return attempt;
   }
   const events = exact.run.plan.order;

@@ -41,9 +41,14 @@ export interface Accepted extends Calls {
   readonly damage?: readonly string[];
   /** The methods that are known not to be atomic. Entries up to version 0.6 have none, and cover all methods. */
   readonly interrupted?: readonly string[] | undefined;
+  /** The version of the rules that named the damage. Entries up to version 0.7 have none. */
+  readonly naming?: number;
   /** The damage that the replay of such an entry shows. Undefined if it has no replay. */
   readonly shown?: readonly Damage[];
 }
+
+/** The current value of `Accepted.naming`. */
+export const NAMING = 2;
 
 export const keyOf = ({ harm, damage, trigger, methods }: Signature): string =>
   [harm, damage, trigger, methods].join();
