@@ -47,6 +47,7 @@ const consensus = { ...seen, kind: 'consensus', isScoreboardOnly: true } as cons
 
 const SUBJECTS: readonly Subject[] = [
   { ...blind, name: 'trips', kind: 'application', service: 'postgres' },
+  { ...blind, name: 'parcels', kind: 'application', service: 'postgres' },
   { ...blind, name: 'rota', kind: 'race', service: 'postgres' },
   { ...seen, name: 'registry', kind: 'consensus', service: 'directory' },
   { ...seen, name: 'payouts', kind: 'application', service: 'postgres' },
