@@ -440,3 +440,49 @@
   replace: |-
     const crew = (await crewOf(db, name)).map(({ person }) => person);
         const [shift] = await lockShifts(db, name);
+
+- name: parcels-requeue
+  bug: A failed message moves to the end of the outbox
+  file: parcels/relay.mjs
+  find: update outbox set available_at = now() + $3
+  replace: update outbox set id = default, available_at = now() + $3
+- name: parcels-cursor
+  bug: The feed position is saved outside the event's transaction
+  file: parcels/tracker.mjs
+  find: await advance(db, number)
+  replace: await advance(pool, number)
+- name: parcels-transit
+  bug: A late pickup confirmation overwrites a delivery
+  file: parcels/relay.mjs
+  find: " and state = 'manifested'"
+  replace: ''
+- name: parcels-revision
+  bug: The result for a replaced label is applied to the parcel
+  file: parcels/relay.mjs
+  find: ' || parcel.revision !== revision'
+  replace: ''
+- name: parcels-funds
+  bug: The balance is checked before the idempotency key
+  file: parcels/api.mjs
+  find: const price = PRICES[service];
+  replace: |-
+    const price = PRICES[service];
+    const account = await one(pool, 'select balance from accounts where id = $1', id);
+    if (account?.balance < price) return DECLINED;
+- name: parcels-reread
+  bug: A parcel is not read again under the account's lock
+  file: parcels/api.mjs
+  find: const parcel = await findParcel(db, id);
+  replace: const parcel = found;
+- name: parcels-completion
+  bug: A relay completes a message that another relay has completed
+  file: parcels/relay.mjs
+  find: if (rowCount === 1) await
+  replace: await
+- name: parcels-attempts
+  bug: A message is discarded after five attempts
+  file: parcels/relay.mjs
+  find: await postpone(message);
+  replace: |-
+    if (message.attempts < 5) await postpone(message);
+    else await pool.query('delete from outbox where id = $1', [message.id]);
