@@ -22,6 +22,13 @@ export const planCoverageSchema = z
   })
   .describe('The plan of a campaign on simulated servers.');
 
+const entitySchema = z.strictObject({
+  positions: z.record(z.string(), count('The position among the results of one kind.')),
+  workflow: z.array(z.string()),
+  ageMs: z.number(),
+  calls: count('Calls from this site for the entity.'),
+});
+
 const stepSchema = z.strictObject({
   node: count('The node that made the call.'),
   phase: z.enum(PHASES),
@@ -32,6 +39,7 @@ const stepSchema = z.strictObject({
   shape: z.string(),
   isIdle: z.literal(true).optional(),
   request: z.strictObject({ peer: count('The receiver.'), label: z.string() }).optional(),
+  entity: entitySchema.optional(),
   lost: tornStateSchema.optional(),
 });
 
@@ -49,6 +57,7 @@ export const observationSchema = z.strictObject({
   steps: z.array(stepSchema),
   timersMs: z.record(z.string(), z.number()),
   shortestTimeoutMs: z.number().optional(),
+  pollMs: z.number().optional(),
   events: count('Simulated events.'),
   endMs: z.number(),
   canTear: z.boolean().nullable(),

@@ -6,6 +6,8 @@ import { generateCatchUp } from '../generate/catch-up.ts';
 import { withActions, withSlowDisks, withTriggers } from '../generate/additions.ts';
 import type { Dice } from '../generate/dice.ts';
 import { newDice, randomSeed } from '../generate/dice.ts';
+import type { LifeSettings } from '../generate/ordinary-life.ts';
+import { generateLife } from '../generate/ordinary-life.ts';
 import { allowsRotations, generateRotation } from '../generate/rotations.ts';
 import { generateSequence } from '../generate/sequences.ts';
 import type { ScenarioParts } from '../generate/stage.ts';
@@ -19,6 +21,7 @@ import { LOAD_COST } from './entry.ts';
 import type { Cases, Context, PlannerSettings } from './family.ts';
 import { hasLongCases, longCases } from './long-cases.ts';
 import { allowsLastingEnd, lastingEntries, withLastingEnd, withTurns } from './turns.ts';
+import { groupKinds } from './writes.ts';
 
 /** The number of cases of each family in a finished plan. */
 const PLANNED = {
@@ -28,6 +31,7 @@ const PLANNED = {
   lasting: 20,
   trigger: 20,
   blackout: 6,
+  life: 20,
 } as const;
 
 /** A single node has few ways to interrupt an action. */
@@ -133,7 +137,7 @@ function entriesOf(
   settings: PlannerSettings,
   name: keyof typeof PLANNED,
   description: Pick<Entry, 'place' | 'fault'> & Partial<Pick<Entry, 'cost'>>,
-  shape: Shape,
+  shape: (settings: PlannerSettings, dice: Dice, nth: number) => ScenarioParts,
 ): Entry[] {
   const { seed, complete, pollMs } = settings;
   const stream = Object.keys(PLANNED).indexOf(name);
@@ -142,7 +146,7 @@ function entriesOf(
     cost: 2 * LOAD_COST,
     ...description,
     scenario: (dice) =>
-      complete({ ...shape(settings, dice ?? newDice(~seed - stream, nth)), pollMs }),
+      complete({ ...shape(settings, dice ?? newDice(~seed - stream, nth), nth), pollMs }),
   }));
 }
 
@@ -175,6 +179,31 @@ export function blackoutCases({ settings }: Context): Cases {
       generateBlackouts(scale, dice),
     ),
   };
+}
+
+/** The length of these cases follows the polls that the first probes have seen. */
+export function lifeCases(context: Context): Cases {
+  const { settings } = context;
+  const { stage, asked } = settings;
+  const queue: Entry[] = [];
+  let isDue = settings.settles && settings.allowsDenseCases;
+  const learn: Cases['learn'] = (_entry, seen) => {
+    const { durations } = context;
+    if (!isDue || durations === undefined) return;
+    isDue = false;
+    const life: LifeSettings = {
+      stage,
+      operations: asked.operations,
+      kinds: groupKinds(asked.operations, stage.servers, seen),
+      jobMs: seen.pollMs ?? 0,
+      limit: (ms) => durations.limit(ms),
+    };
+    const description = { place: 'all nodes, among jobs', fault: 'ordinary life' };
+    queue.push(
+      ...entriesOf(settings, 'life', description, (_, dice, nth) => generateLife(life, nth, dice)),
+    );
+  };
+  return { queue, learn };
 }
 
 /** `undo` may need the node that stays out, so these cases have only the other custom faults. */

@@ -43,7 +43,8 @@ export class Durations {
     this.#allowsLong = allowsLong;
   }
 
-  #limit(wantedMs: number, eventsPerMs = 0): number {
+  /** Shortens a duration whose simulation would cost too much. */
+  limit(wantedMs: number, eventsPerMs = 0): number {
     const affordableMs = EVENTS_MAX / Math.max(eventsPerMs, this.#eventsPerMs);
     const limitMs = this.#allowsLong ? Number(affordableMs.toPrecision(1)) : 0;
     return Math.ceil(Math.min(wantedMs, Math.max(SHORT_MS, limitMs)));
@@ -60,7 +61,7 @@ export class Durations {
 
   /** The duration of a silence that makes every request time out. */
   get silenceMs(): number {
-    return this.#limit(Math.max(SHORT_MS, 1.2 * this.#timeoutMs));
+    return this.limit(Math.max(SHORT_MS, 1.2 * this.#timeoutMs));
   }
 
   /** A request arrives after this silence while its sender still recovers from the first timeout. */
@@ -71,12 +72,12 @@ export class Durations {
 
   /** The time in which interrupted work is taken up again, after its lease and a periodic check. */
   get takeoverMs(): number {
-    return this.#limit(Math.max(PAUSES_MS[0] ?? 0, 3 * this.#timeoutMs));
+    return this.limit(Math.max(PAUSES_MS[0] ?? 0, 3 * this.#timeoutMs));
   }
 
   get pausesMs(): number[] {
     return distinct(
-      PAUSES_MS.map((ms) => this.#limit(ms)),
+      PAUSES_MS.map((ms) => this.limit(ms)),
       0,
     );
   }
@@ -91,7 +92,7 @@ export class Durations {
     );
     const firstMs = Math.max(SHORT_MS, 2.2 * this.#timeoutMs);
     return distinct(
-      [firstMs, lastMs].map((ms) => this.#limit(ms)),
+      [firstMs, lastMs].map((ms) => this.limit(ms)),
       SHORT_MS,
     );
   }
@@ -119,7 +120,7 @@ export class Durations {
     const attemptsMs = OUTAGE.attempts * (this.#timeoutMs + this.retryMs(seen));
     const wantedMs = Math.min(OUTAGE.maxMs, Math.max(OUTAGE.minMs, attemptsMs));
     const events = seen.events - this.#healthy.events - atMs * this.#eventsPerMs;
-    const limitedMs = this.#limit(wantedMs, events / forMs);
+    const limitedMs = this.limit(wantedMs, events / forMs);
     return {
       nextMs: distinct([limitedMs], forMs)[0] ?? null,
       isCapped: this.#allowsLong && Math.max(limitedMs, forMs) < wantedMs,

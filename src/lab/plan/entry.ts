@@ -6,6 +6,7 @@ import type { Draft } from '../generate/draft.ts';
 import type { WorkloadSettings } from '../generate/interpreter-types.ts';
 import type { ScenarioParts, Stage } from '../generate/stage.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
+import type { Durations } from './durations.ts';
 import type { Observation } from './observation.ts';
 import type { PlanWorkload } from './workload.ts';
 import type { Episode } from '../generate/episodes.ts';
@@ -58,6 +59,7 @@ export interface PlanSettings {
   readonly settles: boolean;
   /** Receives the length of each outage that ends before the retries do, because of its cost. */
   readonly onCappedOutage: (ms: number) => void;
+  readonly onDurations: (durations: Durations) => void;
   readonly nameOf: (node: number) => string;
   readonly scenarioOf: (clients: readonly ClientPlan[], faults: readonly Fault[]) => Scenario;
 }

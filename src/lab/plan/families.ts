@@ -5,16 +5,20 @@ import {
   blackoutCases,
   catchUpCases,
   lastingCases,
+  lifeCases,
   rotationCases,
   stormCases,
   triggerCases,
 } from './dense-cases.ts';
 import type { Context, Family } from './family.ts';
+import { HeldWrites } from './held-writes.ts';
 import { hasLongCases } from './long-cases.ts';
 import { PointCases } from './point-cases.ts';
 import { manyWriteCases, rowCases } from './row-cases.ts';
 
 const always = (): boolean => true;
+
+const withoutPeers = ({ hasPeers }: Context): boolean => !hasPeers;
 
 const withPeers = ({ hasPeers }: Context): boolean => hasPeers;
 
@@ -23,6 +27,8 @@ const withPeersOrAge = ({ hasPeers, settings }: Context): boolean =>
   hasPeers || hasLongCases(settings);
 
 const pointCases = (context: Context): PointCases => new PointCases(context);
+
+const heldWrites = (context: Context): HeldWrites => new HeldWrites(context);
 
 type Shares = readonly [number, number, number, number, number, number, number];
 
@@ -48,14 +54,17 @@ function family(
 /**
  * Rotations find the most bugs of replicas for their cost. The faults of rows and random cases often end
  * before a job has begun, so jobs get mostly points. Real processes run few cases, and their points are
- * only guesses. Among families that are equally far below their share, the first one runs.
+ * only guesses. Among families that are equally far below their share, the first one runs. The
+ * families below `points` learn from a probe after it has.
  */
 // prettier-ignore
 export const FAMILIES: readonly Family[] = [
   //                                                      simulated             real          after the plan
   //                                                 replicas service jobs  replicas service  replicas service
-  family('single faults',  always,         rowCases,       [ 8,   30,    20,     30,     25,       5,     10]),
-  family('points',         always,         pointCases,     [ 4,   55,    70,      5,     25,      10,     20]),
+  family('single faults',  always,         rowCases,       [ 8,   30,     6,     30,     25,       5,     10]),
+  family('points',         always,         pointCases,     [ 4,   55,    42,      5,     25,      10,     20]),
+  family('held writes',    withoutPeers,   heldWrites,     [ 0,    0,    20,      0,      0,       2,      5]),
+  family('ordinary life',  withoutPeers,   lifeCases,      [ 0,    0,    30,      0,      0,       2,     60]),
   family('rotations',      withPeersOrAge, rotationCases,  [56,    0,     0,     60,     20,      40,      7]),
   family('storms',         withPeersOrAge, stormCases,     [10,    0,     0,     30,     30,      20,      8]),
   family('catch-ups',      withPeers,      catchUpCases,   [14,    0,     0,     12,      0,       5,      0]),
@@ -64,5 +73,5 @@ export const FAMILIES: readonly Family[] = [
   family('lasting faults', always,         lastingCases,   [12,   10,    10,     10,     10,      10,      5]),
   family('triggers',       always,         triggerCases,   [ 8,   10,     5,      5,      5,       5,      5]),
   family('many writes',    always,         manyWriteCases, [ 0,    0,     0,     20,     15,       2,      2]),
-  family('random',         always,         null,           [ 4,   15,    10,     10,     20,      20,     55]),
+  family('random',         always,         null,           [ 4,   15,     3,     10,     20,      20,     55]),
 ];

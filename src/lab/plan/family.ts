@@ -2,6 +2,7 @@
 
 import type { Doubts } from '../run/doubts.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
+import type { Durations } from './durations.ts';
 import type { CaseSettings, Entry, PlanSettings } from './entry.ts';
 import type { FileSites } from './file-sites.ts';
 import type { Observation } from './observation.ts';
@@ -37,6 +38,8 @@ export interface Context {
   readonly sites: FileSites;
   /** Whether the nodes of one role talk to each other. A probe may find out that they do. */
   hasPeers: boolean;
+  /** Present once the first probes have measured the cost of waiting. */
+  durations?: Durations;
 }
 
 /** The cases of one family in one campaign. */

@@ -10,7 +10,9 @@ import type { Operation } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { WatchedOutcome } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { idlePollsOf } from './polls.ts';
+import type { Entity } from './entities.ts';
+import { entitiesOf } from './entities.ts';
+import { idlePollsOf, pollIntervalOf } from './polls.ts';
 import { shapeOf } from './workload.ts';
 
 export const PHASES = ['operation', 'background', 'recovery', 'first-start'] as const;
@@ -27,7 +29,8 @@ export interface Step {
   readonly operations: number;
   /** The shape of the latest of them. */
   readonly shape: string;
-  readonly request?: SeenRequest | undefined;
+  readonly request?: Omit<SeenRequest, 'text'> | undefined;
+  readonly entity?: Entity | undefined;
   /** Whether the step is a poll that found no work. */
   readonly isIdle?: true | undefined;
   /** If present, the step stands for this one state in which a power loss can leave the disk. */
@@ -50,6 +53,8 @@ export interface Observation {
   readonly timersMs: Readonly<Record<string, number>>;
   /** The delay of the shortest timer that seems to be a timeout. */
   readonly shortestTimeoutMs?: number | undefined;
+  /** A job may start this much earlier or later, depending on when its node last polled. */
+  readonly pollMs?: number | undefined;
   /** The number of simulated events, which measures the cost of the run. */
   readonly events: number;
   /** The time at which the clients finished. */
@@ -80,7 +85,7 @@ function stepsOf(
   { faults }: Scenario,
   { history, faultPeriods, virtualMs }: RunOutcome,
   { replica: node, timesMs, requests, unsynced = [], call, stack, reply }: SeenCall,
-  isIdle: (occurrence: number) => boolean,
+  guessAt: (occurrence: number) => Pick<Step, 'isIdle' | 'entity'>,
 ): Step[] {
   const restarts = faultPeriods.filter(
     ({ replica, fault }) =>
@@ -100,6 +105,7 @@ function stepsOf(
     const atMs = isFirstStart ? 0 : Math.max(1, Math.floor(fromMs));
     const nth = timesMs.slice(0, index + 1).filter((ms) => isFirstStart || ms >= atMs).length;
     if (nth === 0) return null;
+    const request = requests?.[index];
     const isBusy = past.at(-1)?.type === 'invoke';
     return {
       node,
@@ -121,8 +127,8 @@ function stepsOf(
       timeMs,
       operations: invoked.length,
       shape: input === undefined ? '' : shapeOf(input as Operation),
-      request: requests?.[index] ?? undefined,
-      ...(isIdle(index) && { isIdle: true }),
+      request: request ? { peer: request.peer, label: request.label } : undefined,
+      ...guessAt(index),
     };
   });
   // During the first operation, there is no acknowledged write to lose.
@@ -132,7 +138,8 @@ function stepsOf(
     .sort((left, right) => Number(isEarly(left.step)) - Number(isEarly(right.step)));
   const byContext = new Map<string, Step>();
   for (const { step } of candidates) {
-    const context = JSON.stringify([step.phase, step.shape, step.request, step.isIdle]);
+    const { phase, shape, request, isIdle, entity } = step;
+    const context = JSON.stringify([phase, shape, request, isIdle, entity?.workflow]);
     if (!byContext.has(context) && byContext.size < CONTEXTS_MAX) byContext.set(context, step);
   }
   const torn = PHASES.flatMap((phase) => {
@@ -150,11 +157,19 @@ export function observe(scenario: Scenario, outcome: RunOutcome): Observation {
   const byDelay = timers.toSorted((left, right) => left.ms - right.ms);
   const timeout = byDelay.find(({ hasFired, isSignal }) => !hasFired || isSignal);
   const isIdle = idlePollsOf(outcome);
+  const entityAt = entitiesOf(scenario, outcome);
+  const guessAt = (call: SeenCall, nth: number): Pick<Step, 'isIdle' | 'entity'> => {
+    if (isIdle(call, nth)) return { isIdle: true };
+    const entity = entityAt(call, nth);
+    return entity ? { entity } : {};
+  };
+  const pollMs = pollIntervalOf(outcome, isIdle);
   return {
     nodeNames: outcome.nodeNames ?? [],
-    steps: calls.flatMap((call) => stepsOf(scenario, outcome, call, (nth) => isIdle(call, nth))),
+    steps: calls.flatMap((call) => stepsOf(scenario, outcome, call, (nth) => guessAt(call, nth))),
     timersMs: Object.fromEntries(byDelay.map(({ place, ms }) => [place, ms])),
     ...(timeout && { shortestTimeoutMs: timeout.ms }),
+    ...(pollMs > 0 && { pollMs }),
     events: outcome.steps,
     endMs: outcome.virtualMs,
     canTear: calls.some(({ call }) => call === 'write') ? !isTooSmallToTear(calls) : null,

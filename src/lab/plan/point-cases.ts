@@ -1,11 +1,13 @@
 // The family of points. In the simulator, its probes discover them, and real processes get guesses.
 
 import { formatDuration } from '../../base/numbers.ts';
+import type { Fault } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
 import { roleOf } from '../generate/stage.ts';
+import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import { SHORT_MS } from './durations.ts';
 import type { Entry, PlanSettings } from './entry.ts';
-import type { Cases, Context } from './family.ts';
+import type { Cases, Context, PlannerSettings } from './family.ts';
 import { guessedPoints } from './guessed-points.ts';
 import type { Observation, Step } from './observation.ts';
 import { allowsLongFaults, firstProbe } from './probes.ts';
@@ -13,6 +15,15 @@ import { PlanWorkload } from './workload.ts';
 
 /** How long a planned fault waits for its point, once everything else has ended. */
 const BACKGROUND_MS = 5000;
+
+export const plannedScenarioOf = (
+  { stage, seed, complete }: PlannerSettings,
+  clients: readonly ClientPlan[],
+  faults: readonly Fault[],
+): Scenario => ({
+  ...complete({ replicas: stage.replicas, clients, faults, seed }),
+  backgroundMs: BACKGROUND_MS,
+});
 
 export class PointCases implements Cases {
   readonly queue: Entry[] = [];
@@ -27,18 +38,16 @@ export class PointCases implements Cases {
   #names: readonly string[] = [];
 
   constructor(context: Context) {
-    const { asked, stage, settles, seed, complete, hasProbes } = context.settings;
+    const { asked, stage, settles, seed, hasProbes } = context.settings;
     this.#context = context;
     this.#settings = {
       stage,
       settles,
       onCappedOutage: (ms) => (this.#cappedOutageMs = Math.min(this.#cappedOutageMs, ms)),
+      onDurations: (durations) => (context.durations = durations),
       workload: new PlanWorkload(asked.operations, seed),
       nameOf: (node) => this.#names[node] ?? `node ${String(node)}`,
-      scenarioOf: (clients, faults) => ({
-        ...complete({ replicas: stage.replicas, clients, faults, seed }),
-        backgroundMs: BACKGROUND_MS,
-      }),
+      scenarioOf: (clients, faults) => plannedScenarioOf(context.settings, clients, faults),
     };
     if (hasProbes) this.queue.push(firstProbe(this.#settings));
     else if (asked.hasServerFaults) this.queue.push(...guessedPoints(context.settings));

@@ -99,7 +99,7 @@ export class Points {
   /** The case keeps the faults and the operations of `probe` that lead to the step. */
   #entryOf(
     probe: Scenario,
-    { node, timeMs, operations }: Pick<Step, 'node' | 'timeMs' | 'operations'>,
+    { node, timeMs, operations, entity }: Pick<Step, 'node' | 'timeMs' | 'operations' | 'entity'>,
     place: string,
     { name, rank, faults, continues, witnessMs, rival, backgroundMs }: Treatment,
   ): Entry {
@@ -116,7 +116,7 @@ export class Points {
       }));
       const earlier = probe.faults.filter(({ kind, atMs }) => kind !== 'idle' && atMs <= timeMs);
       const fromMs = Math.max(0, timeMs);
-      if (rival !== undefined) clients = workload.withRival(clients, rival, fromMs);
+      if (rival !== undefined) clients = workload.withRival(clients, rival, fromMs, entity);
       if (witnessMs !== undefined)
         clients = workload.withWitness(clients, otherServer(stage, node), fromMs + witnessMs);
       return {

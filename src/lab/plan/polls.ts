@@ -5,7 +5,7 @@ import { CALL_TIMES_MAX } from '../run/activity.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 
 /** A poll has found work if its node makes a call of another kind within this time. */
-const WORK_WITHIN_MS = 20;
+export const WORK_WITHIN_MS = 20;
 
 /** A poll occurs at least this often after all work is done. */
 const REPEATS_MIN = 3;
@@ -39,4 +39,18 @@ export function idlePollsOf({
     const fromMs = timesMs[nth] ?? 0;
     return !workMs.get(replica)?.some((ms) => fromMs <= ms && ms <= fromMs + WORK_WITHIN_MS);
   };
+}
+
+/** Returns the longest interval among the polls that have found work, or 0 if none has. */
+export function pollIntervalOf(
+  { activity }: RunOutcome,
+  isIdle: ReturnType<typeof idlePollsOf>,
+): number {
+  const intervals = (activity?.calls ?? []).flatMap((call) => {
+    const idle = call.timesMs.filter((_, nth) => isIdle(call, nth));
+    const hasWorked = call.timesMs.some((ms, nth) => ms > 0 && !isIdle(call, nth));
+    const [before, last] = idle.slice(-2);
+    return hasWorked && before !== undefined && last !== undefined ? last - before : [];
+  });
+  return Math.max(0, ...intervals);
 }

@@ -104,6 +104,7 @@ export function firstProbe(settings: PlanSettings): Entry {
   return probeOf('no fault', -1, withPause(0), (busy) => [
     probeOf(`idle for ${formatDuration(SHORT_MS)}`, -1, quiet, (idle) => {
       const durations = new Durations(busy, idle, allowsLongFaults(settings));
+      settings.onDurations(durations);
       const points = new Points(settings, durations);
       return [
         ...sweepsOf(settings, idle, durations.briefSilenceMs),

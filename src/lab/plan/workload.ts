@@ -5,6 +5,7 @@ import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import { mapReferences, producersOf } from '../run/references.ts';
 import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
+import type { Entity } from './entities.ts';
 
 /** The pause before each operation. */
 export const TURN_MS = 40;
@@ -15,6 +16,9 @@ const [DRAWS, SHAPES_MAX] = [12, 3];
 /** Numbers the `fresh()` values of later operations, apart from those of the first rounds. */
 const FIRST_VALUE = { followUp: 400, witness: 700 } as const;
 
+/** Keeps the `fresh()` values of different workflows apart. */
+const VALUES_PER_TURN = 100;
+
 /** Operations of one kind with the same flags usually run the same code. */
 export const shapeOf = (operation: Operation): string =>
   [
@@ -22,7 +26,7 @@ export const shapeOf = (operation: Operation): string =>
     ...Object.values(operation).filter((value) => typeof value === 'boolean'),
   ].join();
 
-const kindOf = (shape: string): string => shape.split(',')[0] ?? '';
+export const kindOf = (shape: string): string => shape.split(',')[0] ?? '';
 
 const stepOf = (operation: Operation, afterMs = TURN_MS): PlannedOperation => ({
   afterMs,
@@ -33,6 +37,21 @@ const onKeyOf = (model: Operation | undefined, operation: Operation): Operation 
   typeof operation['key'] === 'string' && typeof model?.['key'] === 'string'
     ? { ...operation, key: model['key'] }
     : operation;
+
+/** Without an entity, the operation refers to the latest results. */
+const onEntity = (operation: Operation, entity?: Entity): Operation =>
+  mapReferences(operation, (reference) => ({
+    ...reference,
+    nth: entity?.positions[reference.$result] ?? -1,
+  }));
+
+/** The kinds of write of a workflow that starts at `atMs`, and one that follows it after `rivalMs`. */
+interface Contest {
+  readonly workflow: readonly string[];
+  readonly atMs: number;
+  readonly rival: string;
+  readonly rivalMs: number;
+}
 
 export class PlanWorkload {
   /** The number of kinds of write. A workflow has at most this many steps. */
@@ -99,6 +118,41 @@ export class PlanWorkload {
       .map((operation, nth) => stepOf(operation, nth === 0 ? atMs : TURN_MS));
   }
 
+  /** Returns the writes of one workflow with values of its own, and then that of its rival. */
+  contestedTurn(turn: number, { workflow, atMs, rival, rivalMs }: Contest): PlannedOperation[] {
+    const seed = this.#seed + turn;
+    const firstValue = turn * VALUES_PER_TURN;
+    const writes = workflow.map((kind, nth) =>
+      onEntity(this.#operations.draw(kind, seed, firstValue + nth)),
+    );
+    const next = this.#continuationOf(writes, rival, seed, firstValue + writes.length);
+    return [
+      ...writes.map((write, nth) => stepOf(write, nth === 0 ? atMs : 0)),
+      stepOf(onEntity(next), rivalMs),
+    ];
+  }
+
+  /**
+   * A step that repeats the arguments of its workflow may change nothing, so it gets other ones. A write
+   * without a reference can reach the same data only through equal arguments, so it keeps the seed.
+   */
+  #continuationOf(
+    earlier: readonly Operation[],
+    kind: string,
+    seed: number,
+    value: number,
+  ): Operation {
+    const first = this.#operations.draw(kind, seed, value);
+    if (producersOf(first).length === 0) return first;
+    const used = earlier.flatMap((write) => Object.values(write));
+    const isNew = ({ kind: _, ...rest }: Operation): boolean =>
+      Object.values(rest).every((argument) => !used.includes(argument));
+    const draws = Array.from({ length: DRAWS }, (_, nth) =>
+      this.#operations.draw(kind, seed + nth, value),
+    );
+    return draws.find(isNew) ?? first;
+  }
+
   /** Returns at least `count` writes. Two rounds share their arguments, so that data is overwritten. */
   manyWrites(count: number): PlannedOperation[] {
     return Array.from({ length: Math.ceil(count / Math.max(1, this.roundLength)) })
@@ -141,15 +195,21 @@ export class PlanWorkload {
     return this.#readKinds.length > 0 ? [] : this.followUp(earlier, 0);
   }
 
-  /** Adds a client that works without pauses from `atMs`, and continues the first client's workflows too. */
-  withRival(clients: readonly ClientPlan[], firstReplica: number, atMs: number): ClientPlan[] {
+  /**
+   * Adds a client that works without pauses from `atMs`. It first continues the workflow of `entity`, or
+   * else the latest one, and then starts its own.
+   */
+  withRival(
+    clients: readonly ClientPlan[],
+    firstReplica: number,
+    atMs: number,
+    entity?: Entity,
+  ): ClientPlan[] {
     const own = this.followUp(clients[0]?.operations ?? [], 0, FIRST_VALUE.witness);
-    const continued = [0, 1].flatMap((nth) =>
-      this.#round(FIRST_VALUE.witness + (nth + 1) * this.roundLength)
-        .filter((write) => producersOf(write).length > 0)
-        .map((write) => stepOf(mapReferences(write, (reference) => ({ ...reference, nth })))),
-    );
-    const operations = [...own, ...continued].map((step, nth) => ({
+    const continued = this.#round(FIRST_VALUE.witness + this.roundLength)
+      .filter((write) => producersOf(write).length > 0)
+      .map((write) => stepOf(onEntity(write, entity)));
+    const operations = [...continued, ...own].map((step, nth) => ({
       ...step,
       afterMs: nth === 0 ? Math.ceil(atMs) + 1 : 0,
     }));

@@ -18,6 +18,8 @@ export interface SeenRequest {
   readonly peer: number;
   /** The method and path of an HTTP request, without IDs. Empty for other protocols. */
   readonly label: string;
+  /** The start of the data, as Latin-1 text. Absent unless the run lists every call site. */
+  readonly text?: string;
 }
 
 export interface SeenCall extends CallSite {

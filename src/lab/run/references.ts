@@ -38,6 +38,12 @@ export function referencesIn(value: unknown): Reference[] {
   return references;
 }
 
+/** Returns the part of a result that a reference stands for, or null if the result lacks it. */
+export function fieldOf(result: unknown, { path }: Reference): unknown {
+  const keys = path === '' ? [] : path.split('.');
+  return keys.reduce((value, key) => Reflect.get(Object(value), key), result) ?? null;
+}
+
 /** Returns the kinds of operation whose results an operation needs. */
 export const producersOf = (operation: Pick<Operation, 'kind'>): string[] => [
   ...new Set(referencesIn(operation).map(({ $result }) => $result)),

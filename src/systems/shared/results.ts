@@ -3,7 +3,7 @@
 
 import type { Operation } from '../../lab/run/operations.ts';
 import type { Reference } from '../../lab/run/references.ts';
-import { formatReference, mapReferences, referencesIn } from '../../lab/run/references.ts';
+import { fieldOf, formatReference, mapReferences, referencesIn } from '../../lab/run/references.ts';
 import type { CallOutcome } from './clients.ts';
 import { toJsonValue } from './clients.ts';
 
@@ -11,11 +11,6 @@ const RESULT_TEXT_MAX = 120;
 
 /** Recognizes the outcome or the completion event of an operation that was never sent. */
 export const wasSkipped = (completion: object = {}): boolean => 'isSkipped' in completion;
-
-function fieldOf(result: unknown, { path }: Reference): unknown {
-  const keys = path === '' ? [] : path.split('.');
-  return keys.reduce((value, key) => Reflect.get(Object(value), key), result) ?? null;
-}
 
 export class Results {
   readonly #acknowledged: { readonly kind: string; readonly result: unknown }[] = [];

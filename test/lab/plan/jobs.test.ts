@@ -1,5 +1,6 @@
 // Tests how the plan aims at background work, without starting any server.
 
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DEFAULT_LIMITS, defineSystem, fresh, resultOf } from '../../../src/index.ts';
 import { newGenerator } from '../../../src/lab/generate/generate.ts';
@@ -46,7 +47,22 @@ const OUTCOME: RunOutcome = {
   },
 };
 
-async function plannedPoints(changes = {}, outcome = OUTCOME) {
+const CANCEL = { kind: 'cancel', id: { $result: 'place', path: 'id' } };
+const PROBE = { clients: [{ operations: [{ operation: CANCEL }] }], faults: [] } as never;
+
+/** Three orders are placed, and the worker then makes the request `text` to the bank. */
+function withOrders(text: string): RunOutcome {
+  const history = [41, 7, 1].flatMap((id, nth) => [
+    { type: 'invoke', process: 0, time: 600 + 10 * nth, input: { kind: 'place' } },
+    { type: 'ok', process: 0, time: 605 + 10 * nth, output: { id } },
+  ]);
+  const [poll, charge] = OUTCOME.activity!.calls;
+  const requests = [{ peer: BANK, label: 'POST /charge', text }];
+  const calls = [poll, { ...charge, requests }];
+  return { ...OUTCOME, history, activity: { ...OUTCOME.activity, calls } } as RunOutcome;
+}
+
+async function plannedCases(name: string, changes = {}, outcome = OUTCOME) {
   const system = defineSystem({
     name: 'shop',
     node,
@@ -65,11 +81,13 @@ async function plannedPoints(changes = {}, outcome = OUTCOME) {
   if (planner === null) throw new Error('the campaign has no planner');
   return Array.from({ length: 30 }).flatMap(() => {
     for (let due = planner.due; due; due = planner.due)
-      planner.learn(due[0], observe({ faults: [] } as never, outcome));
+      planner.learn(due[0], observe(PROBE, outcome));
     const { family, entry } = planner.next();
-    return family === 'points' && entry ? { ...entry, ...entry.scenario(null) } : [];
+    return family === name && entry ? { ...entry, ...entry.scenario(null) } : [];
   });
 }
+
+const plannedPoints = (changes = {}, outcome = OUTCOME) => plannedCases('points', changes, outcome);
 
 it('a probe ends with a workflow that no later step cancels', async () => {
   const [probe] = await plannedPoints();
@@ -111,4 +129,46 @@ it.each([
       clients: [expect.anything(), expect.objectContaining({ firstReplica: QUEUE })],
     }),
   );
+});
+
+it.each([
+  ['a path', 'POST /charge/7 HTTP/1.1\r\nhost: bank\r\n\r\n', 1],
+  ['a body, but not in a header', 'POST /charge HTTP/1.1\r\nlength: 7\r\n\r\n{"id":41}', 0],
+  ['the parameters of a statement', 'update orders set n = $1 limit 1\0\u00017', 1],
+  ['no part of a longer number', 'POST /charge/417', -1],
+])('a rival continues the workflow whose value is in %s', async (_, text, nth) => {
+  const points = await plannedPoints({}, withOrders(text));
+  const { clients } = points.find(({ fault }) => fault === 'reset for 300 ms')!;
+  const rival = clients[1]!.operations.map(({ operation }) => operation as { kind: string });
+  expect(rival.find(({ kind }) => kind === 'cancel')).toMatchObject({ id: { nth } });
+});
+
+it("a job's write is held while each kind of write is sent, dependent ones first", async () => {
+  const held = await plannedCases('held writes', {}, withOrders('POST /charge/7'));
+  expect(held.map(({ fault }) => fault)).toEqual(['held during cancel', 'held during place']);
+  const { faults, clients } = held[0]!;
+  expect(faults).toMatchObject([
+    { kind: 'partition', connections: 'hold', point: { node: WORKER, stack: ['worker.mjs:2'] } },
+  ]);
+  const [place, cancel] = clients[0]!.operations;
+  expect([place?.operation.kind, cancel?.operation.kind]).toEqual(['place', 'cancel']);
+  // The write came 142 ms after its order in the probe, and can come one poll later.
+  expect(cancel?.afterMs).toBeGreaterThan(142 + 250);
+  expect(faults[0]?.forMs).toBeGreaterThan(cancel!.afterMs);
+});
+
+it('ordinary life has paced clients, slow links and faults, and outlasts several polls', async () => {
+  const operations = {
+    place: { seats: fc.integer({ min: 1, max: 9 }) },
+    cancel: { id: resultOf('place', 'id') },
+  };
+  const cases = await plannedCases('ordinary life', { operations, faults: ['crash', 'delay'] });
+  expect(cases.length).toBeGreaterThan(1);
+  for (const each of cases) {
+    const seats = operationsIn(each).map((operation) => Reflect.get(operation, 'seats'));
+    expect(new Set(seats).size).toBeGreaterThan(4);
+    expect(new Set(each.faults.map(({ kind }) => kind))).toEqual(new Set(['delay', 'crash']));
+    const pauses = each.clients[0]!.operations.map(({ afterMs }) => afterMs);
+    expect(pauses.reduce((sum, ms) => sum + ms)).toBeGreaterThan(6 * 250);
+  }
 });

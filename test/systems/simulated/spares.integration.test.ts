@@ -109,6 +109,7 @@ describe('spares', () => {
       workload: new PlanWorkload(workload.operations, 0),
       settles: false,
       onCappedOutage: () => undefined,
+      onDurations: () => undefined,
       nameOf: (node: number) => `n${String(node)}`,
       scenarioOf: () => around([]),
     };
