@@ -16,6 +16,22 @@ export function writeFile(path, text) {
   writeFileSync(path, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
 }
 
+/** The declarations already have the doc comments that the bundler keeps inside classes. */
+export function withoutDocComments(code) {
+  const comments = [];
+  parse(code, { ecmaVersion: 'latest', sourceType: 'module', onComment: comments });
+  const parts = [];
+  let keptFrom = 0;
+  for (const { start, end } of comments) {
+    const lineStart = code.lastIndexOf('\n', start) + 1;
+    const hasOwnLines = code.slice(lineStart, start).trim() === '' && code[end] === '\n';
+    if (!hasOwnLines || !code.startsWith('/**', start)) continue;
+    parts.push(code.slice(keptFrom, lineStart));
+    keptFrom = end + 1;
+  }
+  return parts.join('') + code.slice(keptFrom);
+}
+
 /** Indentation is a large part of the bundles. Lines inside a template literal keep theirs. */
 export function indentWithTabs(code) {
   const literals = [];

@@ -3,7 +3,13 @@
 
 import { join, resolve } from 'node:path';
 import { transform } from 'esbuild';
-import { bundle, indentWithTabs, resetToDeclarations, writeFile } from './build-steps.mjs';
+import {
+  bundle,
+  indentWithTabs,
+  resetToDeclarations,
+  withoutDocComments,
+  writeFile,
+} from './build-steps.mjs';
 
 const root = resolve(import.meta.dirname, '..');
 const ESM_ONLY = join(root, 'dist', 'vitest');
@@ -29,7 +35,7 @@ const command = await bundle(root, [], {
 });
 for (const { path, text } of command) writeFile(path, text);
 for (const { path, text } of await bundle(root, [], { packages: 'external' })) {
-  writeFile(path, indentWithTabs(text));
+  writeFile(path, indentWithTabs(withoutDocComments(text)));
   if (path.startsWith(ESM_ONLY)) continue;
   writeFile(path.replace(/\.js$/, '.cjs'), await toCommonJs(text));
 }
