@@ -59,7 +59,7 @@ function withOrders(text: string): RunOutcome {
   const [poll, charge] = OUTCOME.activity!.calls;
   const requests = [{ peer: BANK, label: 'POST /charge', text }];
   const calls = [poll, { ...charge, requests }];
-  return { ...OUTCOME, history, activity: { ...OUTCOME.activity, calls } } as RunOutcome;
+  return { ...OUTCOME, history, activity: { ...OUTCOME.activity, calls } } as never;
 }
 
 async function plannedCases(name: string, changes = {}, outcome = OUTCOME) {
