@@ -97,6 +97,7 @@ async function searchUntilStopped(
   { host, guarantees, faults, strategies }: linlab.TestOptions,
 ): Promise<void> {
   let violation: Error | undefined;
+  let hasUnknown = false;
   // One violation decides the campaign's verdict, even if it does not recur.
   function onViolation(message: string): void {
     if (violation) return;
@@ -114,12 +115,15 @@ async function searchUntilStopped(
     },
     onFinding: ({ scenario, record }) =>
       console.log(record.judgement.explanation, linlab.formatScenario(scenario)),
-    onUnknown: ({ record }) => console.log(`No verdict: ${record.judgement.explanation}`),
+    onUnknown({ record }) {
+      // The end of the budget interrupts the case in progress.
+      hasUnknown ||= !signal.aborted;
+      console.log(`No verdict: ${record.judgement.explanation}`);
+    },
   });
   console.log(`${result.cases} cases`, result.verdicts);
   if (violation) throw violation;
-  if (result.verdicts.unknown > 0 || result.vacuous?.length)
-    throw new linlab.InconclusiveError(result);
+  if (hasUnknown || result.vacuous?.length) throw new linlab.InconclusiveError(result);
 }
 
 /** Runs a simulated campaign of `CASES` cases, and reports the work until its first failure. */
