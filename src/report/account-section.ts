@@ -4,6 +4,7 @@
 import { pluralize } from '../base/numbers.ts';
 import { joinWithAnd } from '../lab/faults/describe.ts';
 import type { Account } from '../lab/narrative/account.ts';
+import type { Evidence } from '../lab/narrative/cause.ts';
 import { describeRepeats, shortPlace } from '../lab/narrative/cause.ts';
 import { showText } from '../lab/narrative/descriptions.ts';
 import type { Line } from '../lab/narrative/lines.ts';
@@ -13,9 +14,7 @@ import type { Markup } from './markup.ts';
 import { html, NOTHING, withCode } from './markup.ts';
 import type { ReportedRun } from './plugin.ts';
 import { escapeInvisible } from './view/format.ts';
-
-/** The excerpts of further places are collapsed. */
-const OPEN_PLACES = 6;
+import type { StoryLinker } from './view/story-links.ts';
 
 const anchorOf = (cause: Cause, run: number, place: string): string =>
   `source-${String(run)}-${String(Object.keys(cause.source).indexOf(place))}`;
@@ -50,7 +49,12 @@ function renderStep(cause: Cause | undefined, step: CauseStep, run: number): Mar
     <strong>${escapeInvisible(problem)}</strong> ${describeRepeats(step)}`;
 }
 
-function renderSequence({ cause }: ReportedRun, story: readonly Line[], run: number): Markup {
+function renderSequence(
+  { cause }: ReportedRun,
+  story: readonly Line[],
+  run: number,
+  linkOf: StoryLinker,
+): Markup {
   const steps = story.flatMap(({ step }) => step ?? []);
   const lanes = [...new Set(steps.flatMap(({ node, peer = node }) => [node, peer]))].sort();
   const kindOf = ({ when, step, isFault, isFailure }: Line): string =>
@@ -66,8 +70,9 @@ function renderSequence({ cause }: ReportedRun, story: readonly Line[], run: num
   const renderRow = (line: Line): Markup => {
     const { when, text, step } = line;
     const route = step && escapeInvisible(step.peer ? `${step.node} → ${step.peer}` : step.node);
+    const link = linkOf(line);
     return html`<tr class="${kindOf(line)}">
-      <td class="at">${when}</td>
+      <td class="at">${link === null ? when : html`<a href="${link}">${when}</a>`}</td>
       ${renderArrow(lanes, step)}
       <td>
         ${step ? html`<span class="route">${route ?? ''} </span>${renderStep(cause, step, run)}` : withCode(escapeInvisible(text))}
@@ -88,24 +93,39 @@ function renderSequence({ cause }: ReportedRun, story: readonly Line[], run: num
   </table>`;
 }
 
+type Mark = readonly [kind: string, note: string];
+
 /** Returns the class and the note of a line of source. */
-function markOf(cause: Cause, place: string): readonly [kind: string, note: string] {
-  const { comparison, windows } = cause;
-  if (comparison?.failing.places.includes(place)) return ['only-failure', 'only in the failure'];
-  if (comparison?.passing.places.includes(place)) return ['only-pass', 'only in the pass'];
-  if (comparison?.underFault?.includes(place)) return ['injected', 'only under the fault'];
+type Marker = (cause: Cause, place: string) => Mark;
+
+const markStep: Marker = (cause, place) => [placesOf(cause).includes(place) ? 'stepped' : '', ''];
+
+const markFact: Marker = (cause, place) => {
+  if (cause.thrownAt === place) return ['only-failure', 'thrown here'];
+  if (cause.unsynced?.place === place) return ['only-failure', 'not synced'];
   const [opens, closes] =
-    windows
+    cause.windows
       .map(({ after, before }) => [after?.place === place, before?.place === place])
       .find((sides) => sides.includes(true)) ?? [];
-  if (opens || closes)
-    return ['injected', `fault ${opens && closes ? 'during' : opens ? 'after' : 'before'} this`];
-  if (comparison?.failing.steps[0]?.place === place) return ['injected', 'first difference'];
-  return [placesOf(cause).includes(place) ? 'stepped' : '', ''];
-}
+  if (!opens && !closes) return markStep(cause, place);
+  return ['injected', `fault ${opens && closes ? 'during' : opens ? 'after' : 'before'} this`];
+};
+
+const markCoverage: Marker = (cause, place) => {
+  const { comparison } = cause;
+  if (comparison?.failing.places.includes(place)) return ['stepped', 'only in the failure'];
+  if (comparison?.passing.places.includes(place)) return ['stepped', 'only in the pass'];
+  if (comparison?.underFault?.includes(place)) return ['stepped', 'only under the fault'];
+  return markStep(cause, place);
+};
 
 /** Renders one listing for each file, in the order in which `places` first names them. */
-function renderListings(cause: Cause, places: readonly string[], run: number): Markup[] {
+function renderListings(
+  cause: Cause,
+  places: readonly string[],
+  run: number,
+  markOf: Marker,
+): Markup[] {
   const known = [...new Set(places)]
     .filter((place) => Object.hasOwn(cause.source, place))
     .map(splitPlace);
@@ -134,34 +154,63 @@ function renderListings(cause: Cause, places: readonly string[], run: number): M
   });
 }
 
-function renderSource(cause: Cause, run: number): Markup {
-  const places = placesOf(cause);
-  const open = places.slice(0, OPEN_PLACES).flatMap(placesAround);
-  const rest = places
-    .filter((place) => !open.includes(place))
-    .flatMap(placesAround)
-    .filter((place) => !open.includes(place));
-  const others = html`<details>
-    <summary>Source of the other steps</summary>
-    ${renderListings(cause, rest, run)}
+const renderFacts = (facts: readonly Evidence[]): Markup =>
+  html`<dl class="evidence">
+    ${facts.map(
+      ({ label, text }) =>
+        html`<dt>${label}</dt>
+          <dd>${withCode(text)}</dd>`,
+    )}
+  </dl>`;
+
+/** Only the lines of a fact are in view. Each line is listed once, so that a link has one target. */
+function renderSource(cause: Cause, { evidence, coverage }: Account, run: number): Markup {
+  const listed = new Set<string>();
+  const list = (places: readonly string[], markOf: Marker): Markup[] => {
+    const lines = places.flatMap(placesAround).filter((place) => !listed.has(place));
+    for (const place of lines) listed.add(place);
+    return renderListings(cause, lines, run, markOf);
+  };
+  const facts = list(
+    evidence.flatMap(({ places }) => places),
+    markFact,
+  );
+  const differences = html`<details class="coverage">
+    <summary>Differences in coverage</summary>
+    <p class="setting">
+      These lines ran in only one of two similar runs. Most of them are correct.
+    </p>
+    ${renderFacts(coverage)}
+    ${list(
+      coverage.flatMap(({ places }) => places),
+      markCoverage,
+    )}
   </details>`;
-  return html`${open.length === 0 ? NOTHING : html`<h2>Source</h2>`}
-  ${renderListings(cause, open, run)} ${rest.length === 0 ? NOTHING : others}`;
+  const rest = list(placesOf(cause), markStep);
+  const steps = html`<details>
+    <summary>Source of the steps</summary>
+    ${rest}
+  </details>`;
+  return html`${facts.length === 0 ? NOTHING : html`<h2>Source</h2>`} ${facts}
+  ${rest.length === 0 ? NOTHING : steps} ${coverage.length === 0 ? NOTHING : differences}`;
 }
 
-/** `below` follows the story, and `beside` is further evidence. */
+interface Surroundings {
+  /** Follows the story. */
+  readonly below: Markup;
+  /** Further evidence. */
+  readonly beside: Markup;
+  readonly linkOf: StoryLinker;
+}
+
 export function renderAccount(
   record: ReportedRun,
-  { about, setting, story, conflict, order, evidence }: Account,
+  account: Account,
   run: number,
-  { below, beside }: Readonly<Record<'below' | 'beside', Markup>>,
+  { below, beside, linkOf }: Surroundings,
 ): Markup {
+  const { about, setting, story, conflict, order, evidence } = account;
   const { cause } = record;
-  const facts = evidence.map(
-    ({ label, text }) =>
-      html`<dt>${label}</dt>
-        <dd>${withCode(text)}</dd>`,
-  );
   const values = cause?.values.map(showText) ?? [];
   const omitted = cause?.omitted ? `${pluralize(cause.omitted, 'more step')} did not fit. ` : '';
   const notes = [
@@ -177,7 +226,7 @@ export function renderAccount(
       </h2>
       ${about === null ? NOTHING : html`<p class="about">${escapeInvisible(about)}</p>`}
       <p class="setting">${escapeInvisible(setting.join(' '))}</p>
-      ${renderSequence(record, story, run)}
+      ${renderSequence(record, story, run, linkOf)}
       ${
         conflict.length === 0
           ? NOTHING
@@ -190,12 +239,12 @@ export function renderAccount(
     </div>
     <div class="known">
       ${
-        facts.length === 0
+        evidence.length === 0
           ? NOTHING
           : html`<h2>Evidence</h2>
-              <dl class="evidence">${facts}</dl>`
+              ${renderFacts(evidence)}`
       }
-      ${beside} ${cause ? renderSource(cause, run) : NOTHING}
+      ${beside} ${cause ? renderSource(cause, account, run) : NOTHING}
     </div>
   </div>`;
 }

@@ -32,6 +32,9 @@ import type { RunRecord } from '../lab/run/record.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 import { describeNoise } from '../lab/narrative/descriptions.ts';
 import { renderAccount } from './account-section.ts';
+import { violatedMsOf } from '../lab/run/violation-time.ts';
+import { renderLoggedErrors, renderPrograms, renderStates } from './observation-sections.ts';
+import { linkTo, storyLinker } from './view/story-links.ts';
 import type { Doubt } from '../lab/run/doubts.ts';
 
 /** Information that a run report displays in addition to the run record. */
@@ -203,9 +206,10 @@ function explainUnknownVerdict({ isCutShort, undecided }: ReportedRun): string {
 const NAMED_FAULTS_MAX = 3;
 
 /** Names the faults of a failing run in one sentence. Returns an empty string for any other run. */
-function describeFaults({ judgement, scenario }: RunRecord, view: RunView): string {
+function describeFaults(record: RunRecord, view: RunView): string {
+  const { judgement, scenario } = record;
   if (judgement.verdict !== 'violation') return '';
-  const untilMs = view.failure?.endMs ?? Infinity;
+  const untilMs = violatedMsOf(record);
   const faults = view.faults.filter(({ begun, fromMs }) => begun && fromMs <= untilMs);
   const causes = [...faults, ...view.overrides].map(({ sentence }) => sentence.replace(/;.*/, ''));
   if (causes.length === 0)
@@ -224,7 +228,7 @@ export const renderDoubts = (doubts: readonly Doubt[]): Markup[] =>
 
 function verdictMarkup(
   record: ReportedRun,
-  { gist, details, doubts, tally }: Account,
+  { gist, details, doubts, tally, states }: Account,
   headingLevel: HeadingLevel,
 ): Markup {
   const { verdict, anomaly, explanation } = record.judgement;
@@ -248,7 +252,7 @@ function verdictMarkup(
     ${headingLevel === 'h1' ? html`<h1>${sentence}</h1>` : html`<h3>${sentence}</h3>`} ${meaning}
     <p class="gist">${withCode(formatSummarySentence(gist))}</p>
     ${details.length === 0 ? NOTHING : html`<pre class="script">${details.join('\n')}</pre>`}
-    ${otherFailures}${renderDoubts(doubts)}`;
+    ${renderStates(states)} ${otherFailures}${renderDoubts(doubts)}`;
 }
 
 /**
@@ -324,7 +328,7 @@ function timelineMarkup(
   labelSuffix: string,
   baselineFor = '',
 ): Markup {
-  const link = (item: string): string => (run === 0 ? `#${item}` : `#run=${String(run)}&${item}`);
+  const link = (item: string): string => linkTo(run, item);
   const { markup, initialView } = embedRunData(view);
   return html`<section
     class="run"
@@ -424,12 +428,14 @@ export function runSection(
   const isFailure = record.judgement.verdict === 'violation';
   const account = accountOf(record, isFailure ? undefined : PASS_STORY_LINES);
   const below = html`<h2>Reproduce</h2>
-    ${commandBox(extra.command)} ${nodeFileLinks(extra.nodeFiles)}`;
+    ${commandBox(extra.command)} ${nodeFileLinks(extra.nodeFiles)} ${renderPrograms(record)}`;
+  const beside = html`${renderLoggedErrors(account.errors)}${ruleMarkup(record, extra, views, run)}`;
+  const linkOf = storyLinker(view, run);
   const { tone } = markOf(record.judgement.verdict, record.doubts);
   const markup = html`<header class="verdict ${tone}">
       ${verdictMarkup(record, account, headingLevel)} ${renderBudgetAdvice(record, extra.command)}
     </header>
-    ${renderAccount(record, account, run, { below, beside: ruleMarkup(record, extra, views, run) })}
+    ${renderAccount(record, account, run, { below, beside, linkOf })}
     <h2 class="unseen">Timeline</h2>
     ${timelineMarkup(record, view, run, runLabelSuffix(run, headingLevel))}
     ${renderBaselineRun(extra.sound && { ...extra.sound, plugin: record.plugin }, baselineView, run + 1)}

@@ -38,6 +38,8 @@ export const causeSchema = z.strictObject({
   steps: z.array(step).describe('Steps that handled these values.'),
   omitted: count('Further steps that did not fit.'),
   windows: z.array(window).describe('Steps between which a fault must start to cause the failure.'),
+  thrownAt: optionalText('The exception or failed assertion, as file:line.'),
+  unsynced: z.exactOptional(step).describe('A change to a file that was lost for want of a sync.'),
   comparison: z
     .exactOptional(
       z.strictObject({

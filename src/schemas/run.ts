@@ -44,12 +44,23 @@ const subject = z
   )
   .describe('The log slot, ballots or slow operation that the failure concerns.');
 
+const states = z
+  .exactOptional(
+    z.strictObject({
+      summary: z.string(),
+      columns: z.array(z.strictObject({ name: z.string(), differs: z.boolean() })),
+      rows: z.array(z.strictObject({ name: z.string(), cells: z.array(z.string()) })),
+    }),
+  )
+  .describe('The states that violate the invariant, as a table.');
+
 const failureSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('invariant'),
     id: invariantId,
     ...locationFields,
     subject,
+    states,
   }),
   z.strictObject({
     kind: z.literal('crash'),
@@ -136,12 +147,20 @@ const periodSchema = z.strictObject({
   replica: z.exactOptional(count('Replica that the fault affected.').nullable()),
   point: z.exactOptional(crashPointSchema).describe('System call after which the node crashed.'),
   losses: z.exactOptional(z.array(z.string())).describe("What the fault did to the node's files."),
+  lostFiles: z.exactOptional(z.array(z.string())).describe('Paths that a power loss affected.'),
 });
 
 const logLineSchema = z.strictObject({
   replica: count('Node that printed the line.'),
   atMs: z.number().describe('Time at which linlab received the line, in milliseconds.'),
   text: z.string(),
+});
+
+const loggedErrorSchema = z.strictObject({
+  replica: count('Node that printed the error.'),
+  atMs: z.number().describe('Time of the first occurrence, in milliseconds.'),
+  count: count('Occurrences on that node.'),
+  lines: z.array(z.string()),
 });
 
 const stateChangeSchema = z.strictObject({
@@ -185,6 +204,13 @@ const observationFields = {
       ),
     )
     .describe('Operations that started although their event had not occurred.'),
+  programs: z
+    .exactOptional(z.array(z.strictObject({ command: z.string(), variables: z.array(z.string()) })))
+    .describe('Command of each real server, and the names of the variables that it sets.'),
+  serverVersion: z.exactOptional(z.string()).describe('The version that the definition states.'),
+  finalIsolation: z
+    .exactOptional(z.strictObject({ fromMs: z.number(), replicas: z.array(count('Node index.')) }))
+    .describe('Nodes that the liveness check cut off from the others.'),
 };
 
 export const createRunSchema = <
@@ -241,6 +267,9 @@ export const createRunSchema = <
       .exactOptional(causeSchema)
       .describe('Evidence for the cause of a shrunk failure, with source code.'),
     log: z.exactOptional(z.array(logLineSchema)).describe('Log output of the nodes.'),
+    loggedErrors: z
+      .exactOptional(z.array(loggedErrorSchema))
+      .describe('Errors that the nodes logged before a stall or an exit.'),
     isLogCut: z
       .exactOptional(z.literal(true))
       .describe('The log was truncated to the lines closest to the violation.'),

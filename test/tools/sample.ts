@@ -28,6 +28,7 @@ await linlab(0, 'report', finding, ...system, '--out', join(cli.folder, 'bug.htm
 const browser = await launchChromium();
 const pages = await createPageOpener(browser);
 const page = await pages.open(cli.read('bug.html'), '', { height: 784, keepInitialView: true });
+await page.getByText('Source of the steps').click();
 await page.screenshot({ path: join(ROOT, 'docs/report.png') });
 await pages.close();
 await browser.close();

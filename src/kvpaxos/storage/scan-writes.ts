@@ -11,6 +11,7 @@ import { SECTOR, isZero, u32At, wideAt } from './sectors.ts';
 import { NewerDiskError } from './version.ts';
 import type { SegmentRef, WriteHeader } from './write.ts';
 import {
+  BODY_MAGIC,
   FRAME_TYPE,
   FRAME_BYTES,
   WRITE_HEADER_BYTES,
@@ -124,6 +125,19 @@ export function readWrite(bytes: Uint8Array, segment: SegmentRef, head: WriteHea
     else records.push({ record: identifier.record, isFromIdentifier: true });
   }
   return { head, records, badSectors };
+}
+
+/** Reads the records of a write that is on its way to the disk. It verifies no checksum, so use it only for display. */
+export function peekRecords(bytes: Uint8Array): RecoveredRecord[] {
+  if (bytes.length < WRITE_HEADER_BYTES || u32At(bytes, 4) !== BODY_MAGIC) return [];
+  const records: RecoveredRecord[] = [];
+  for (let at = WRITE_HEADER_BYTES; at < u32At(bytes, 16);) {
+    const next = at + FRAME_BYTES + u32At(bytes, at + 4);
+    if (bytes[at + 16] === FRAME_TYPE.record)
+      records.push(decodeRecord(bytes.subarray(at + FRAME_BYTES, next)));
+    at = next;
+  }
+  return records;
 }
 
 export interface SegmentScan {

@@ -3,7 +3,6 @@
 import type { RunRecord } from '../run/record.ts';
 import { recordOf } from '../run/record.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
-import { capabilitiesOf } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { FailingCase } from './batch.ts';
 import type { EarlyCase } from './execute-batch.ts';
@@ -13,8 +12,8 @@ import type { Tally } from './tally.ts';
 export interface FailureListener {
   /**
    * Called with each new failure before it is shrunk, and possibly before its case has ended. Save
-   * `scenario` to keep the failure if the process is killed. `run` is present if the system's runs are
-   * slow. Default: none.
+   * `scenario` to keep the failure if the process is killed. `run` is absent if the case ran in another
+   * process. Default: none.
    */
   readonly onFailure?: (
     index: number,
@@ -54,8 +53,7 @@ export class Announcer {
     if (isReported(this.#tally.findings.values(), signature)) return;
     if (this.#announced.get(signature) === index) return;
     this.#announced.set(signature, index);
-    const isSlow = host === 'live' || capabilitiesOf(system, host).isExpensive;
-    const run = judged && isSlow ? recordOf(system, host, scenario, judged) : undefined;
+    const run = judged ? recordOf(system, host, scenario, judged) : undefined;
     onFailure?.(index, judged?.judgement.explanation ?? signature, run, scenario);
   }
 

@@ -1,11 +1,10 @@
 // Shortens the text of a message or a file write to the part that tells it from the others.
 
-import { readableText } from '../../base/readable-text.ts';
 import type { Transfer } from '../run/recording.ts';
+import { indexOfValue } from '../run/values.ts';
 import type { Field } from './fields.ts';
 import { envelopeOf, fieldsOf, isTag } from './fields.ts';
 import type { Trail } from './trail.ts';
-import { indexOfValue } from './trail.ts';
 
 const TEXT_MAX = 64;
 const TAIL_LENGTH = 28;
@@ -72,8 +71,12 @@ function selectFields(
 }
 
 /** `previous` is the sender's last transfer of the same kind. */
-export function excerptOf(trail: Trail, { label, text }: Transfer, previous?: Transfer): string {
-  const [content, name] = [readableText(text), TRANSPORT.test(label) ? '' : label];
+export function excerptOf(
+  trail: Trail,
+  { label, text: content }: Transfer,
+  previous?: Transfer,
+): string {
+  const name = TRANSPORT.test(label) ? '' : label;
   const all = fieldsOf(content);
   if (all.length === 0) return shortenLine(trail, toLine(`${name} ${content}`));
   const envelope = toLine(envelopeOf(content));

@@ -6,12 +6,13 @@ import type { Cause, FaultWindow } from '../run/cause.ts';
 import { nameFault, placesAround, placesOf, splitPlace } from '../run/cause.ts';
 import { checkRun, checkVerdict } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
-import type { RunOptions, RunOutcome } from '../run/outcome.ts';
+import type { FaultPeriod, RunOptions, RunOutcome } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { Recording, Transfer } from '../run/recording.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { capabilitiesOf, HostError } from '../run/system.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
+import { reportedFailureOf, violatedMsOf } from '../run/violation-time.ts';
 import type { WatchOptions } from '../run/watch.ts';
 import { SKIPPED_WAITS } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -26,7 +27,9 @@ import {
 import { timeLeaderChanges } from './leaders.ts';
 import { foldRepeats, limitRows, toRows } from './rows.ts';
 import type { RecordedRun } from './trail.ts';
-import { isSmall, Trail, valuesOf, violatedMsOf } from './trail.ts';
+import { isSmall, Trail, valuesOf } from './trail.ts';
+import { findUnsynced } from './unsynced.ts';
+import type { WindowSearch } from './window.ts';
 import { findWindow } from './window.ts';
 import type { Fault } from '../faults/fault.ts';
 
@@ -166,6 +169,27 @@ async function findNearbyPasses(
     if (passes.length > 0 && experiments.passes.length < wanted) await experiments.record(variant);
 }
 
+async function findWindows(
+  search: WindowSearch,
+  periods: readonly FaultPeriod[],
+  passes: readonly Pass[],
+): Promise<FaultWindow[]> {
+  const windows: FaultWindow[] = [];
+  for (const period of periods) {
+    const pass = passes.find(({ fault }) => fault === period.fault);
+    if (pass === undefined || period.point?.firstStart) continue;
+    if (isLateTurn(search.scenario.faults[period.fault] as Fault)) continue;
+    const window = await findWindow(search, period, pass.run);
+    if (window !== null) windows.push(window);
+  }
+  return windows;
+}
+
+function findThrow({ outcome, judgement, recording }: RecordedRun): string | undefined {
+  const failure = reportedFailureOf({ ...outcome, judgement });
+  return failure && 'origin' in failure ? recording.throws?.get(failure.origin.error) : undefined;
+}
+
 function excerptsOf(places: readonly string[], runs: readonly RecordedRun[]): Cause['source'] {
   const sources = new Map(runs.flatMap(({ recording }) => [...recording.sources]));
   const entries = places.flatMap(placesAround).flatMap((place) => {
@@ -218,14 +242,12 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
     passes.every((pass) => !pass.run.recording.statements.has(key)),
   );
   const runMoved = hasOwnLines ? experiments.record : experiments.run;
-  const windows: FaultWindow[] = [];
-  for (const period of failing.outcome.faultPeriods) {
-    const pass = passes.find(({ fault }) => fault === period.fault);
-    if (pass === undefined || period.point?.firstStart) continue;
-    if (isLateTurn(scenario.faults[period.fault] as Fault)) continue;
-    const window = await findWindow({ trail, scenario, failing, run: runMoved }, period, pass.run);
-    if (window !== null) windows.push(window);
-  }
+  const violatedMs = violatedMsOf({ ...failing.outcome, judgement: failing.judgement });
+  const periods = failing.outcome.faultPeriods.filter(({ fromMs }) => fromMs <= violatedMs);
+  const search = { trail, scenario, failing, run: runMoved };
+  const unsynced = await findUnsynced({ ...search, run: new Experiments(subject).run }, periods);
+  const thrownAt = findThrow(failing);
+  const windows = await findWindows(search, periods, passes);
   const movedPasses = experiments.passes.splice(passes.length);
   if (hasOwnLines) await findNearbyPasses(experiments, scenario, passes);
   const compared = {
@@ -238,7 +260,6 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
   const [comparison] = passes.flatMap(
     ({ run, change }) => compareRuns(trail, { ...compared, passing: run, change }) ?? [],
   );
-  const violatedMs = violatedMsOf(failing);
   const rows = foldRepeats(
     toRows(
       trail,
@@ -252,12 +273,14 @@ export async function withCause(subject: Subject): Promise<RunRecord> {
       ({ losses, point }) => losses?.length || (point?.call ?? 'send') !== 'send',
     ),
   );
-  if (steps.length + windows.length === 0 && comparison === undefined) return record;
+  if (steps.length + windows.length === 0 && (comparison ?? thrownAt) === undefined) return record;
   const evidence = {
     values: trail.values,
     steps,
     omitted: rows.length - steps.length,
     windows,
+    ...(thrownAt !== undefined && { thrownAt }),
+    ...(unsynced && { unsynced }),
     ...(comparison && { comparison }),
     ...(leaders.length > 1 && { leaders }),
   };

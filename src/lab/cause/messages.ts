@@ -4,8 +4,9 @@ import type { CauseStep } from '../run/cause.ts';
 import { EMPTY_OUTCOME } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { RecordedStep } from '../run/recording.ts';
+import { violatedMsOf } from '../run/violation-time.ts';
 import { foldRepeats, limitRows, toRows } from './rows.ts';
-import { Trail, valuesOf, violatedMsOf } from './trail.ts';
+import { Trail, valuesOf } from './trail.ts';
 
 /** A long run contributes only its last messages before the violation. */
 const MESSAGES_MAX = 500;
@@ -17,7 +18,7 @@ export function selectMessages(
 ): CauseStep[] {
   if (messages.length === 0) return [];
   const failed = { outcome: { ...EMPTY_OUTCOME, history, failures, faultPeriods }, judgement };
-  const untilMs = violatedMsOf(failed);
+  const untilMs = violatedMsOf({ history, failures, judgement });
   const steps = messages
     .flatMap(({ from, to, type, content, sentMs, arrivals }, order): RecordedStep | [] => {
       const [node, peer] = [nameOf(from), nameOf(to)];

@@ -11,6 +11,7 @@ import type { Field } from './fields.ts';
 import { fieldsOf, isTag } from './fields.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
 import { isStatementSite } from '../run/activity.ts';
+import { FRESH_VALUE, indexOfValue, stringsIn } from '../run/values.ts';
 
 export interface RecordedRun extends FailedRun {
   readonly recording: Recording;
@@ -29,25 +30,6 @@ const SIZE_MAX = { operations: 20, faults: 6 } as const;
 export const isSmall = (scenario: Scenario): boolean =>
   countPlannedOperations(scenario) <= SIZE_MAX.operations &&
   scenario.faults.length <= SIZE_MAX.faults;
-
-/** A recorded step has only the start of a longer value. */
-const VALUE_MAX = 200;
-const FRESH_VALUE = /^\d+\.$/;
-
-function stringsIn(value: unknown): string[] {
-  if (typeof value === 'string') return value === '' || value.length > VALUE_MAX ? [] : [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
-}
-
-/** Finds a value as a whole word, so that `1.` does not match `21.`, `1.5` or an IP address. */
-export function indexOfValue(text: string, value: string): number {
-  const escaped = value.replace(/[^\w\s]/g, '\\$&');
-  // Appended values follow each other without a separator.
-  const pattern = FRESH_VALUE.test(value)
-    ? `(?<!\\d)${escaped}(?=(?:\\d+\\.)*(?!\\d))`
-    : `(?<!\\w)${escaped}(?!\\w)`;
-  return text.search(new RegExp(pattern));
-}
 
 /** Returns the arguments of the conflicting operations, narrowed to the unique ones and to those that the verdict names. */
 export function valuesOf({ outcome, judgement }: FailedRun): string[] {
@@ -80,17 +62,6 @@ export function valuesOf({ outcome, judgement }: FailedRun): string[] {
     all,
   );
   return [...new Set([...ids, ...sent])];
-}
-
-/** Returns the time at which a violation became visible, or infinity if only the end of the run shows it. */
-export function violatedMsOf({ outcome: { history, failures }, judgement }: FailedRun): number {
-  const operations = operationsOf(history);
-  const timesMs = [
-    ...judgement.core.map((index) => history[operations[index]?.return ?? -1]?.time ?? Infinity),
-    ...failures.map(({ atMs }) => atMs),
-  ];
-  const isAtEnd = timesMs.length === 0 || judgement.anomaly?.startsWith(RULE_PREFIX) === true;
-  return isAtEnd ? Infinity : timesMs.reduce((latest, ms) => Math.max(latest, ms));
 }
 
 /** Hides random IDs and timestamps, which differ between repetitions of a step. */

@@ -2,22 +2,26 @@
 // terminal, test runners, CI files and reports all show this one account.
 
 import { operationsOf } from 'linlab/porcupine';
+import { escapeInvisible } from '../../base/escape-invisible.ts';
 import { formatDuration, formatTime, pluralize } from '../../base/numbers.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
 import type { Doubt } from '../run/doubts.ts';
+import type { LoggedError } from '../run/logged-errors.ts';
+import type { StateTable } from '../run/observations.ts';
 import { isSameSignature } from '../run/signature.ts';
+import { reportedFailureOf, violatedMsOf } from '../run/violation-time.ts';
 import { FIRST_PROBE_PROCESS, processStride } from '../scenario/size.ts';
 import type { Evidence } from './cause.ts';
-import { evidenceOf } from './cause.ts';
+import { coverageOf, evidenceOf } from './cause.ts';
 import type { Tally } from './departures.ts';
 import { tallyOf } from './departures.ts';
 import { describeNoise, describeOperation, showText } from './descriptions.ts';
 import type { RunEvent, RunOperation } from './events.ts';
 import type { Line } from './lines.ts';
 import { describeOperationOutcome, formatEventLines } from './lines.ts';
-import { clientName, oneShotNodeOf, responderOf, startsWithName } from './names.ts';
+import { clientName, nodeName, oneShotNodeOf, responderOf, startsWithName } from './names.ts';
 import { analyzeRun } from './narrative.ts';
 import type { NarratedRun } from './narrator.ts';
 import { memberCounts } from './scenario-size.ts';
@@ -43,6 +47,16 @@ export interface Account {
   /** An order of operations that explains every result. Empty if there is none or it is too long. */
   readonly order: readonly string[];
   readonly evidence: readonly Evidence[];
+  /** The lines that only one of two similar runs executed. They show no cause. */
+  readonly coverage: readonly Evidence[];
+  /** The states that violate an invariant. */
+  readonly states: StateTable | null;
+  readonly errors: readonly QuotedError[];
+}
+
+export interface QuotedError {
+  readonly caption: string;
+  readonly lines: readonly string[];
 }
 
 /** A story of this many lines leaves room for the rest of an account on one screen. */
@@ -152,6 +166,20 @@ function scenarioDescription({ scenario, judgement }: NarratedRun): string | nul
   return `This description is from a run on ${system} with a different result (${expectedResult}): ${description}`;
 }
 
+/** A write that is rejected later stays, because a read may have seen its value. */
+function eventsUntil(events: readonly RunEvent[], untilMs: number): RunEvent[] {
+  const begun = new Set(
+    events.flatMap((event) =>
+      event.kind === 'ask' && event.atMs <= untilMs ? event.operation : [],
+    ),
+  );
+  return events.filter(
+    (event) =>
+      event.atMs <= untilMs ||
+      (event.kind === 'end' && event.operation.outcome === 'fail' && begun.has(event.operation)),
+  );
+}
+
 /** A failure with evidence keeps only the final reads that are in conflict, and starts at its first value. */
 function storyOf(record: NarratedRun, linesMax: number): readonly Line[] {
   const [{ cause, judgement }, { core, events }] = [record, analyzeRun(record)];
@@ -159,7 +187,8 @@ function storyOf(record: NarratedRun, linesMax: number): readonly Line[] {
     event.kind === 'other' ||
     event.operation.process < FIRST_PROBE_PROCESS ||
     core.includes(event.operation);
-  const shown = cause === undefined || core.length === 0 ? events : events.filter(isRelevant);
+  const earlier = eventsUntil(events, violatedMsOf(record));
+  const shown = cause === undefined || core.length === 0 ? earlier : earlier.filter(isRelevant);
   // A rule fails at the end of the run, so the work after its operations is part of the story.
   const isRule = judgement.anomaly?.startsWith(RULE_PREFIX) === true;
   const lines = formatEventLines(record, shown, new Set(core)).map((line) =>
@@ -170,10 +199,22 @@ function storyOf(record: NarratedRun, linesMax: number): readonly Line[] {
   return shortenNarrative(skipPrelude(lines, isAboutValues), linesMax);
 }
 
+function quoteError(
+  record: NarratedRun,
+  { replica, atMs, count, lines }: LoggedError,
+): QuotedError {
+  const when = count === 1 ? 'at' : `${count.toLocaleString('en')} times, first at`;
+  return {
+    caption: `${nodeName(record, replica)} logged this error ${when} ${formatTime(atMs)}`,
+    lines: lines.map(escapeInvisible),
+  };
+}
+
 /** Events beyond `linesMax` lines of the story are replaced with a count. */
 export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Account {
   const [{ judgement, doubts = [] }, { core }] = [record, analyzeRun(record)];
   const [tally, story] = [tallyOf(record), storyOf(record, linesMax)];
+  const failure = reportedFailureOf(record);
   const listed = tally.operations.done > FEW_OPERATIONS ? core : [];
   return {
     tally,
@@ -186,5 +227,8 @@ export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Acco
     conflict: listed.map((operation) => describeConflictingOperation(record, operation)),
     order: describeWitness(judgement, record),
     evidence: evidenceOf(record),
+    coverage: coverageOf(record),
+    states: (failure?.kind === 'invariant' && failure.states) || null,
+    errors: (record.loggedErrors ?? []).map((error) => quoteError(record, error)),
   };
 }

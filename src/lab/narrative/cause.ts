@@ -6,6 +6,7 @@ import { selectMessages } from '../cause/messages.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import type { Cause, CauseStep, FaultWindow } from '../run/cause.ts';
 import { nameFault, splitPlace } from '../run/cause.ts';
+import { violatedMsOf } from '../run/violation-time.ts';
 import type { RunEvent } from './events.ts';
 import type { NarratedRun } from './narrator.ts';
 import { endpointName } from './names.ts';
@@ -57,7 +58,7 @@ export function stepEvents(record: NarratedRun): RunEvent[] {
 export interface Evidence {
   readonly label: string;
   readonly text: string;
-  /** The lines of source that the fact points at. */
+  /** The lines of source that the fact is about. */
   readonly places: readonly string[];
 }
 
@@ -71,6 +72,19 @@ function describeLimits(cause: Cause, window: FaultWindow): string {
   return limits.join(' and ');
 }
 
+const isAmongReplicas = ({ node, peer }: CauseStep): boolean =>
+  peer?.replace(/\d+$/, '') === node.replace(/\d+$/, '');
+
+/**
+ * Returns the two lines of one node that a window lies between. Any fault on a replica falls between two
+ * of its messages to its peers, so those say nothing about its code.
+ */
+function enclosedLines({ after, before }: FaultWindow): string[] {
+  if (after?.place === undefined || before?.place === undefined) return [];
+  const isOneTask = after.node === before.node && after.place !== before.place;
+  return isOneTask && ![after, before].every(isAmongReplicas) ? [after.place, before.place] : [];
+}
+
 /** Faults with the same limits share a window. With several faults, no single line is the suspect. */
 function describeWindows(record: NarratedRun, cause: Cause): Evidence[] {
   const { scenario } = record;
@@ -81,42 +95,60 @@ function describeWindows(record: NarratedRun, cause: Cause): Evidence[] {
       const names = windows.map(
         ({ fault }) => `the ${isAlone ? 'fault' : nameFault(scenario, record, fault)}`,
       );
-      const places = windows.flatMap(({ after, before }) =>
-        [after?.place ?? [], before?.place ?? []].flat(),
-      );
+      const places = windows.flatMap(enclosedLines);
       const text = `${joinWithAnd(names)} must start ${limits}`;
       return { label: 'Window', text, places: isAlone ? places : [] };
     },
   );
 }
 
-/** Returns the facts about a failure, the most telling first. */
+const withText = (facts: readonly Evidence[]): Evidence[] =>
+  facts.flatMap((fact) => (fact.text === '' ? [] : { ...fact, text: escapeInvisible(fact.text) }));
+
+/** A shrunk failure needs each of its faults, and a run without one of several soon goes its own way. */
+function describePass({ scenario: { faults } }: NarratedRun, cause: Cause): string {
+  if (cause.comparison === undefined || faults.length > 1) return '';
+  const { change, passing } = cause.comparison;
+  const steps = passing.steps.map((step) => describeStep(cause, step)).join(', and then ');
+  if (steps === '') return faults.length > 0 ? '' : `the scenario passes ${change}`;
+  return `the scenario passes ${change}. That run continues with ${steps}`;
+}
+
+/** Returns the facts about a failure, the most telling first. Only those that prove something about a line have places. */
 export function evidenceOf(record: NarratedRun): Evidence[] {
-  const { cause, scenario } = record;
+  const { cause } = record;
   if (cause === undefined) return [];
-  const { change, failing, passing, underFault } = cause.comparison ?? {};
-  const ran = (label: string, places: readonly string[] = []): Evidence => ({
+  const { thrownAt, unsynced, comparison } = cause;
+  const violatedMs = violatedMsOf(record);
+  const difference = comparison?.failing.steps.find(({ atMs }) => atMs <= violatedMs);
+  const facts: Evidence[] = [];
+  if (thrownAt !== undefined)
+    facts.push({ label: 'Thrown at', text: shortPlace(cause, thrownAt), places: [thrownAt] });
+  if (unsynced !== undefined)
+    facts.push({
+      label: 'Not synced',
+      text: `${describeStep(cause, unsynced)}. The scenario passes if the power loss keeps all data`,
+      places: unsynced.place === undefined ? [] : [unsynced.place],
+    });
+  facts.push(...describeWindows(record, cause));
+  if (difference !== undefined)
+    facts.push({ label: 'First difference', text: describeStep(cause, difference), places: [] });
+  facts.push({ label: 'Passing run', text: describePass(record, cause), places: [] });
+  return withText(facts);
+}
+
+/** Such lines are mostly the correct handling of a fault, so they are no evidence of a cause. */
+export function coverageOf({ cause }: NarratedRun): Evidence[] {
+  if (cause?.comparison === undefined) return [];
+  const { failing, passing, underFault = [] } = cause.comparison;
+  const listOf = (label: string, places: readonly string[]): Evidence => ({
     label,
     text: places.map((place) => shortPlace(cause, place)).join(', '),
-    // After several faults, such lines are mostly the recovery from them.
-    places: scenario.faults.length > 1 ? [] : places,
+    places,
   });
-  const steps = (list: readonly CauseStep[] = []): string =>
-    list.map((step) => describeStep(cause, step)).join(', then ');
-  // A shrunk failure needs each of its faults, and a run without one of several soon goes its own way.
-  const instead = scenario.faults.length > 1 ? '' : steps(passing?.steps);
-  const pass =
-    instead === ''
-      ? scenario.faults.length > 0
-        ? ''
-        : (change ?? '')
-      : `${String(change)}, and has ${instead}`;
-  return [
-    ran('Only the failure ran', failing?.places),
-    ran('Ran only under the fault', underFault),
-    ...describeWindows(record, cause),
-    { label: 'First difference', text: steps(failing?.steps.slice(0, 1)), places: [] },
-    { label: 'A run passes', text: pass, places: [] },
-    ran('Only the pass ran', passing?.places),
-  ].flatMap((fact) => (fact.text === '' ? [] : { ...fact, text: escapeInvisible(fact.text) }));
+  return withText([
+    listOf('Only the failure ran', failing.places),
+    listOf('Ran only under the fault', underFault),
+    listOf('Only the pass ran', passing.places),
+  ]);
 }

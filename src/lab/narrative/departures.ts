@@ -8,6 +8,7 @@ import type { Override } from '../scenario/scenario.ts';
 import { countPlannedOperations, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import { describeTrigger } from './descriptions.ts';
 import type { RunEvent } from './events.ts';
+import { finalIsolationOf } from './isolation.ts';
 import { clientName } from './names.ts';
 import type { NarratedRun } from './narrator.ts';
 import { summarizeOverrides } from './scenario-size.ts';
@@ -38,6 +39,8 @@ export interface Tally {
   readonly faults: Share;
   readonly overrides: readonly Override[];
   readonly expiredWaits: number;
+  /** The number of nodes that the liveness check has isolated before a violation. */
+  readonly isolated: number;
 }
 
 export function tallyOf(record: RunRecord): Tally {
@@ -54,17 +57,21 @@ export function tallyOf(record: RunRecord): Tally {
     },
     overrides: scenario.overrides.filter((_, index) => !unusedOverrides.includes(index)),
     expiredWaits: expiredWaits.length,
+    isolated:
+      (record.judgement.verdict === 'violation' && finalIsolationOf(record)?.replicas.length) || 0,
   };
 }
 
 /** Words a tally, as in `2 of 3 operations, 1 fault, 1 lost reply`. */
-export function describeTally({ operations, faults, overrides, expiredWaits }: Tally): string {
+export function describeTally(tally: Tally): string {
+  const { operations, faults, overrides, expiredWaits, isolated } = tally;
   const share = ({ planned, done }: Share, noun: string): string =>
     (done < planned ? `${done.toLocaleString('en')} of ` : '') + pluralize(planned, noun);
   return [
     share(operations, 'operation'),
     ...(faults.planned > 0 ? [share(faults, 'fault')] : []),
     ...summarizeOverrides(overrides),
+    ...(isolated > 0 ? [pluralize(isolated, 'isolated replica')] : []),
     ...(expiredWaits > 0 ? [pluralize(expiredWaits, 'expired wait')] : []),
   ].join(', ');
 }
@@ -78,7 +85,7 @@ function skippedFaults(record: NarratedRun): RunEvent[] {
     .map((fault) => untimedEvent('skipped', describeUnstartedFault(fault, record.plugin.naming)));
 }
 
-/** Adds the skipped faults and the expired waits to events that are in order of time. */
+/** Adds the skipped faults, the expired waits and a final isolation to events that are in order of time. */
 export function withDepartures(record: NarratedRun, events: readonly RunEvent[]): RunEvent[] {
   const all = [...events];
   for (const { client, operation, atMs, waitedMs } of record.expiredWaits ?? []) {
@@ -88,6 +95,13 @@ export function withDepartures(record: NarratedRun, events: readonly RunEvent[])
     const text = `${clientName(record, client)} has waited ${String(waitedMs)} ms until ${describeTrigger(after, record.plugin.naming)}, and continues without that event`;
     const next = all.findIndex((event) => event.atMs >= atMs);
     all.splice(next < 0 ? all.length : next, 0, { kind: 'other', atMs, text, isFailure: false });
+  }
+  const isolation = finalIsolationOf(record);
+  if (isolation !== null) {
+    const { fromMs: atMs, text } = isolation;
+    const next = all.findIndex((event) => event.atMs > atMs);
+    const event = { kind: 'other', atMs, text, isFailure: false, isFault: true } as const;
+    all.splice(next < 0 ? all.length : next, 0, event);
   }
   return [...skippedFaults(record), ...all];
 }

@@ -27,6 +27,10 @@ export interface Line {
   readonly isFault?: true;
   /** Marks incorrect behavior that may cause a failure much later. */
   readonly isClue?: true;
+  /** Absent for a line that stands for omitted ones. */
+  readonly atMs?: number;
+  /** The position of the line's operation in the order of invocation. */
+  readonly operation?: number;
   /** The client whose operation the text describes. */
   readonly process?: number;
   /** The step of a program that the text describes. */
@@ -219,6 +223,8 @@ export function formatEventLines(
   const repeats = new Map(
     findRepeats(record, operations, core).map(([first, ...rest]) => [first, rest]),
   );
+  const invocations = record.history.flatMap(({ type }, index) => (type === 'invoke' ? index : []));
+  const positions = new Map(invocations.map((index, position) => [index, position]));
   const stall = new Set(findStall(record, operations).flat());
   const folded = new Set([...repeats.values()].flat());
   const shown = events.filter((event) => event.kind === 'other' || !folded.has(event.operation));
@@ -233,6 +239,8 @@ export function formatEventLines(
     return {
       when,
       text: text + suffix,
+      atMs: event.atMs,
+      operation: positions.get(event.operation.invokeIndex) ?? 0,
       process: event.operation.process,
       isImportant: isCore || stall.has(event.operation),
       isFailure: isCore && isEnd,

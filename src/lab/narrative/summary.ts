@@ -1,10 +1,11 @@
 // Summarizes a run's failure in a few sentences with concrete values and times.
 
-import { operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
+import { checkOperations, operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
 import { CRASH_KINDS, cutsPower, hangsDisk, slowsDisk } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
 import { findWrongResponse } from '../run/wrong-response.ts';
+import { reportedFailureOf, violatedMsOf } from '../run/violation-time.ts';
 import type { NarratedRun } from './narrator.ts';
 import { clientName, responderOf, nodeName } from './names.ts';
 import { joinWithAnd } from '../faults/describe.ts';
@@ -259,12 +260,15 @@ const SUMMARIZERS: Readonly<Record<string, (violation: Violation) => string[] | 
  */
 const normalizeNames = (record: NarratedRun, explanation: string): string =>
   explanation
-    .replace(/\bprocess (\d+)(?='s ")/gi, (_, process) => clientName(record, Number(process)))
+    .replace(/\bprocess (\d+)(?='s )/gi, (_, process) => clientName(record, Number(process)))
     .replace(/\bclient (\d+)\b/g, (_, process) => clientName(record, Number(process)))
     .replace(/\breplica (r\d+)\b/g, '$1');
 
 function summarizeAnomaly(record: NarratedRun): string {
   const { anomaly, core } = record.judgement;
+  const failure = reportedFailureOf(record);
+  if (failure?.kind === 'invariant' && failure.states !== undefined)
+    return `at ${formatTime(failure.atMs)} ${failure.states.summary}`;
   const [explanation] = splitExplanation(record.judgement);
   const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(record.history);
   const done = core.map((index) => operations[index]).filter(isCompleted);
@@ -296,8 +300,23 @@ function describeUnfinished({ history, judgement }: NarratedRun): string | null 
   return succeeded === 0 ? share : `${share}, and a valid order explains every result`;
 }
 
-/** A storm has dozens of crashes, so a summary names only the last ones. */
-const CRASHES_MAX = 3;
+const PREFIX_STATES_MAX = 20_000;
+
+/** The conflict may cite a late read, although an earlier one was already wrong. */
+function wasWrongBefore({ history, judgement }: NarratedRun, ms: number): boolean {
+  if (judgement.verdict !== 'violation' || SUMMARIZERS[judgement.anomaly ?? ''] === undefined)
+    return false;
+  const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(
+    history.filter(({ time }) => time < ms),
+  );
+  if (!operations.every(({ input }) => isKvOperation(input))) return false;
+  return (
+    checkOperations(kvModel, operations, { maxStates: PREFIX_STATES_MAX }).verdict === 'violation'
+  );
+}
+
+/** Among more faults than this, any one of them is unlikely to be the cause. */
+const FAULTS_MAX = 3;
 
 /**
  * Summarizes the failure of a run with the values involved. For a run without a failure, returns
@@ -307,7 +326,11 @@ export function summarizeVerdict(record: NarratedRun): string {
   const summary = describeUnfinished(record) ?? summarizeAnomaly(record);
   // The evidence names the faults.
   if (record.cause !== undefined) return summary;
-  const crashes = (record.faultPeriods ?? []).flatMap(({ fault, point, replica }) => {
+  const violatedMs = violatedMsOf(record);
+  const earlier = record.faultPeriods?.filter(({ fromMs }) => fromMs <= violatedMs) ?? [];
+  if (earlier.length > FAULTS_MAX) return summary;
+  const causes = earlier.filter(({ fromMs }) => !wasWrongBefore(record, fromMs));
+  const crashes = causes.flatMap(({ fault, point, replica }) => {
     const planned = record.scenario.faults[fault];
     const kind = planned?.kind ?? '';
     const moment = point === undefined ? '' : ` just after ${describeCrashPoint(point)}`;
@@ -321,5 +344,5 @@ export function summarizeVerdict(record: NarratedRun): string {
       : `${node} ${kind === 'pause' ? 'was paused' : 'crashed'}${moment}.`;
   });
   if (crashes.length === 0 || record.judgement.verdict !== 'violation') return summary;
-  return [summary.replace(/\.?$/, '.'), ...new Set(crashes.slice(-CRASHES_MAX))].join(' ');
+  return [summary.replace(/\.?$/, '.'), ...new Set(crashes)].join(' ');
 }

@@ -18,7 +18,7 @@ import { nodeName } from './names.ts';
 import { faultPeriodsOf, leadersOf } from '../run/record.ts';
 import { faultAsApplied } from '../run/unapplied.ts';
 import { describeUnusedOverride } from './unapplied.ts';
-import type { FaultPeriod } from '../run/outcome.ts';
+import type { FaultPeriod, RunFailure } from '../run/outcome.ts';
 import { stateEvents } from './states.ts';
 import { untimedEvent } from './departures.ts';
 
@@ -117,17 +117,19 @@ function leaderEvents(record: NarratedRun): RunEvent[] {
   });
 }
 
-/** The summary of a crash already has its stack, which takes several lines. */
-const failureEvents = ({ failures, nodeNames, judgement }: NarratedRun): RunEvent[] =>
-  failures.flatMap(({ kind, atMs, detail }) => {
-    if (kind !== 'invariant' && nodeNames === undefined) return [];
-    const isTold = kind === 'crash' && judgement.explanation.includes(detail);
-    return {
-      kind: 'other',
-      atMs,
-      text: isTold ? 'the fatal error occurs' : detail,
-      isFailure: true,
-    };
+/** The summary already has the stack of a crash and the states of an invariant, which take several lines. */
+function describeFailure(failure: RunFailure, { judgement }: NarratedRun): string {
+  if (failure.kind === 'invariant' && failure.states !== undefined)
+    return `the invariant "${String(failure.id)}" is violated`;
+  const isTold = failure.kind === 'crash' && judgement.explanation.includes(failure.detail);
+  return isTold ? 'the fatal error occurs' : failure.detail;
+}
+
+const failureEvents = (record: NarratedRun): RunEvent[] =>
+  record.failures.flatMap((failure) => {
+    const { kind, atMs } = failure;
+    if (kind !== 'invariant' && record.nodeNames === undefined) return [];
+    return { kind: 'other', atMs, text: describeFailure(failure, record), isFailure: true };
   });
 
 /**

@@ -55,6 +55,10 @@ export interface Cause {
   /** The number of further steps that did not fit. */
   readonly omitted: number;
   readonly windows: readonly FaultWindow[];
+  /** The place of the exception or the failed assertion that the verdict reports. */
+  readonly thrownAt?: string;
+  /** A change to a file that a power loss undid after its node had sent further messages. */
+  readonly unsynced?: CauseStep;
   readonly comparison?: Comparison;
   /** The changes of leader, with more precise times than the run's polls have. */
   readonly leaders?: readonly LeaderChange[];
@@ -93,10 +97,13 @@ export function placesAround(place: string): string[] {
   );
 }
 
-/** Returns the places that a cause names, the most telling first. */
-export function placesOf({ steps, windows, comparison }: Omit<Cause, 'source'>): string[] {
+/** Returns the places that a cause names. */
+export function placesOf(cause: Omit<Cause, 'source'>): string[] {
+  const { steps, windows, comparison, thrownAt, unsynced } = cause;
   const sides = comparison === undefined ? [] : [comparison.failing, comparison.passing];
   const places = [
+    thrownAt,
+    unsynced?.place,
     ...sides.map((side) => side.steps[0]?.place),
     ...(comparison?.failing.places ?? []),
     ...(comparison?.underFault ?? []),

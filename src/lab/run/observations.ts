@@ -30,6 +30,28 @@ export interface ExpiredWait {
   readonly waitedMs: number;
 }
 
+/** The states that violate an invariant, formatted for display. */
+export interface StateTable {
+  /** The violation, without the states. */
+  readonly summary: string;
+  readonly columns: readonly { readonly name: string; readonly differs: boolean }[];
+  readonly rows: readonly { readonly name: string; readonly cells: readonly string[] }[];
+}
+
+/** How a real server was started. */
+export interface StartCommand {
+  /** The command, without the values of its environment variables. */
+  readonly command: string;
+  /** The names of the environment variables that the command sets. */
+  readonly variables: readonly string[];
+}
+
+/** The nodes that a liveness check has cut off from the others, for the rest of the run. */
+export interface FinalIsolation {
+  readonly fromMs: number;
+  readonly replicas: readonly number[];
+}
+
 export interface Observations extends Doubts {
   /** The name of each node, by its index in the scenario. Default: `r0`, `r1` and so on. */
   readonly nodeNames?: readonly string[];
@@ -50,6 +72,11 @@ export interface Observations extends Doubts {
   readonly hasLateReads?: true;
   /** The operations that stopped waiting for their event. Absent if there are none. */
   readonly expiredWaits?: readonly ExpiredWait[];
+  /** The command of each real server, by its index in the scenario. */
+  readonly programs?: readonly StartCommand[];
+  /** The `version` of the definition. */
+  readonly serverVersion?: string;
+  readonly finalIsolation?: FinalIsolation;
 }
 
 const FIELDS = [
@@ -61,6 +88,9 @@ const FIELDS = [
   'waitedMs',
   'hasLateReads',
   'expiredWaits',
+  'programs',
+  'serverVersion',
+  'finalIsolation',
   'doubts',
 ] as const;
 

@@ -8,7 +8,7 @@ import type { RecordedMessage } from './recorded-message.ts';
 import type { CustomViolation } from './custom-violation.ts';
 import type { RunLog } from './log.ts';
 import type { AnyModel } from './operations.ts';
-import type { LeaderChange, Observations } from './observations.ts';
+import type { LeaderChange, Observations, StateTable } from './observations.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Recording } from './recording.ts';
 import type { CrashOrigin } from './signature.ts';
@@ -41,6 +41,7 @@ export type RunFailure =
       readonly step: number;
       readonly detail: string;
       readonly subject?: FailureSubject;
+      readonly states?: StateTable;
     }
   /** A replica threw an exception, or a server ended by itself. */
   | {
@@ -113,6 +114,8 @@ export interface FaultPeriod {
   readonly point?: Omit<CrashPoint, 'node'>;
   /** What the fault did to a server's files, as clauses such as `it undoes the rename of …`. */
   readonly losses?: readonly string[];
+  /** The paths that a node's last power loss has affected. Those that it has since looked up come first. */
+  readonly lostFiles?: readonly string[];
 }
 
 /** A log or a data file of a server. Its contents are in Base64, without their trailing zeros. */

@@ -9,6 +9,9 @@ import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import type { RunCheckResult } from './check-run.ts';
 import type { RunLog } from './log.ts';
 import { truncateRunLog } from './log.ts';
+import type { LoggedError } from './logged-errors.ts';
+import { selectLoggedErrors } from './logged-errors.ts';
+import { reportedFailureOf, violatedMsOf } from './violation-time.ts';
 import type { HostName, SystemUnderTest } from './system.ts';
 import type { LeaderChange, Observations } from './observations.ts';
 import { observationsOf } from './observations.ts';
@@ -59,6 +62,8 @@ export interface RunRecord extends RunLog, Observations {
   readonly unusedOverrides?: readonly number[];
   /** The evidence for the cause of a shrunk failure of simulated servers. It contains source code. */
   readonly cause?: Cause;
+  /** The errors that the nodes logged before a stall or an exit. They come from the whole log. */
+  readonly loggedErrors?: readonly LoggedError[];
   /** The logs and data of servers. A campaign saves them as files, apart from the record. */
   readonly nodeFiles?: readonly NodeFile[];
 }
@@ -110,6 +115,9 @@ export function runRecord(
   const includesFaultPeriods =
     trace === null && listsFaults(outcome) && !scenario.faults.every(isAsPlanned);
   const unused = trace === null ? unusedOverrides(scenario, outcome) : [];
+  const judged = { history, failures, judgement };
+  const violatedMs = violatedMsOf(judged);
+  const loggedErrors = selectLoggedErrors(outcome, reportedFailureOf(judged));
   return {
     format: formatFor(scenario),
     ...environment,
@@ -129,7 +137,8 @@ export function runRecord(
     ...(nodeFiles && ['violation', 'unknown'].includes(judgement.verdict) && { nodeFiles }),
     ...observationsOf(outcome),
     ...(isPassWithoutResults(outcome, judgement) && mergeDoubts(outcome, { doubts: [NO_RESULTS] })),
-    ...truncateRunLog(outcome, judgement.core),
+    ...truncateRunLog(outcome, violatedMs),
+    ...(loggedErrors.length > 0 && { loggedErrors }),
   };
 }
 

@@ -47,6 +47,8 @@ export interface Recording {
   readonly steps: readonly RecordedStep[];
   /** The keys identify a statement across runs. The entries are in order of time. */
   readonly statements: ReadonlyMap<string, ExecutedStatement>;
+  /** The place of each uncaught exception, by the first line of its stack. */
+  readonly throws?: ReadonlyMap<string, string>;
   /** The lines of each file that a place names. */
   readonly sources: ReadonlyMap<string, readonly string[]>;
   /** The digest of each program file that ran, by its path from the working directory. */

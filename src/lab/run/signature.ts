@@ -43,14 +43,19 @@ export const withoutOrigin = (signature: string): string =>
 const withoutSite = (signature: string): string =>
   WITH_ORIGIN.test(signature) ? signature.replace(/ @ .*/, '') : signature;
 
+const continues = (longer: string, start: string): boolean =>
+  WITH_ORIGIN.test(start) && longer.startsWith(`${withoutSite(start)} `);
+
 /**
  * Compares signatures from different versions of a program. An edit can move the site of a crash, and
- * releases up to 0.6.0 saved no origin.
+ * releases up to 0.6.0 saved no origin. Releases up to 0.7.0 saved only the first line of an error.
  */
 export function isSameSignature(left: string | null, right: string | null): boolean {
   if (left === null || right === null) return left === right;
   return (
     withoutSite(left) === withoutSite(right) ||
+    continues(left, right) ||
+    continues(right, left) ||
     withoutOrigin(left) === right ||
     left === withoutOrigin(right)
   );

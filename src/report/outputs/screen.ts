@@ -14,6 +14,7 @@ import { verdictLabel } from '../../lab/run/check-run.ts';
 import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { doubtSentence, formatSummarySentence, introduceAnomaly, markOf } from '../verdict.ts';
+import { formatStates } from './states-text.ts';
 import { escapeInvisible } from '../view/format.ts';
 
 export interface ScreenOptions {
@@ -52,6 +53,7 @@ function verdictLines(
   record: NarratedRun,
   account: Account,
   remark: string,
+  width: number,
   block: Block,
 ): string[] {
   const { verdict, anomaly, guarantees = [] } = record.judgement;
@@ -65,6 +67,9 @@ function verdictLines(
     ...account.doubts.flatMap((doubt) => block(INDENT, doubtSentence(doubt), 'unknown')),
     ...block(INDENT, formatSummarySentence(introduction + account.gist)),
     ...account.details.map((line) => INDENT + line),
+    ...(account.states ? formatStates(account.states, width - INDENT.length) : []).map(
+      (line) => line && INDENT + line,
+    ),
     ...results.flatMap((result) => block(INDENT, describeGuarantee(result), result.verdict)),
   ];
 }
@@ -142,8 +147,12 @@ export function formatScreen(record: NarratedRun, options: ScreenOptions = {}): 
   const block: Block = (prefix, text, tone) =>
     wrapText(prefix, text, width).map((line) => (tone && paint ? paint(tone, line) : line));
   const sections = [
-    hasVerdict ? verdictLines(record, account, remark, block) : [],
+    hasVerdict ? verdictLines(record, account, remark, width, block) : [],
     storyLines(account, block),
+    account.errors.flatMap(({ caption, lines }) => [
+      ...block(INDENT, `${caption}:`),
+      ...lines.map((line) => INDENT + INDENT + line),
+    ]),
     [
       ...(hasVerdict ? evidenceLines(record, account.evidence, width, block) : []),
       ...notes.flatMap((note) => block(INDENT, note)),

@@ -9,6 +9,7 @@ import type { StepLog } from '../view/step-log.ts';
 import type { Toolbars } from './toolbars.ts';
 import { createToolbars, toolbarToggles } from './toolbars.ts';
 import type { Controls } from './controls.ts';
+import { attachStoryRows } from './story-rows.ts';
 import { copyCommand } from './copy.ts';
 import { attachKeys, attachWheel, createControls } from './controls.ts';
 import type { Drawer } from './drawers.ts';
@@ -415,6 +416,7 @@ function start(): void {
   for (const control of document.querySelectorAll<HTMLButtonElement>('button.copy')) {
     control.addEventListener('click', () => void copyCommand(control));
   }
+  attachStoryRows();
   attachSearchKeys();
   addEventListener('hashchange', applyUrl);
   attachPrint();

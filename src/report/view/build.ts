@@ -19,6 +19,7 @@ import type {
 } from './run-view.ts';
 import { showFault, escapeInvisible } from './format.ts';
 import type { ReportedRun } from '../plugin.ts';
+import { finalIsolationOf } from '../../lab/narrative/isolation.ts';
 import { nodeName } from '../../lab/narrative/names.ts';
 import { buildStateLog } from './state-log.ts';
 import { describeUnstartedFault, describeUnusedOverride } from '../../lab/narrative/unapplied.ts';
@@ -81,6 +82,25 @@ function faultViews(record: ReportedRun, healMs: number | null, endMs: number): 
       ...(hasStarted && isOpen && plannedEndMs > endMs && { continues: true }),
     };
   });
+}
+
+function isolationViews(record: ReportedRun, endMs: number): FaultView[] {
+  const isolation = finalIsolationOf(record);
+  if (isolation === null) return [];
+  const { fromMs, replicas, text } = isolation;
+  const names = replicas.map((replica) => nodeName(record, replica));
+  return [
+    {
+      id: record.scenario.faults.length,
+      kind: 'partition',
+      label: `isolate ${names.join(', ')}`,
+      sentence: text,
+      fromMs,
+      toMs: endMs,
+      lane: names.length === 1 ? (names[0] ?? null) : null,
+      begun: true,
+    },
+  ];
 }
 
 function overrideViews(record: ReportedRun, messages: readonly MessageView[]): OverrideView[] {
@@ -203,7 +223,7 @@ export function buildRunView(record: ReportedRun): RunView {
     (trace && record.plugin.traceDetails?.(record, trace, base)) ?? untracedDetails(record, base);
   const { lanes, messages } = details;
   const { kept, leftOut } = limitMessages(messages, details.operations);
-  const faults = faultViews(record, healMs, endMs);
+  const faults = [...faultViews(record, healMs, endMs), ...isolationViews(record, endMs)];
   const limitedEvents = limitEvents(details.events);
   return {
     ...details,

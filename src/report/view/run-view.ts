@@ -55,7 +55,7 @@ export interface OperationView {
 }
 
 export interface FaultView {
-  /** The index into the scenario's faults. */
+  /** The index into the scenario's faults. The isolation of a liveness check follows them. */
   readonly id: number;
   readonly kind: string;
   /** A short label for the fault's band in the timeline. */

@@ -6,6 +6,7 @@ import type { RunFailure } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { ClientDriver } from '../shared/clients.ts';
+import type { NamedState } from '../shared/state-table.ts';
 import { Monitor } from '../shared/monitor.ts';
 import { finalReadsFor, operationsIn, progressWritesFor, runProbes } from '../shared/probes.ts';
 import type { Triggers } from '../shared/triggers.ts';
@@ -69,7 +70,8 @@ export class StateObserver {
     if (this.#recordsChanges) this.monitor.recordState(nowMs, 0, state);
     this.monitor.check(nowMs, [state, previous], (show) => {
       const before = previous === undefined ? '' : `, and was ${show(previous)} before`;
-      return `the state is ${show(state)}${before}`;
+      const rows: NamedState[] = previous === undefined ? [] : [['before', previous]];
+      return { sentence: `the state is ${show(state)}${before}`, rows: [...rows, ['now', state]] };
     });
   }
 }

@@ -11,7 +11,7 @@ import { MS_MAX } from '../../lab/scenario/schema-parts.ts';
 import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
 import type { Supervisor } from './supervisor.ts';
 import { ENDLESS_LOOP } from './supervisor.ts';
-import { originOfOutput, originOfStack } from '../shared/crash-origin.ts';
+import { framesOf, originOfOutput, originOfStack } from '../shared/crash-origin.ts';
 import type { NodeRole } from './roles.ts';
 
 const FRAMES_MAX = 6;
@@ -57,11 +57,11 @@ export interface ServerOutcome extends WatchedOutcome {
 
 /** Lists the program's innermost stack frames on one line. The node's log has the whole stack. */
 export function describeCallers(stack: string): string {
-  const calls = [...stack.matchAll(/^\s+at (?:(.*?) \((?=.*\)$))?(?:file:\/\/)?(.*:\d+):\d+\)?$/gm)]
+  const calls = framesOf(stack)
     .slice(0, FRAMES_MAX)
     .map(
-      ([, name = 'a function', place = '']) =>
-        `${name.replace(/.*<anonymous>/, 'a function')} (${relative(process.cwd(), place)})`,
+      ({ name = 'a function', file, line }) =>
+        `${name.replace(/.*<anonymous>/, 'a function')} (${relative(process.cwd(), file)}:${String(line)})`,
     );
   return calls.length === 0 ? '' : ` in ${calls.join(', called by ')}`;
 }

@@ -279,6 +279,8 @@ export interface ProcessDefinition<
   readonly name: string;
   /** A one-sentence description of the system. Default: the value of `name`. */
   readonly description?: string;
+  /** The version of the servers, such as `etcd 3.4.23`, for reports of real processes. Default: none. */
+  readonly version?: string;
   /** The verdict that campaigns should reach. Default: `linearizable`. */
   readonly expected?: 'linearizable' | 'violation';
   readonly model: AnyModel;
@@ -429,6 +431,14 @@ export interface ProcessDefinition<
    * is called about every 50 ms during a run. Default: none.
    */
   readonly state?: (node: ConnectedNode<Client, Context>) => State | Promise<State>;
+  /**
+   * Decodes a binary message for the story of a simulated run, as in `accept slot=3 value=5.`. It receives
+   * one write to a socket, a datagram, or a ZeroMQ or WebSocket frame. The first word of the result names
+   * the message. Return null for other data. Default: the size, and the test's values in the data.
+   */
+  readonly describeMessage?: (data: Buffer) => string | null | undefined;
+  /** Decodes one write to the file with the given name in the same way. Default: as for `describeMessage`. */
+  readonly describeRecord?: (data: Buffer, file: string) => string | null | undefined;
   /**
    * Named conditions on the nodes that responded to `state`. Each returns false or fails an assertion
    * to report a violation. The nodes are not sampled at the same instant. Default: none.

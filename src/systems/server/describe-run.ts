@@ -8,6 +8,7 @@ import { exitFailures } from './dead-nodes.ts';
 import { describeNodes } from './describe-nodes.ts';
 import { hasReadLate } from './late-reads.ts';
 import { propertyField } from './options.ts';
+import { describeCommand } from './start-command.ts';
 import type { Run } from './run-state.ts';
 
 /** With `isFinished` false, a node whose starts fail may still recover, so those exits do not count. */
@@ -27,6 +28,10 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
     ...observed,
     ...mergeDoubts(observed, judged),
     ...describeNodes(cluster, effects.supervisors),
+    ...(!cluster.isSimulated && {
+      programs: nodes.map(({ program }) => describeCommand(program.commandLine)),
+      ...(definition.version !== undefined && { serverVersion: definition.version }),
+    }),
     ...(cluster.mainCount > 1 ? { responders: driver.responders } : {}),
     ...(hasReadLate(run) && { hasLateReads: true }),
     ...(run.faults.hasShortenedFault && { hasShortenedFault: true }),
@@ -35,10 +40,7 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
     steps: 0,
     virtualMs: driver.history.at(-1)?.time ?? 0,
     faultsBegun: periods.length,
-    faultPeriods: periods.map((period) => {
-      const losses = [...(effects.losses.get(period.fault) ?? [])];
-      return { ...period, ...(losses.length > 0 && { losses }) };
-    }),
+    faultPeriods: periods.map((period) => ({ ...period, ...effects.lossesOf(period.fault) })),
     ineffectiveFaults: effects.ineffective(),
     ...cluster.log((ms) => Math.max(0, clock.msAt(ms))),
     trace: null,

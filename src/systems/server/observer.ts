@@ -4,6 +4,7 @@ import type { LeaderChange } from '../../lab/run/observations.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { RunClock } from '../shared/clients.ts';
 import { Monitor } from '../shared/monitor.ts';
+import type { NamedState } from '../shared/state-table.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import type { Cluster } from './cluster.ts';
 import type { Connections } from './connections.ts';
@@ -202,11 +203,19 @@ export class ClusterObserver {
       .sort((left, right) => left.id - right.id);
     if (nodes.length === 0) return;
     this.monitor.check(this.#clock.nowMs(), [nodes], (show) => {
-      const texts = nodes.map(({ name, state, previous }) => {
-        const hasChanged = previous !== undefined && show(previous) !== show(state);
-        return `${name} has ${show(state)}${hasChanged ? ` and had ${show(previous)} before` : ''}`;
-      });
-      return texts.join('; ');
+      const hasChanged = ({ state, previous }: NodeState<unknown>): boolean =>
+        previous !== undefined && show(previous) !== show(state);
+      const texts = nodes.map(
+        (node) =>
+          `${node.name} has ${show(node.state)}${hasChanged(node) ? ` and had ${show(node.previous)} before` : ''}`,
+      );
+      const rows = nodes
+        .toSorted((left, right) => left.name.localeCompare(right.name, 'en', { numeric: true }))
+        .flatMap((node): NamedState[] => {
+          const current: NamedState = [node.name, node.state];
+          return hasChanged(node) ? [[`${node.name} before`, node.previous], current] : [current];
+        });
+      return { sentence: texts.join('; '), rows };
     });
   }
 

@@ -78,6 +78,9 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
       typeof value === 'boolean' ||
       (Array.isArray(value) && value.every(isOneOf([...PROCESS_FAULTS, 'custom']))),
   ],
+  version: ["a string such as 'etcd 3.4.23'", isText],
+  describeMessage: FUNCTION,
+  describeRecord: FUNCTION,
   leader: FUNCTION,
   failoverMs: DURATION,
   failover: FUNCTION,

@@ -1,15 +1,10 @@
 // Finds the error and the throw site of a crash in a stack trace or in a program's output.
 
 import { stripVTControlCharacters } from 'node:util';
+import { DETAIL, EXCEPTION, FATAL, LAST_WORDS } from '../../lab/run/logged-errors.ts';
 import type { CrashOrigin } from '../../lab/run/signature.ts';
 
 const QUOTE_MAX = 300;
-
-/** The runtimes of Go, Rust, C and C++ print these lines just before they end a program. */
-const LAST_WORDS =
-  /^(?:panic: |fatal error: |terminate called )|panicked at |Assertion .*failed|Check failed: |(?:crashed by|got) signal/;
-const FATAL = /\b(?:fatal|panic)\b/i;
-const EXCEPTION = /^[\w.$]*(?:Error|Exception)\b/;
 
 const SITE = /([\w.-]+\.(?:[cm]?[jt]sx?|go|rs|[ch](?:c|pp)?|java|kt|scala|rb|zig)):(\d+)/;
 const PYTHON_SITE = /([\w.-]+\.py)", line (\d+)/;
@@ -34,6 +29,18 @@ function siteIn(lines: readonly string[], pattern = SITE): Pick<CrashOrigin, 'si
   return file === undefined ? {} : { site: `${file}:${String(line)}` };
 }
 
+interface Frame {
+  readonly name?: string | undefined;
+  readonly file: string;
+  readonly line: number;
+}
+
+/** Returns the frames of a JavaScript stack, innermost first. */
+export const framesOf = (stack: string): Frame[] =>
+  [...stack.matchAll(/^\s+at (?:(.*?) \((?=.*\)$))?(?:file:\/\/)?(.*):(\d+):\d+\)?$/gm)].map(
+    ([, name, file = '', line]) => ({ name, file, line: Number(line) }),
+  );
+
 export function originOfStack(stack: string): CrashOrigin {
   const [error = '', ...rest] = linesOf(stack);
   return {
@@ -46,14 +53,12 @@ export function originOfStack(stack: string): CrashOrigin {
 export function originOfOutput(output: string): CrashOrigin | undefined {
   const lines = linesOf(output);
   const index = [LAST_WORDS, FATAL, EXCEPTION]
-    .map((pattern) => lines.findLastIndex((line) => /^\S/.test(line) && pattern.test(line)))
+    .map((pattern) => lines.findLastIndex((line) => !DETAIL.test(line) && pattern.test(line)))
     .find((found) => found >= 0);
   if (index === undefined) return undefined;
   const [line = '', next = ''] = lines.slice(index);
-  // Rust and C++ put the message on a second line.
-  const error = /panicked at .*:$|^terminate called after/.test(line)
-    ? `${line} ${next.trim()}`
-    : line;
+  // Rust, C++ and Erlang put the message on a second line.
+  const error = /:$|^terminate called after/.test(line) ? `${line} ${next.trim()}`.trim() : line;
   return {
     error,
     ...siteIn(lines.slice(0, index).reverse(), PYTHON_SITE),

@@ -5,6 +5,8 @@ import { inspect, stripVTControlCharacters, types } from 'node:util';
 import type { StateChange } from '../../lab/run/observations.ts';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
 import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import type { NamedState } from './state-table.ts';
+import { entriesOf, tabulate } from './state-table.ts';
 import type { Triggers } from './triggers.ts';
 import { doubtsOfUndefined, judgeUndefined } from './missing-verdict.ts';
 
@@ -26,19 +28,16 @@ function show(value: unknown): string {
   return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
 }
 
-function fieldsOf(state: unknown): Map<string, string> {
-  const isRecord =
-    typeof state === 'object' &&
-    state !== null &&
-    !(Symbol.iterator in state) &&
-    Object.keys(state).length > 0;
-  return new Map(
-    (isRecord ? Object.entries(state) : [['value', state] as const]).map(([name, value]) => [
-      name,
-      show(value),
-    ]),
-  );
+const fieldsOf = (state: unknown): Map<string, string> =>
+  new Map(entriesOf(state).map(([name, value]) => [name, show(value)]));
+
+/** The states of a violation, as a sentence for its `detail` and as the rows of its table. */
+interface StateDescription {
+  readonly sentence: string;
+  readonly rows: readonly NamedState[];
 }
+
+type DescribeStates = (show: (state: unknown) => string) => StateDescription;
 
 export const toOneLine = (text: string): string =>
   stripVTControlCharacters(text).replace(/\s+/g, ' ').trim().slice(0, TEXT_MAX);
@@ -99,21 +98,23 @@ export class Monitor<Args extends unknown[]> {
   }
 
   /** Evaluates every condition. `describe` formats the state for the message of a violation. */
-  check(atMs: number, args: Args, describe: (show: (state: unknown) => string) => string): void {
+  check(atMs: number, args: Args, describe: DescribeStates): void {
     const { invariants = {}, sometimes = {} } = this.#checks;
     for (const [id, invariant] of Object.entries(invariants)) {
       const problem =
         this.failure === null ? this.#evaluate(`invariants["${id}"]`, invariant, args) : null;
       if (problem === undefined) this.#silent.set(id, invariant);
       if (typeof problem !== 'string') continue;
-      const detail = `the invariant "${id}" is violated${problem === '' ? '' : ` (${problem})`}: ${describe(show)}`;
+      const summary = `the invariant "${id}" is violated${problem === '' ? '' : ` (${problem})`}`;
+      const { sentence, rows } = describe(show);
       this.failure = {
         kind: 'invariant',
         id: id as never,
         replica: NO_REPLICA,
         atMs,
         step: 0,
-        detail,
+        detail: `${summary}: ${sentence}`,
+        states: tabulate(summary, rows),
       };
     }
     for (const [mark, condition] of Object.entries(sometimes)) {

@@ -25,6 +25,7 @@ import { SimulatedPlatform } from './platform.ts';
 import type { Environment } from './process.ts';
 import { simulate } from './simulate.ts';
 import { BusyLoops } from './busy-loops.ts';
+import { Decoder } from './decoder.ts';
 import { Recorder } from './recording/recorder.ts';
 
 /** The default step limit, which takes about ten seconds. */
@@ -97,6 +98,7 @@ export class SimulatedRun {
     environment.world.zeromqThreadMs = this.#scenario.zeromqThreadMs;
     if (this.#options.callSites === false)
       environment.world.callSites = sitesNeededBy(this.#scenario);
+    environment.decoder = new Decoder(this.#definition);
     if (this.#options.recording === true)
       environment.recorder = new Recorder(environment.world, environment.cwd, environment.machines);
     this.#platform = new SimulatedPlatform(
@@ -118,6 +120,7 @@ export class SimulatedRun {
     const onStart = (run: Run): void => {
       this.#started = run;
       if (leaderAtMs) samples = { leaderSamples: run.observer.sampleLeader(leaderAtMs) };
+      environment.decoder.history = run.driver.history;
       environment.recorder?.start();
       if (!this.actsAs070) this.#loops = environment.busyLoops = this.#watchLoops(environment, run);
       const messages = this.#options.trace === true ? [] : null;

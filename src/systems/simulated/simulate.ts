@@ -17,6 +17,7 @@ import { CLIENT_MACHINE, SimulatedProcess, currentProcess } from './process.ts';
 import { enforceOwnership } from './runtime/ownership.ts';
 import { SharedObjects } from './runtime/shared-objects.ts';
 import { World } from './world.ts';
+import { Decoder } from './decoder.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
@@ -88,6 +89,7 @@ export function simulate<T>(
       sharedDisk,
       sharedObjects,
       machines: [],
+      decoder: new Decoder(),
     };
     const first = new SimulatedProcess(environment, {
       id: CLIENT_MACHINE,

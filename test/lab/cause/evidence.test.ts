@@ -147,14 +147,6 @@ describe('the text of a step', () => {
       'value:"1."',
     );
   });
-
-  it('has only the readable parts of binary data', () => {
-    const bytes = Buffer.concat([
-      Buffer.from([0, 200, 65, 7, 36, 255]),
-      Buffer.from('term\u00021.'),
-    ]);
-    expect(textsOf(message(1, bytes.toString()))).toEqual(['term 1.']);
-  });
 });
 
 it('a fault can follow the reply to an operation, but not a poll for the leader', () => {

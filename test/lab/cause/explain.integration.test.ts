@@ -74,10 +74,9 @@ describe('a worker that crashes during an acknowledged job', () => {
           17 | await sleep(20);
         > 18 | await call(\`record/\${id}\`);
           19 | if (!ACK_FIRST) await call(\`ack/\${id}\`);
-        A run passes: without the crash fault, and has worker0 → n0 \`POST /record/1.\` ⇒ \`HTTP 200 null\`
-        (jobs-worker.mjs:18), then n0 \`open, write, fsync, rename, fsync queue.json.new jobs:[]
-        results:["1."]\` (jobs-server.mjs:28)
-        Only the pass ran: jobs-worker.mjs:18, jobs-server.mjs:28, jobs-worker.mjs:19"
+        Passing run: the scenario passes without the crash fault. That run continues with worker0 → n0
+        \`POST /record/1.\` ⇒ \`HTTP 200 null\` (jobs-worker.mjs:18), and then n0 \`open, write, fsync, rename,
+        fsync queue.json.new jobs:[] results:["1."]\` (jobs-server.mjs:28)"
     `);
   });
 

@@ -56,7 +56,7 @@ function withOrders(text: string): RunOutcome {
     { type: 'invoke', process: 0, time: 600 + 10 * nth, input: { kind: 'place' } },
     { type: 'ok', process: 0, time: 605 + 10 * nth, output: { id } },
   ]);
-  const [poll, charge] = OUTCOME.activity!.calls;
+  const [poll, charge] = OUTCOME.activity?.calls ?? [];
   const requests = [{ peer: BANK, label: 'POST /charge', text }];
   const calls = [poll, { ...charge, requests }];
   return { ...OUTCOME, history, activity: { ...OUTCOME.activity, calls } } as never;
@@ -138,23 +138,23 @@ it.each([
   ['no part of a longer number', 'POST /charge/417', -1],
 ])('a rival continues the workflow whose value is in %s', async (_, text, nth) => {
   const points = await plannedPoints({}, withOrders(text));
-  const { clients } = points.find(({ fault }) => fault === 'reset for 300 ms')!;
-  const rival = clients[1]!.operations.map(({ operation }) => operation as { kind: string });
-  expect(rival.find(({ kind }) => kind === 'cancel')).toMatchObject({ id: { nth } });
+  const { clients = [] } = points.find(({ fault }) => fault === 'reset for 300 ms') ?? {};
+  const rival = clients[1]?.operations.map(({ operation }) => operation as { kind: string });
+  expect(rival?.find(({ kind }) => kind === 'cancel')).toMatchObject({ id: { nth } });
 });
 
 it("a job's write is held while each kind of write is sent, dependent ones first", async () => {
   const held = await plannedCases('held writes', {}, withOrders('POST /charge/7'));
   expect(held.map(({ fault }) => fault)).toEqual(['held during cancel', 'held during place']);
-  const { faults, clients } = held[0]!;
+  const { faults = [], clients = [] } = held[0] ?? {};
   expect(faults).toMatchObject([
     { kind: 'partition', connections: 'hold', point: { node: WORKER, stack: ['worker.mjs:2'] } },
   ]);
-  const [place, cancel] = clients[0]!.operations;
+  const [place, cancel] = clients[0]?.operations ?? [];
   expect([place?.operation.kind, cancel?.operation.kind]).toEqual(['place', 'cancel']);
   // The write came 142 ms after its order in the probe, and can come one poll later.
   expect(cancel?.afterMs).toBeGreaterThan(142 + 250);
-  expect(faults[0]?.forMs).toBeGreaterThan(cancel!.afterMs);
+  expect(faults[0]?.forMs).toBeGreaterThan(cancel?.afterMs ?? Infinity);
 });
 
 it('ordinary life has paced clients, slow links and faults, and outlasts several polls', async () => {
@@ -168,7 +168,7 @@ it('ordinary life has paced clients, slow links and faults, and outlasts several
     const seats = operationsIn(each).map((operation) => Reflect.get(operation, 'seats'));
     expect(new Set(seats).size).toBeGreaterThan(4);
     expect(new Set(each.faults.map(({ kind }) => kind))).toEqual(new Set(['delay', 'crash']));
-    const pauses = each.clients[0]!.operations.map(({ afterMs }) => afterMs);
+    const pauses = each.clients[0]?.operations.map(({ afterMs }) => afterMs) ?? [];
     expect(pauses.reduce((sum, ms) => sum + ms)).toBeGreaterThan(6 * 250);
   }
 });

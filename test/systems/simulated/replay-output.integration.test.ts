@@ -4,6 +4,7 @@ import { afterAll, expect, it } from 'vitest';
 import { StreamDescriber } from '../../../src/systems/simulated/net/describe-message.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { scenarioWith } from './systems.ts';
+import { Decoder } from '../../../src/systems/simulated/decoder.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
@@ -75,7 +76,7 @@ it.each([
   ],
 ])('the description of a stream handles %s', (_, writes, expected) => {
   const describer = new StreamDescriber();
-  expect(writes.map((text) => describer.add(Buffer.from(text, 'latin1'))).at(-1)?.()).toEqual(
-    expected,
-  );
+  expect(
+    writes.map((text) => describer.add(Buffer.from(text, 'latin1'))).at(-1)?.(new Decoder()),
+  ).toEqual(expected);
 });

@@ -65,7 +65,7 @@ it('names an error without the path of the listed directory', async () => {
   ]);
 });
 
-/** Returns what a search prints if it is slow enough to announce its unconfirmed failures. */
+/** Returns the output of a search that is slow enough to announce its unconfirmed failures. */
 async function slowOutputOf(op: () => Promise<void>, options: Options): Promise<string> {
   const now = performance.now.bind(performance);
   let leadMs = 0;

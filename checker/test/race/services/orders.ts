@@ -23,7 +23,7 @@ interface Order {
   readonly total: number;
 }
 
-/** Each call locks its own order. With a `bug`, one method omits the lock on what the orders share. */
+/** Each call locks its own order. With a `bug`, one method omits the lock on the data that the orders share. */
 export function createOrders(pool: Pool, bug?: 'invoice' | 'budget') {
   async function inState<T>(
     id: string,

@@ -1,5 +1,5 @@
 // Adds the start of the liveness check to a narrative. Without this event, the reader could not see
-// why faults end early, a quorum is isolated, or clients switch to another key.
+// why faults end early, or clients switch to another key.
 
 import { pluralize } from '../../../base/numbers.ts';
 import type { RunRecord } from '../../../lab/run/record.ts';
@@ -14,7 +14,7 @@ export const healedMsOf = ({ history }: Pick<RunRecord, 'history'>): number =>
  * healing.
  */
 export function withHealing(
-  { scenario, history, failures }: RunRecord,
+  { scenario, history, failures, finalIsolation }: RunRecord,
   events: readonly RunEvent[],
 ): RunEvent[] {
   const atMs = healedMsOf({ history });
@@ -23,10 +23,7 @@ export function withHealing(
   const writers = scenario.operatorProgress?.writers ?? 0;
   const hasClients = history.length > 0 || writers > 0;
   if (scenario.progressWithinMs === null || !hasClients || !failedAfterHealing) return [...events];
-  const healingText =
-    scenario.progressBy === 'quorum' && scenario.operatorProgress === undefined
-      ? 'a quorum is healed and isolated from the other replicas'
-      : 'all faults are healed';
+  const healingText = finalIsolation ? 'a quorum is healed' : 'all faults are healed';
   const operatorText = scenario.operatorProgress === undefined ? '' : ' the operator resumes,';
   const clientsText =
     writers === 0

@@ -2,6 +2,8 @@
 
 import { joinWithAnd, replicaName } from '../../../lab/faults/describe.ts';
 import { ownerOf } from '../../testing/library-ids.ts';
+import { FIRST_PROBE_PROCESS } from '../../../lab/scenario/size.ts';
+import { FIRST_WRITER_PROCESS } from '../../testing/world/client.ts';
 import { CLIENT_ID_MAX } from '../../protocol/ids.ts';
 
 export { joinWithAnd, replicaName };
@@ -14,8 +16,18 @@ export const voterName = (index: number): string =>
   index < REPLICAS_MAX ? replicaName(index) : 'a replica that does not exist';
 
 /** Names a client. Replicas use the IDs above `CLIENT_ID_MAX` for reads of their own. */
-export const processName = (process: number): string =>
-  process > CLIENT_ID_MAX ? 'a replica' : `c${String(ownerOf(process))}`;
+export function processName(process: number): string {
+  if (process > CLIENT_ID_MAX) return 'a replica';
+  const owner = ownerOf(process);
+  if (owner >= FIRST_WRITER_PROCESS) return `writer${String(owner - FIRST_WRITER_PROCESS)}`;
+  return owner >= FIRST_PROBE_PROCESS
+    ? `probe${String(owner - FIRST_PROBE_PROCESS)}`
+    : `c${String(owner)}`;
+}
+
+/** Replaces the session numbers in a trace's name of a client or a request, such as `c100000/1`. */
+export const withProcessNames = (text: string): string =>
+  text.replaceAll(/\bc(\d{5,})\b/g, (_, session) => processName(Number(session)));
 
 /** Names a request by its session and request number, such as `c0/2`. */
 export const requestName = (session: number, request: number): string =>

@@ -5,7 +5,7 @@ import type { KvOperation } from '../../kv/operation.ts';
 import type { TraceEntry } from '../../../lab/run/outcome.ts';
 import type { SentFrame } from '../../testing/type-extensions.ts';
 import { formatMessageSubject } from '../../protocol/message-descriptors.ts';
-import { requestName } from '../narrative/names.ts';
+import { requestName, withProcessNames } from '../narrative/names.ts';
 import type { MessageAddress, Override } from '../../../lab/scenario/scenario.ts';
 import { formatBallot } from '../../protocol/ballot.ts';
 import type { Command } from '../../protocol/command.ts';
@@ -178,7 +178,7 @@ function legsOf(
  */
 function laneOf(endpoint: string, message: Message, lanes: LanesByRequest): string {
   if (!endpoint.startsWith('c') || !('client' in message)) return endpoint;
-  return lanes.get(requestName(message.client, message.request)) ?? endpoint;
+  return lanes.get(requestName(message.client, message.request)) ?? withProcessNames(endpoint);
 }
 
 /** Maps each request name to the lane of the process that made the request. */
@@ -209,7 +209,7 @@ export function messageViews(
       from: laneOf(from, message, lanes),
       to: laneOf(frame.to, message, lanes),
       kind: message.kind,
-      about,
+      about: withProcessNames(about),
       content: showMessage(message, operationOf(message, operations)),
       sentMs: atMs,
       repeats: occurrence > 0,

@@ -125,13 +125,9 @@ export function probesOf(record: RunRecord): Probes {
     operations.map(({ lane }) => lane).filter((lane) => !clientLanes.has(lane)),
   );
   const lanes = Array.from(probeLanes, (id): LaneView => {
-    const process = Number(id.slice(1));
-    const isProbeClient = process >= FIRST_PROBE_PROCESS;
-    return {
-      id,
-      kind: 'probe',
-      note: isProbeClient ? `at ${replicaName(process - FIRST_PROBE_PROCESS)}` : '',
-    };
+    const [, nth] = /^probe(\d+)$/.exec(id) ?? [];
+    const replica = replicaName(Number(nth) % clusterSize(record.scenario));
+    return { id, kind: 'probe', note: nth === undefined ? '' : `at ${replica}` };
   });
   return { operations, lanes, laneByRequest };
 }

@@ -18,7 +18,6 @@ import { messageViews } from '../panels/messages.ts';
 import { buildReplicaTimelines } from '../panels/replicas.ts';
 import { buildSafetyFailure } from './failure.ts';
 import { healedMsOf } from '../narrative/healing.ts';
-import { FIRST_WRITER_PROCESS } from '../../testing/world/client.ts';
 import { probesOf } from './probes.ts';
 import { buildSlowOperationFailure, findSlowOperation } from './slow-operation.ts';
 import { buildStallFailure, withStallMarker } from './stall.ts';
@@ -60,8 +59,7 @@ function withWrongResponse(
 
 /** The diagram omits the writes that accompany an operator's actions, of which there are thousands. */
 const isOfWriter = ({ regards }: MessageView): boolean =>
-  regards.length > 0 &&
-  regards.every((request) => Number.parseInt(request.slice(1), 10) >= FIRST_WRITER_PROCESS);
+  regards.length > 0 && regards.every((request) => request.startsWith('writer'));
 
 export function traceDetails(
   record: ReportedRun,

@@ -55,6 +55,7 @@ export function endFaults(world: World): number {
   world.partitions = [];
   world.network.isHealed = true;
   world.healedQuorum = healedQuorum;
+  world.faultsEndedMs = world.nowMs;
   for (const held of world.heldMessages) schedule(world, world.nowMs, { kind: 'release', held });
   for (const node of world.nodes) if (healedQuorum?.has(node.id) !== false) healNode(world, node);
   return healedQuorum === null ? 0 : Math.min(...healedQuorum);

@@ -12,6 +12,9 @@ export function outcomeOf(world: World): RunOutcome {
   const clocks = { cluster: scenario.cluster ?? {}, settings, terms, lastTermMs, toleranceMs: 3 };
   const context = { clocks, ...(world.wire === null ? {} : writeOrderOf(scenario)) };
   const expiredWaits = world.clients.flatMap((client) => client.expiredWaits);
+  const replicas = world.nodes.flatMap(({ id }) =>
+    world.healedQuorum?.has(id) === false ? id : [],
+  );
   return {
     history: world.history,
     ...(world.storm.violation && { complaint: world.storm.violation }),
@@ -26,6 +29,7 @@ export function outcomeOf(world: World): RunOutcome {
     faultsBegun: world.faultsBegun,
     faultPeriods: world.faultPeriods,
     ...(expiredWaits.length > 0 && { expiredWaits }),
+    ...(replicas.length > 0 && { finalIsolation: { fromMs: world.faultsEndedMs, replicas } }),
     states: world.states,
     trace: world.entries,
     deviations: world.network.deviations,

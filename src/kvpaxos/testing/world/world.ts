@@ -87,6 +87,8 @@ export interface World {
    * is no such restriction.
    */
   healedQuorum: ReadonlySet<number> | null;
+  /** The time at which all faults were healed. */
+  faultsEndedMs: number;
   /** The wire format of client messages, which every replica supports from the start. */
   readonly clientFormat: Format;
   /** Encodes and decodes every message. Null unless the scenario runs the full stack. */
@@ -269,6 +271,7 @@ export function newWorld(
     finishedOperatorFaults: new Set(),
     halting: [],
     healedQuorum: null,
+    faultsEndedMs: Infinity,
     clientFormat: clientFormat(configuration.format),
     wire: isFullStack(scenario) ? new WireCopier() : null,
     hasHellos: scenario.faults.some(({ kind }) => OPERATOR_FAULTS.some((each) => each === kind)),
@@ -302,10 +305,7 @@ export function newWorld(
     operationsInvoked: 0,
     liveness: null,
     operatorCheck: null,
-    remainingOperations: scenario.clients.reduce(
-      (sum, client) => sum + client.operations.length,
-      0,
-    ),
+    remainingOperations: scenario.clients.flatMap((client) => client.operations).length,
     phase: 'running',
     nextDigestReplica: 0,
     entries: options.trace === true ? [] : null,

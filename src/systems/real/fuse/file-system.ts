@@ -27,7 +27,7 @@ import { handleXattr } from './xattrs.ts';
 
 /**
  * The control file in the root of each disk. It accepts `cut SEED OPTIONS`, `fill`, `fail CALL`, `free`,
- * `slow FAULT MS`, `end-slow FAULT`, `sync` and `assert-noticed`. After `cut`, it contains the losses as JSON.
+ * `slow FAULT MS`, `end-slow FAULT`, `sync`, `assert-noticed` and `losses`, after which it contains a `LossReport` as JSON.
  * `end-slow` takes effect, but fails, if the fault has delayed nothing.
  */
 export const CONTROL_FILE = 'orders';
@@ -270,6 +270,7 @@ export class MemoryFileSystem {
   }
 
   #lookUp(directory: Inode, name = ''): Inode {
+    this.#tree.noteLookup(directory, name);
     const inode = directory.entries.get(name);
     if (inode === undefined) throw new ErrnoError('ENOENT');
     return inode;
@@ -381,8 +382,8 @@ export class MemoryFileSystem {
     return Buffer.concat(entries);
   }
 
-  #cutPower(seed: number, options: PowerCut): void {
-    const losses = this.#tree.cutPower(this.#createRandom(seed), options);
+  #publishLosses(): void {
+    const losses = this.#tree.losses?.describe() ?? null;
     const content = (this.#controlFile.content = new FileContent());
     content.write(0, Buffer.from(JSON.stringify(losses), 'latin1'));
     content.sync();
@@ -390,7 +391,9 @@ export class MemoryFileSystem {
 
   #runCommand(line: string): void {
     const [command, argument = '', options = '{}'] = line.split(' ');
-    if (command === 'cut') this.#cutPower(Number(argument), JSON.parse(options) as PowerCut);
+    if (command === 'cut')
+      this.#tree.cutPower(this.#createRandom(Number(argument)), JSON.parse(options) as PowerCut);
+    else if (command === 'losses') this.#publishLosses();
     else if (command === 'fill') this.#isFull = true;
     else if (command === 'fail') this.#failing = argument;
     else if (command === 'slow') this.delays.begin(argument, Number(options));

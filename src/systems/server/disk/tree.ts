@@ -4,9 +4,10 @@
 
 import type { DiskLoss, DiskModel } from '../../../lab/faults/fault.ts';
 import type { Unsynced } from '../../../lab/faults/disk-loss.ts';
-import { joinWithAnd } from '../../../lab/faults/describe.ts';
 import type { RandomInt } from './content.ts';
 import { checkpointOf, FileContent } from './content.ts';
+import type { UndoneChange } from './losses.ts';
+import { Losses } from './losses.ts';
 
 /** The file type bits from <sys/stat.h>. */
 export const FILE_TYPE = {
@@ -44,8 +45,8 @@ export const ROOT_ID = 1;
 /** A metadata change that is not yet durable. */
 interface Change {
   readonly undo: () => void;
-  /** Returns a noun phrase. The path of a directory is known only once the disk has recovered. */
-  readonly describe: () => string;
+  /** The path of a directory is known only once the disk has recovered. */
+  readonly describe: () => UndoneChange;
 }
 
 export interface PowerCut extends DiskModel {
@@ -55,26 +56,10 @@ export interface PowerCut extends DiskModel {
   readonly lost?: DiskLoss | undefined;
 }
 
-/** The description of a power cut names this many changes, and this many files. */
-const NAMED_MAX = 2;
-
-function listOf(names: readonly string[]): string {
-  const more = names.length > NAMED_MAX ? [`${String(names.length - NAMED_MAX)} more`] : [];
-  return joinWithAnd([...names.slice(0, NAMED_MAX), ...more]);
-}
-
 function pathOf(directory: Inode, name: string): string {
   const { parent } = directory;
   const [own] = [...(parent?.entries ?? [])].find(([, inode]) => inode === directory) ?? [];
   return parent === null || own === undefined ? `{dir}/${name}` : `${pathOf(parent, own)}/${name}`;
-}
-
-/** Recognizes the log by its name and its neighbors. RocksDB and Pebble also have an OPTIONS file. */
-function isLevelDbLog(path: string, paths: readonly string[]): boolean {
-  const [, directory] = /^(.*\/)\d{6,}\.log$/.exec(path) ?? [];
-  const has = (name: string): boolean =>
-    directory !== undefined && paths.some((other) => other.startsWith(directory + name));
-  return has('CURRENT') && has('LOCK') && !has('OPTIONS-');
 }
 
 function checkpointsOfInode(inode: Inode): (() => void)[] {
@@ -102,6 +87,8 @@ export class InodeTree {
   commitsOnEveryFsync = false;
   /** Whether that rule would have made a difference. */
   hasSkippedCommit = false;
+  /** The losses of the last power cut. */
+  losses: Losses | null = null;
 
   constructor() {
     this.root = this.createInode(FILE_TYPE.directory | 0o755, 0, 0);
@@ -110,6 +97,11 @@ export class InodeTree {
 
   get(id: number): Inode | undefined {
     return this.#inodes.get(id);
+  }
+
+  /** Call this whenever a program looks for an entry, whether or not it exists. */
+  noteLookup(directory: Inode, name: string): void {
+    if (this.losses?.hasName(name)) this.losses.noteLookup(pathOf(directory, name));
   }
 
   /** Returns the number of pages allocated by all files. */
@@ -135,7 +127,7 @@ export class InodeTree {
     if (inode !== null) this.#uncommitted.add(inode);
     this.#changes.push({
       undo: () => replaceEntry(directory, name, previous),
-      describe: () => `the ${inode ? 'creation' : 'removal'} of ${pathOf(directory, name)}`,
+      describe: () => ({ noun: inode ? 'creation' : 'removal', paths: [pathOf(directory, name)] }),
     });
     if (previous !== null) this.#dropUnused(previous);
   }
@@ -153,7 +145,7 @@ export class InodeTree {
         replaceEntry(to, newName, previous);
         replaceEntry(from, name, moved);
       },
-      describe: () => `the rename of ${pathOf(from, name)} to ${pathOf(to, newName)}`,
+      describe: () => ({ noun: 'rename', paths: [pathOf(from, name), pathOf(to, newName)] }),
     });
     if (previous !== null) this.#dropUnused(previous);
   }
@@ -169,7 +161,7 @@ export class InodeTree {
     this.touch(from.entries.get(name), to.entries.get(otherName));
     this.#changes.push({
       undo: swap,
-      describe: () => `the exchange of ${pathOf(from, name)} and ${pathOf(to, otherName)}`,
+      describe: () => ({ noun: 'exchange', paths: [pathOf(from, name), pathOf(to, otherName)] }),
     });
   }
 
@@ -184,7 +176,7 @@ export class InodeTree {
     this.#uncommitted.add(inode);
     this.#changes.push({
       undo: () => (inode.content = previous),
-      describe: () => `the truncation of ${this.#files().get(inode) ?? 'a file'}`,
+      describe: () => ({ noun: 'truncation', paths: [this.#files().get(inode) ?? 'a file'] }),
     });
   }
 
@@ -303,17 +295,9 @@ export class InodeTree {
       else if (inode.content.cutPower(randomInt, losesAll, zeros)) damaged.add(inode.content);
       if (damaged.has(inode.content)) damagedPaths.push(path);
     }
-    const names = [...new Set(undone.map(({ describe }) => describe()))];
-    const logs = damagedPaths.filter((path) => isLevelDbLog(path, [...files.values()]));
-    const others = damagedPaths.filter((path) => !logs.includes(path));
-    return [
-      names.length > 0 &&
-        `it undoes ${listOf(names)}, because no fsync of the directory had followed`,
-      others.length > 0 &&
-        `it loses writes to ${listOf(others)}, because no fsync of the file had followed`,
-      logs.length > 0 &&
-        `it loses writes to ${listOf(logs)}, because no LevelDB write with \`sync: true\` had followed`,
-    ].filter((clause) => clause !== false);
+    const lostChanges = undone.map(({ describe }) => describe());
+    this.losses = new Losses(lostChanges, damagedPaths, [...files.values()]);
+    return this.losses.describe().losses;
   }
 }
 

@@ -104,10 +104,10 @@ export function afterChange(
   data?: Buffer,
 ): void {
   const label = call === 'open' && modified !== undefined ? 'open and truncate' : call;
-  const { recorder } = caller.environment;
+  const { recorder, decoder } = caller.environment;
   if (recorder !== undefined) {
-    const copy = data && Buffer.from(data);
-    caller.perform(() => recorder.local(caller, 'file', label, name, copy));
+    const content = data === undefined ? '' : decoder.describeRecord(data, name);
+    caller.perform(() => recorder.local(caller, 'file', label, `${name} ${content}`));
   }
   notifyWatchers(caller, modified);
   caller.afterCall(call);

@@ -172,9 +172,14 @@ class UdpHandle {
     world.traceBytes(this, [bytes]);
     network.carriesUdp ||=
       target !== machine.id && machine.id !== CLIENT_MACHINE && target !== CLIENT_MACHINE;
-    const onArrival = network.record(this.#process, target, () => describeMessage([bytes], 'UDP'), {
-      link: this,
-    });
+    const onArrival = network.record(
+      this.#process,
+      target,
+      (decoder) => describeMessage([bytes], 'UDP', decoder),
+      {
+        link: this,
+      },
+    );
     const { ms, isDropped } = network.travel(machine.id, target);
     if (isDropped) return null;
     return world.schedule(world.nowMs + ms, null, () => {

@@ -67,6 +67,12 @@ export class Places {
     return memoize(this.#places, [file, line, column].join(), () => this.#find(file, line, column));
   }
 
+  /** Returns the place of a frame that is already mapped to its source, or null unless the user's code there has run. */
+  known(file: string, line: number): string | null {
+    const name = this.nameOf(file);
+    return name !== null && this.sources.has(name) ? `${name}:${String(line)}` : null;
+  }
+
   #find(file: string, line: number, column: number): string | null {
     memoize(this.digests, relative(process.cwd(), file), () => digestOfFile(file) ?? '');
     const compiled = findMapping(file, line, column);

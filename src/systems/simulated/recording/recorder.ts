@@ -4,6 +4,7 @@ import type { CallSite } from '../../../lab/run/activity.ts';
 import { resultSiteOf } from '../../../lab/run/activity.ts';
 import type { RecordedStep, Recording, Transfer } from '../../../lab/run/recording.ts';
 import { CLIENTS } from '../../../lab/run/recording.ts';
+import { framesOf, originOfStack } from '../../shared/crash-origin.ts';
 import type { Actor, World } from '../world.ts';
 import { CodeTracker } from './code-tracker.ts';
 
@@ -45,6 +46,7 @@ export class Recorder {
   readonly #steps = new Set<RecordedStep>();
   readonly #links = new WeakMap<object, LinkState>();
   readonly #counts = new Map<string, number>();
+  readonly #throws = new Map<string, string>();
   /** The transfer that the next system call completes. */
   #latest: Transfer | null = null;
   #order = 0;
@@ -82,10 +84,19 @@ export class Recorder {
   }
 
   /** Records a change to a file, or a statement of an embedded database. */
-  local(actor: Actor, kind: 'file' | 'local', label: string, text: string, data?: Buffer): void {
+  local(actor: Actor, kind: 'file' | 'local', label: string, text: string): void {
     if (actor.isDead) return;
-    const content = data?.toString('utf8', 0, TEXT_MAX) ?? '';
-    this.#latest = this.#add(kind, this.#transfer(actor, label, `${text} ${content}`.trim()));
+    this.#latest = this.#add(kind, this.#transfer(actor, label, text.trim()));
+  }
+
+  /** Records the user's innermost line in the stack of an uncaught exception, outside assertion helpers. */
+  crash(stack: string): void {
+    const { error, site = '' } = originOfStack(stack);
+    const places = framesOf(stack).flatMap(
+      ({ file, line }) => this.code.places.known(file, line) ?? [],
+    );
+    const place = places.find((each) => `/${each}`.endsWith(`/${site}`)) ?? places[0];
+    if (place !== undefined && !this.#throws.has(error)) this.#throws.set(error, place);
   }
 
   /** Records an attempt to connect. The returned function takes its result, and a success removes it. */
@@ -169,6 +180,7 @@ export class Recorder {
         ...(step.reply && { reply: shift(step.reply) }),
       })),
       statements: new Map([...this.code.statements].map(([key, first]) => [key, shift(first)])),
+      throws: this.#throws,
       sources: this.code.places.sources,
       digests: this.code.places.digests,
     };

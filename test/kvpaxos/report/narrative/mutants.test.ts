@@ -55,7 +55,8 @@ const EXPECTED_PHRASES: Readonly<Record<string, readonly string[]>> = {
     'c1 gives up on put x = "a": failed with no effect: the session has expired',
   ],
   'expiry-by-local-clock': [
-    'the last operation has ended: a quorum is healed and isolated from the other replicas',
+    'the last operation has ended: a quorum is healed',
+    'the liveness check isolates r',
     'r2 expires 1 session',
   ],
   'first-accepted': ['r0 reported a session for c0 in 1.0; r2 reported a session for c0 in 2.1'],

@@ -132,6 +132,7 @@ describe('narrateRun', () => {
              1262 ms  r0 no longer leads
              1269 ms  r1 becomes leader with ballot 4.1
         1644–1674 ms  c0: get x (follower read) → r0 returns: x is "a"
+             1674 ms  the liveness check isolates r1 and r2 for the rest of the run
              1886 ms  r0 becomes leader with ballot 5.0
         A valid order of operations: put x = "a" (c0), append "a" to y (c1), append "b" to y (c2), get x (c0)."
     `);

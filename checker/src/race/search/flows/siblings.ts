@@ -64,7 +64,7 @@ function findSiblings(step: Trace, calls: readonly PlannedCall[], args: Argument
   return [...producers.map(({ id }) => ({ producer: id })), ...swaps.map((names) => ({ names }))];
 }
 
-/** Returns the sibling's call for each call that concerns the entity. The other calls create what both share. */
+/** Returns the sibling's call for each call that concerns the entity. The other calls create the shared data. */
 function copiesOf(
   calls: readonly PlannedCall[],
   { producer, names, parties }: Sibling,
