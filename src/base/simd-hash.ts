@@ -58,9 +58,13 @@ const LOAD = (offset: number): Code => vector(0x00, 0, ...encodeLeb128(offset));
 const STORE = (offset: number): Code => vector(0x0b, 0, ...encodeLeb128(offset));
 const LOAD_LANE = (offset: number, lane: number): Code =>
   vector(0x56, 0, ...encodeLeb128(offset), lane);
-const [SPLAT, AND, XOR] = [vector(0x11), vector(0x4e), vector(0x51)];
-const [SHIFT_LEFT, SHIFT_RIGHT] = [vector(0xab), vector(0xad)];
-const [ADD, MULTIPLY] = [vector(0xae), vector(0xb5)];
+const SPLAT = vector(0x11);
+const AND = vector(0x4e);
+const XOR = vector(0x51);
+const SHIFT_LEFT = vector(0xab);
+const SHIFT_RIGHT = vector(0xad);
+const ADD = vector(0xae);
+const MULTIPLY = vector(0xb5);
 
 /**
  * The indices of the WebAssembly locals. `END` is the number of code units to hash and `OFFSET` is

@@ -132,7 +132,8 @@ export class ProcessTree {
 
   /** Sends SIGTERM to all processes once, as systemd does, and waits up to `withinMs` for them to exit. */
   async terminate(withinMs: number): Promise<void> {
-    const [pids, deadline] = [this.scan(), performance.now() + withinMs];
+    const pids = this.scan();
+    const deadline = performance.now() + withinMs;
     for (const pid of pids) send(pid, 'SIGTERM');
     if (pids.length === 0) signalGroup(this.#rootPid, 'SIGTERM');
     const isRunning = (): boolean =>

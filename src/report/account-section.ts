@@ -21,11 +21,10 @@ const anchorOf = (cause: Cause, run: number, place: string): string =>
 
 /** Returns one cell for each node. Together they draw an arrow, or a dot for a local step. */
 function renderArrow(lanes: readonly string[], step: CauseStep | undefined): Markup[] {
-  const [from, to] = [
-    lanes.indexOf(step?.node ?? ''),
-    lanes.indexOf(step?.peer ?? step?.node ?? ''),
-  ];
-  const [left, right] = [Math.min(from, to), Math.max(from, to)];
+  const from = lanes.indexOf(step?.node ?? '');
+  const to = lanes.indexOf(step?.peer ?? step?.node ?? '');
+  const left = Math.min(from, to);
+  const right = Math.max(from, to);
   const head = /^(?:refused|never|not)/.test(step?.problem ?? '') ? '✕' : to > from ? '►' : '◄';
   return lanes.map((_, lane) => {
     const sides = `${lane > left && lane <= right ? ' west' : ''}${lane >= left && lane < right ? ' east' : ''}`;

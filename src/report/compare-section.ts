@@ -65,7 +65,8 @@ function headlineOf({ first, second, comparison }: ComparePage): string {
   const [firstName = '', secondName = ''] = [first, second].map(({ name, campaign }) =>
     escapeInvisible(isSameSystem ? name : campaign.system),
   );
-  const [before, after] = [onlyFirst.length + both.length, onlySecond.length + both.length];
+  const before = onlyFirst.length + both.length;
+  const after = onlySecond.length + both.length;
   if (before + after === 0) return `Neither ${firstName} nor ${secondName} fails.`;
   if (before === 0) return `Only ${secondName} fails, with ${formatFindings(after)}.`;
   if (after === 0) return `Only ${firstName} fails, with ${formatFindings(before)}.`;

@@ -39,7 +39,8 @@ export interface Comparison {
 }
 
 function compareSets(first: Iterable<string>, second: Iterable<string>): SetComparison {
-  const [firstSet, secondSet] = [new Set(first), new Set(second)];
+  const firstSet = new Set(first);
+  const secondSet = new Set(second);
   return {
     onlyFirst: [...firstSet].filter((name) => !secondSet.has(name)).sort(),
     onlySecond: [...secondSet].filter((name) => !firstSet.has(name)).sort(),
@@ -121,7 +122,8 @@ const METRICS: readonly Metric[] = [
 function metricTable(first: CampaignSummary, second: CampaignSummary): DataTable {
   const isSameSize = first.cases === second.cases;
   const rows = METRICS.map(([label, valueOf, grows]): Cell[] => {
-    const [firstValue, secondValue] = [valueOf(first), valueOf(second)];
+    const firstValue = valueOf(first);
+    const secondValue = valueOf(second);
     return [
       label,
       firstValue,
@@ -172,10 +174,8 @@ function compareServiceTables(
 function findingTable(first: CampaignSummary, second: CampaignSummary): DataTable {
   const firstCaseBySignature = ({ findings }: CampaignSummary): Map<string, number> =>
     new Map(findings.map(({ signature, firstCase }) => [signature, firstCase]));
-  const [firstFindings, secondFindings] = [
-    firstCaseBySignature(first),
-    firstCaseBySignature(second),
-  ];
+  const firstFindings = firstCaseBySignature(first);
+  const secondFindings = firstCaseBySignature(second);
   const names = [...new Set([...firstFindings.keys(), ...secondFindings.keys()])].sort();
   return {
     id: 'findings',

@@ -21,7 +21,8 @@ const COMPARED_SETTINGS: readonly Setting[] = [
 /** Lists each setting that differs, with both values, such as `seed (1 and 2)`. */
 export function findDifferingSettings(first: CampaignSummary, second: CampaignSummary): string[] {
   return COMPARED_SETTINGS.flatMap(([label, valueOf]) => {
-    const [firstValue, secondValue] = [valueOf(first), valueOf(second)];
+    const firstValue = valueOf(first);
+    const secondValue = valueOf(second);
     return firstValue === secondValue
       ? []
       : [`${label} (${escapeInvisible(firstValue)} and ${escapeInvisible(secondValue)})`];

@@ -52,7 +52,8 @@ function sortByDifficulty(rows: readonly MutantResult[]): MutantResult[] {
   const byName = (left: MutantResult, right: MutantResult): number =>
     left.system < right.system ? -1 : 1;
   return [...rows].sort((left, right) => {
-    const [leftMedian, rightMedian] = [medianCases(left), medianCases(right)];
+    const leftMedian = medianCases(left);
+    const rightMedian = medianCases(right);
     return leftMedian === rightMedian ? byName(left, right) : leftMedian - rightMedian;
   });
 }

@@ -232,11 +232,9 @@ export const RUN_COLUMNS = {
  * makes the ARIA labels unique on a page with several runs.
  */
 export function renderRunTables(view: RunView, link: LinkTo, labelSuffix: string): Markup {
-  const [operations, faults, overrides] = [
-    operationRows(view, link),
-    faultRows(view, link),
-    overrideRows(view, link),
-  ];
+  const operations = operationRows(view, link);
+  const faults = faultRows(view, link);
+  const overrides = overrideRows(view, link);
   const configurations = configurationRows(view);
   const prefix = renderPrefixRows(view, link);
   const tables: Table[] = [

@@ -25,7 +25,8 @@ export async function runProgram(
   { file, argv, cwd, env }: Program,
   signal: AbortSignal,
 ): Promise<ProgramResult> {
-  let [stdout, stderr] = ['', ''];
+  let stdout = '';
+  let stderr = '';
   const child = new Child(file, argv, {
     cwd,
     env: { ...env },

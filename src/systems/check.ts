@@ -78,7 +78,8 @@ function findFailingKind(history: readonly ClientEvent[], kinds: readonly string
 /** Describes the first difference between two histories of the same scenario. */
 function describeDifference(first: readonly ClientEvent[], second: readonly ClientEvent[]): string {
   const index = first.findIndex((event, position) => !isDeepStrictEqual(event, second[position]));
-  const [left, right] = [first[index], second[index]];
+  const left = first[index];
+  const right = second[index];
   if (left?.type !== 'ok' || right?.type !== 'ok') return 'events occurred in a different order';
   const call = pairEvents(first).find(({ completeIndex }) => completeIndex === index);
   const description = call === undefined ? 'an operation' : formatOperationCall(call.input);
@@ -144,7 +145,8 @@ async function findAdapterProblem(
   const rerunProblem = findWrongResult(await run(running, sequential), model);
   if (rerunProblem !== null) return `in the second run, ${rerunProblem}. ${SHARED_STATE_HINT}`;
   const concurrent = scenarioFor(operations, 3);
-  const [first, second] = [await run(running, concurrent), await run(running, concurrent)];
+  const first = await run(running, concurrent);
+  const second = await run(running, concurrent);
   if (first.traceHash === second.traceHash) return null;
   return `the system is not deterministic: ${describeDifference(first.history, second.history)}. ${NONDETERMINISM_HINT}`;
 }

@@ -36,7 +36,8 @@ export function heapInsert(heap: Heap | null, value: number): Heap {
 
 function insert(heap: Heap | null, newValue: number, rank: number): Heap {
   if (heap === null || isAbove(newValue, rank, heap)) {
-    const [left, right] = [lessThan(heap, newValue), greaterThan(heap, newValue)];
+    const left = lessThan(heap, newValue);
+    const right = greaterThan(heap, newValue);
     const size = 1 + sizeOf(left) + sizeOf(right);
     return { value: newValue, left, right, rank, size, hash: (rank + hashOf(heap)) | 0 };
   }

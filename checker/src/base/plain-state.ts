@@ -77,7 +77,8 @@ function sameParts(a: unknown, b: unknown, budget: { objects: number }): boolean
   if (Object.is(a, b)) return true;
   if (!isObject(a) || !isObject(b) || --budget.objects < 0) return false;
   if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
-  const [left, right] = [contentOf(a), contentOf(b)];
+  const left = contentOf(a);
+  const right = contentOf(b);
   if (left === undefined || left.length !== right?.length) return false;
   return left.every((part, index) => sameParts(part, right[index], budget));
 }

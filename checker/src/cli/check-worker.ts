@@ -80,7 +80,8 @@ export function startCheckWorker(io: Io, status: StatusLine): CheckWorker {
         if (verdict === undefined || isDecided(report)) verdict = report;
         onVerdict(report);
       };
-      let [isAlive, isInterrupted] = [true, false];
+      let isAlive = true;
+      let isInterrupted = false;
       const removeInterruptListener = io.onInterrupt(() => (isInterrupted = true));
       try {
         inlineDeadline ??= cpuMs() + INLINE_MS;

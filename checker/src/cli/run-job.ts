@@ -13,7 +13,8 @@ export async function runJob<Name extends JobName>(
   job: Job<Name>,
 ): Promise<JobResult<Name>> {
   if (isSmall(job.history)) return executeJob(job) as JobResult<Name>;
-  const [subprocess, status] = [await startSubprocess(io), createStatusLine(io)];
+  const subprocess = await startSubprocess(io);
+  const status = createStatusLine(io);
   try {
     const outcome = await subprocess.run(job, (update) => {
       if (update.kind === 'progress') status.show(`read ${Math.round(update.length / 2 ** 20)} MB`);

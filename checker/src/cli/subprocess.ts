@@ -37,10 +37,8 @@ export interface Subprocess {
 }
 
 export async function startSubprocess(io: Io): Promise<Subprocess> {
-  const [{ fork }, { fileURLToPath }] = [
-    await import('node:child_process'),
-    await import('node:url'),
-  ];
+  const { fork } = await import('node:child_process');
+  const { fileURLToPath } = await import('node:url');
   const isSource = import.meta.url.endsWith('.ts');
   const file = new URL(`./check-process.${isSource ? 'ts' : 'js'}`, import.meta.url);
   const child = fork(fileURLToPath(file), {

@@ -47,7 +47,9 @@ export function newMeter<S, I, O>(
 ): Meter<S, I, O> {
   // The states of the built-in models share their structure, so their size is not their cost.
   const copiesStates = !hasMonitor(model);
-  let [stepsLeft, calls, weight] = [stepsMax, 0, 1];
+  let stepsLeft = stepsMax;
+  let calls = 0;
+  let weight = 1;
   const isExhausted = (): boolean =>
     stepsLeft <= 0 || signal?.aborted === true || (deadline < Infinity && nowMs() >= deadline);
   const charge = (state: S, steps: number): void => {

@@ -20,7 +20,10 @@ function* requireLineOrder(
   events: Iterable<RecordedTransactionEvent>,
   order: OrderBy | undefined,
 ): Generator<TransactionEvent> {
-  let [index, time, isIndexed, isTimeSorted] = [-Infinity, -Infinity, true, true];
+  let index = -Infinity;
+  let time = -Infinity;
+  let isIndexed = true;
+  let isTimeSorted = true;
   for (const event of events) {
     isIndexed &&= (event.index ?? index) > index;
     isTimeSorted &&= (event.time ?? time) >= time;
@@ -35,7 +38,8 @@ function* requireLineOrder(
 /** Yields the events at the given `ranks`. It keeps only those that arrive before their turn. */
 function* rearrange<T>(events: Iterable<T>, ranks: readonly number[]): Generator<T> {
   const early = new Map<number | undefined, T>();
-  let [read, next] = [0, 0];
+  let read = 0;
+  let next = 0;
   for (const event of events) {
     early.set(read++, event);
     for (; early.has(ranks[next]); early.delete(ranks[next++])) yield early.get(ranks[next]) as T;

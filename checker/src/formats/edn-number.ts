@@ -37,10 +37,8 @@ function fromFloat(value: number): Edn {
 function parseRatio(token: string): Edn | undefined {
   const [, numeratorText, denominatorText] = RATIO.exec(token) ?? [];
   if (numeratorText === undefined || denominatorText === undefined) return undefined;
-  const [numerator, denominator] = [
-    BigInt(numeratorText.replace('+', '')),
-    BigInt(denominatorText),
-  ];
+  const numerator = BigInt(numeratorText.replace('+', ''));
+  const denominator = BigInt(denominatorText);
   if (denominator === 0n) return undefined;
   const commonDivisor = gcd(numerator < 0n ? -numerator : numerator, denominator);
   if (commonDivisor === denominator) return fromInteger(numerator / denominator);
@@ -51,7 +49,8 @@ function parseRatio(token: string): Edn | undefined {
 }
 
 function gcd(a: bigint, b: bigint): bigint {
-  let [large, small] = [a, b];
+  let large = a;
+  let small = b;
   while (small !== 0n) [large, small] = [small, large % small];
   return large;
 }

@@ -101,7 +101,9 @@ export function* streamMaps(
   expected: string,
   allowsManyLists = false,
 ): Generator<EdnMap> {
-  let [part, at, hasEvents] = [window.part, 0, false];
+  let part = window.part;
+  let at = 0;
+  let hasEvents = false;
   let list: { part: Source; at: number; open: string; close: string } | undefined;
   for (
     let isFirst = true, next;
@@ -117,7 +119,9 @@ export function* streamMaps(
     const form: Edn = parseNext(window, list ? 1 : 0, readForm, hasEvents);
     if (form === null || typeof form !== 'object' || isList(form) || form.kind !== 'map')
       throw errorAt(part, at, `${formatEdn(form).slice(0, 40)} after this position`, expected);
-    [part, at, hasEvents] = [window.part, form.at, true];
+    part = window.part;
+    at = form.at;
+    hasEvents = true;
     yield form;
   }
   if (list) throw errorAt(list.part, list.at, `unclosed "${list.open}"`, `"${list.close}"`);

@@ -120,7 +120,8 @@ function foldUntil(
   const folded = [start];
   for (const { value } of sorted) folded.push(fold(folded.at(-1) ?? start, value));
   return (time) => {
-    let [low, high] = [0, sorted.length];
+    let low = 0;
+    let high = sorted.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       const other = sorted[middle]?.[field] ?? Infinity;
@@ -145,8 +146,10 @@ function findOutOfBounds(
       (a, b) => a + b,
       0,
     );
-  const [surelyAdded, maybeAdded] = [sumUntil(1, 'end'), sumUntil(1, 'call')];
-  const [surelyTaken, maybeTaken] = [sumUntil(-1, 'end'), sumUntil(-1, 'call')];
+  const surelyAdded = sumUntil(1, 'end');
+  const maybeAdded = sumUntil(1, 'call');
+  const surelyTaken = sumUntil(-1, 'end');
+  const maybeTaken = sumUntil(-1, 'call');
   for (const { id, call, end, value } of reads) {
     const min = initial + surelyAdded(call) + maybeTaken(end);
     const max = initial + maybeAdded(end) + surelyTaken(call);

@@ -159,7 +159,8 @@ function extractFields(source: Source, { entries, at: offset }: EdnMap, roleOf: 
     const name = FIELD_BY_KEYWORD.get(entries[i]);
     if (name === undefined) {
       const other = nameOf(entries[i]) ?? formatEdn(entries[i] ?? null);
-      const [role, value] = [roleOf(other), entries[i + 1] ?? null];
+      const role = roleOf(other);
+      const value = entries[i + 1] ?? null;
       if (role === null) (fields.ignored ??= new Map()).set(other, value);
       else (fields.reports ??= []).push(...toReports(role, value));
       continue;

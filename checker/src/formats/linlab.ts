@@ -32,7 +32,8 @@ type Events = readonly HistoryEvent<Fields, PlainValue>[];
 /** Parses a linlab history. Throws `FormatError` for invalid input. */
 export function readLinlab(source: Source, options: ReaderOptions): HistoryFile {
   const tally = newTally();
-  const [events, offsets] = [[] as unknown[], [] as number[]];
+  const events = [] as unknown[];
+  const offsets = [] as number[];
   const window = windowOf(source);
   for (const [at, event] of window.read(() => streamEvents(source, window, tally))) {
     validateEvent(window.part, at - window.offset, event as PlainValue);
@@ -69,7 +70,8 @@ function* streamEvents(source: Source, window: TextWindow, tally: Tally): Genera
     );
   if (window.skip(BLANK) !== '{')
     throw unexpectedText(window, 'an object with "format" and "events"');
-  let [hasFormat, hasEvents] = [false, false];
+  let hasFormat = false;
+  let hasEvents = false;
   for (const [name, isArray] of streamKeys(window, tally)) {
     if (name === 'events') {
       if (hasEvents)

@@ -134,7 +134,9 @@ function doubtIn(found: Signals): Signal | undefined {
 
 /** Decides a response that reports an error, which may be the operation's negative answer. */
 function decideError({ f, hasValue }: Response, found: Signals, weak: Outcome): Decision {
-  const [negative, answer, doubt] = [negativeAnswer(f), answerIn(found), doubtIn(found)];
+  const negative = negativeAnswer(f);
+  const answer = answerIn(found);
+  const doubt = doubtIn(found);
   if (negative === undefined) return weak;
   if (found.unknown) return answer ? ambiguity('unknown', negative, weak) : weak;
   if (answer && hasValue && isQuery(f)) return ambiguity(answer, undefined, weak);

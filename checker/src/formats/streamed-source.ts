@@ -20,7 +20,8 @@ class LineIndex {
   #count = 1;
 
   *record(chunks: Iterable<string>): Generator<string> {
-    let [offset, line] = [0, 1];
+    let offset = 0;
+    let line = 1;
     for (const chunk of chunks) {
       for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', end + 1)) {
         const starts = this.#starts;

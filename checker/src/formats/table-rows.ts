@@ -165,12 +165,15 @@ function* splitRows(
   start: number,
   delimiter: string,
 ): Generator<readonly [at: number, cells: string[]]> {
-  const [quoted, unquoted] = [' *"([^"]*(?:""[^"]*)*)"', `(?! *")[^${delimiter}\\r\\n]*`];
+  const quoted = ' *"([^"]*(?:""[^"]*)*)"';
+  const unquoted = `(?! *")[^${delimiter}\\r\\n]*`;
   const cell = new RegExp(`(?:${quoted} *|(${unquoted}))([${delimiter}]|\\r\\n?|\\n|$)`, 'y');
   let cells: string[] = [];
   let malformedAt = -1;
   const splitRow = (text: string, from: number): number => {
-    [cells, malformedAt, cell.lastIndex] = [[], -1, from];
+    cells = [];
+    malformedAt = -1;
+    cell.lastIndex = from;
     for (let end = delimiter; end === delimiter;) {
       const offset = cell.lastIndex;
       const match = cell.exec(text);

@@ -123,13 +123,17 @@ export function* parseTransactions(
   /** The name of the transaction that the nemesis has invoked. */
   let nemesisCall: string | undefined;
   const window = new TextWindow(name, chunks);
-  let [part, line, lineEnd] = [window.part, 1, -1];
+  let part = window.part;
+  let line = 1;
+  let lineEnd = -1;
   for (const [at, fields] of window.read(() => readFields(window, tally))) {
     if (part !== window.part) {
       part = window.part;
-      [line, lineEnd] = [part.start?.line ?? 1, part.text.indexOf('\n')];
+      line = part.start?.line ?? 1;
+      lineEnd = part.text.indexOf('\n');
     }
-    const [process, value] = [toProcess(fields.process), fields.value ?? null];
+    const process = toProcess(fields.process);
+    const value = fields.value ?? null;
     const f = nameOf(fields.f) ?? 'txn';
     let type = nameOf(fields.type);
     const isRead = f !== 'txn' && READ_NAME.test(f);

@@ -90,7 +90,8 @@ export function exploreLayers<S>(
     scratch[0] = parent.first;
     scratch[1] = parent.mask;
     advanceFrontier(frontier, scratch, 0, position);
-    const [first, mask] = [at(scratch, 0), at(scratch, 1)];
+    const first = at(scratch, 0);
+    const mask = at(scratch, 1);
     const key = first * 2 ** 32 + (mask >>> 0);
     const others = nextLayer.get(key) ?? [];
     if (others.some((other) => pass.dominates(other.state, state))) return;

@@ -105,7 +105,8 @@ function boundPendingOperations<I, O>(
     if (last !== undefined) returnAt[id] = item(callAt, last);
   }
   const byReturn = (a: number, b: number): number => {
-    const [returnA, returnB] = [item(returnAt, a), item(returnAt, b)];
+    const returnA = item(returnAt, a);
+    const returnB = item(returnAt, b);
     return returnA === returnB ? 0 : returnA - returnB;
   };
   return {

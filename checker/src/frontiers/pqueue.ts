@@ -97,7 +97,9 @@ function applyObservation(
   end: number,
 ): readonly Successor<State>[] {
   const pending: number[] = [];
-  let [nextHeap, nextAdded, nextRemoved] = [heap, added, removed];
+  let nextHeap = heap;
+  let nextAdded = added;
+  let nextRemoved = removed;
   while (nextHeap !== null && (result === null || heapMin(nextHeap) < result)) {
     const poll = nextPending(undefined, nextRemoved.length, end);
     if (poll === undefined) return [];

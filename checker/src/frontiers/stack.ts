@@ -158,7 +158,8 @@ function addNode(
 function addToBucket(search: StackSearch, node: number): void {
   const { buckets, states, nodes } = search;
   const offset = at(nodes.data, 2 * node + 1) * states.width;
-  const [first, mask] = [at(states.data, offset), at(states.data, offset + 1)];
+  const first = at(states.data, offset);
+  const mask = at(states.data, offset + 1);
   const bucket = internTriple(search, buckets, at(nodes.data, 2 * node), first, mask);
   search.firstInBucket = ensureCapacity(search.firstInBucket, buckets.count);
   search.nextInBucket = ensureCapacity(search.nextInBucket, node + 1);

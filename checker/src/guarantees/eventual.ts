@@ -223,7 +223,8 @@ export function checkEventualCounter(
     operations.flatMap(({ input, return: end }) =>
       input.kind === 'add' && (end === null) === isPending ? [input.amount] : [],
     );
-  const [acknowledged, uncertain] = [amountsOf(false), amountsOf(true)];
+  const acknowledged = amountsOf(false);
+  const uncertain = amountsOf(true);
   const amounts = [...acknowledged, ...uncertain];
   const [lowest, highest] = rangeOf(initial, amounts);
   if (![initial, lowest, highest, ...amounts].every(Number.isSafeInteger))

@@ -80,7 +80,8 @@ function isRecord(data: unknown): data is Readonly<Record<string, unknown>> {
  * that is not less than `value` has to be tested.
  */
 function isPrefixOfAny(value: string, texts: readonly string[]): boolean {
-  let [low, high] = [0, texts.length];
+  let low = 0;
+  let high = texts.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (item(texts, middle) < value) low = middle + 1;

@@ -234,7 +234,8 @@ export class Runner {
     const { min, max, ms } = hasMode(plan, 'concurrent')
       ? CONCURRENT_REPEATS
       : { min: REAL_REPEATS, max: REAL_REPEATS, ms: 0 };
-    const [startMs, hasWaitedLong] = [this.now(), this.watchWaiting()];
+    const startMs = this.now();
+    const hasWaitedLong = this.watchWaiting();
     for (let count = 0; count < (this.now() - startMs < ms ? max : min); count++) {
       const { run, fault } = await this.attemptOnce(plan, undefined, conditions);
       if (fault !== null && fault.kind === (kind ?? fault.kind)) return { run, fault };

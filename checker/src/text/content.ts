@@ -30,7 +30,8 @@ function* readChunks({ data, size }: Content): Generator<Uint8Array> {
       yield index < PLAIN_CHUNKS ? chunk : inflateRawSync(chunk);
     return;
   }
-  const [file, buffer] = [openSync(data, 'r'), Buffer.allocUnsafe(CHUNK_BYTES)];
+  const file = openSync(data, 'r');
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   try {
     // Every pass ends at the same byte, even if the file grows.
     for (
@@ -47,8 +48,10 @@ function* readChunks({ data, size }: Content): Generator<Uint8Array> {
 export async function collect(
   stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
 ): Promise<Content> {
-  const [data, pending] = [[] as Uint8Array[], [] as Uint8Array[]];
-  let [size, stored] = [0, 0];
+  const data = [] as Uint8Array[];
+  const pending = [] as Uint8Array[];
+  let size = 0;
+  let stored = 0;
   const store = (): void => {
     const chunk = Buffer.concat(pending.splice(0));
     data.push(data.length < PLAIN_CHUNKS ? chunk : deflateRawSync(chunk, { level: 1 }));

@@ -36,7 +36,9 @@ export function decodeText(bytes: Uint8Array): string {
 /** Decodes consecutive chunks, which may end inside a character. Throws a TextError for invalid bytes. */
 export function* decodeChunks(chunks: Iterable<Uint8Array>): Generator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
-  let [line, column, tail] = [1, 1, ''];
+  let line = 1;
+  let column = 1;
+  let tail = '';
   const decode = (chunk: Uint8Array, stream: boolean): string => {
     // A streaming decoder is slow. After an ASCII byte, it holds no part of a UTF-8 character.
     if (decoder?.encoding === 'utf-8' && tail.charCodeAt(tail.length - 1) < 0x80 && isAscii(chunk))
@@ -93,7 +95,8 @@ function detectEncodingFromZeros(head: Uint8Array): Encoding {
     if (byte === 0) zeros[index % 2] = (zeros[index % 2] ?? 0) + 1;
   });
   const [even = 0, odd = 0] = zeros;
-  const [fewer, more] = [Math.min(even, odd), Math.max(even, odd)];
+  const fewer = Math.min(even, odd);
+  const more = Math.max(even, odd);
   if (fewer * 8 > more || more * 8 < head.length) {
     throw wholeFileError('expected text, but the input contains NUL bytes');
   }

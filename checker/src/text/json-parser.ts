@@ -70,7 +70,9 @@ function extend(reader: Reader): boolean {
   for (let next; added.length <= rest.length && !(next = reader.chunks.next()).done;)
     added += next.value;
   if (added === '') return false;
-  [reader.text, reader.base, reader.offset] = [rest + added, positionOf(reader), 0];
+  reader.text = rest + added;
+  reader.base = positionOf(reader);
+  reader.offset = 0;
   return true;
 }
 

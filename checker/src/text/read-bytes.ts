@@ -34,7 +34,8 @@ const PART_BYTES = 1 << 20;
  * file has another encoding, or if such lines are more than a megabyte apart.
  */
 export function* eventPartsOfFile(path: string): Generator<string> {
-  const [file, buffer] = [openSync(path, 'r'), Buffer.allocUnsafe(PART_BYTES)];
+  const file = openSync(path, 'r');
+  const buffer = Buffer.allocUnsafe(PART_BYTES);
   const decoder = new TextDecoder('utf-8', { fatal: true });
   try {
     for (let position = 0, length = PART_BYTES; length === PART_BYTES;) {

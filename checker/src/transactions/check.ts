@@ -66,7 +66,9 @@ function findCycles(log: TransactionLog, graph: Graph, classes = CLASSES): Trans
 
 function countEvidence({ log, source }: Inference): IsolationResult['counts'] {
   const statuses = [0, 0, 0];
-  let [reads, observedWrites, uncheckedReads] = [0, 0, 0];
+  let reads = 0;
+  let observedWrites = 0;
+  let uncheckedReads = 0;
   for (let id = 0; id < log.count; id++)
     statuses[log.status.get(id)] = item(statuses, log.status.get(id)) + 1;
   for (let step = 0; step < source.length; step++) {
@@ -174,7 +176,8 @@ export function checkTransactions(
     const outcome = orders?.outcomes.get(level);
     return outcome === 'ordered' || isViolated(level) ? undefined : outcome;
   };
-  const [counts, cause] = [countEvidence(inference), causeOf(isolation)];
+  const counts = countEvidence(inference);
+  const cause = causeOf(isolation);
   const verdictOf = (level: IsolationLevel): IsolationVerdict => {
     if (isViolated(level)) return 'violation';
     if (counts.reads === 0 || causeOf(level) !== undefined) return 'unknown';

@@ -66,13 +66,17 @@ export class Components {
   }
 
   #findComponents(): void {
-    const [marks, shift, { start }] = [this.#marks, this.#shift, this.#graph];
+    const marks = this.#marks;
+    const shift = this.#shift;
+    const { start } = this.#graph;
     // The mark of an unfinished state is its position on `stack`, counted from 1.
     const [stack, path, nextEdge, low] = Array.from(
       { length: 4 },
       () => new Int32Array(marks.length + 1),
     ) as [Int32Array, Int32Array, Int32Array, Int32Array];
-    let [height, depth, component] = [0, -1, -1];
+    let height = 0;
+    let depth = -1;
+    let component = -1;
     const enter = (state: number): void => {
       stack[++height] = state;
       path[++depth] = state;
@@ -92,7 +96,8 @@ export class Components {
           else if (mark > 0 && mark < at(low, depth)) low[depth] = mark;
           continue;
         }
-        const [position, lowest] = [at(marks, state), at(low, depth--)];
+        const position = at(marks, state);
+        const lowest = at(low, depth--);
         if (lowest < position) low[depth] = Math.min(lowest, at(low, depth));
         else if (position === height) marks[at(stack, height--)] = -1;
         else {

@@ -68,7 +68,8 @@ export class GraphBuilder {
   }
 
   build(): Graph {
-    const [nodeCount, edgeCount] = [this.#nodeCount, this.#targets.length];
+    const nodeCount = this.#nodeCount;
+    const edgeCount = this.#targets.length;
     const start = new Int32Array(nodeCount + 2);
     for (let edge = 0; edge < edgeCount; edge++) {
       const slot = (this.#sources.get(edge) >>> LABEL_BITS) + 2;
@@ -76,7 +77,8 @@ export class GraphBuilder {
     }
     for (let slot = 2; slot < start.length; slot++)
       start[slot] = at(start, slot) + at(start, slot - 1);
-    const [target, label] = [new Int32Array(edgeCount), new Uint8Array(edgeCount)];
+    const target = new Int32Array(edgeCount);
+    const label = new Uint8Array(edgeCount);
     for (let edge = 0; edge < edgeCount; edge++) {
       const source = this.#sources.get(edge);
       const slot = (source >>> LABEL_BITS) + 1;

@@ -107,11 +107,13 @@ export class Inference {
   /** Links the completions into a chain. Each transaction follows the last one before its invocation. */
   #addRealTimeOrder(): void {
     const { log, graph } = this;
-    const [times, nodes] = [new Int32Array(log.count), new Int32Array(log.count)];
+    const times = new Int32Array(log.count);
+    const nodes = new Int32Array(log.count);
     let count = 0;
     for (let id = 0; id < log.count; id++) {
       if (this.isCommitted[id] === 0) continue;
-      let [low, high] = [0, count];
+      let low = 0;
+      let high = count;
       while (low < high) {
         const middle = (low + high) >> 1;
         if (at(times, middle) < log.invokeIndex.get(id)) low = middle + 1;

@@ -43,11 +43,9 @@ function findVersionOrders(inference: Inference): VersionOrders {
   const isUnreliable = new Uint8Array(keyCount);
   const longestRead = new Int32Array(keyCount).fill(NONE);
   for (let step = 0; step < log.stepKind.length; step++) {
-    const [kind, key, value] = [
-      log.stepKind.get(step),
-      log.stepKey.get(step),
-      log.stepValue.get(step),
-    ];
+    const kind = log.stepKind.get(step);
+    const key = log.stepKey.get(step);
+    const value = log.stepValue.get(step);
     if (
       kind === STEP.read &&
       longestRead[key] === NONE &&
@@ -115,11 +113,9 @@ export function inferLists(inference: Inference): void {
   /** For each version, a read of it that its transaction followed with an append. */
   const updatedFrom = new Int32Array(writes.length + isUnreliable.length).fill(NONE);
   for (let step = 0; step < log.stepKind.length; step++) {
-    const [kind, key, owner] = [
-      log.stepKind.get(step),
-      log.stepKey.get(step),
-      log.stepOwner.get(step),
-    ];
+    const kind = log.stepKind.get(step);
+    const key = log.stepKey.get(step);
+    const owner = log.stepOwner.get(step);
     if (isUnreliable[key] === 1 || kind === STEP.unknownRead) continue;
     const earlierRead = at(ownRead, key) >= log.firstStep.get(owner) ? at(ownRead, key) : NONE;
     const base = at(start, key);

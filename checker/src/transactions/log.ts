@@ -136,7 +136,8 @@ export class TransactionLog {
 
   /** Returns the transactions that have a step on `key`. */
   accessorsOf(key: Scalar): number[] {
-    const [id, owners] = [this.keys.idOf(key), new Set<number>()];
+    const id = this.keys.idOf(key);
+    const owners = new Set<number>();
     for (let step = 0; step < this.stepKey.length; step++)
       if (this.stepKey.get(step) === id) owners.add(this.stepOwner.get(step));
     return [...owners];
@@ -144,11 +145,9 @@ export class TransactionLog {
 
   /** Restores a step as the history recorded it. */
   step(index: number): MicroOperation {
-    const [kind, keyId, value] = [
-      this.stepKind.get(index),
-      this.stepKey.get(index),
-      this.stepValue.get(index),
-    ];
+    const kind = this.stepKind.get(index);
+    const keyId = this.stepKey.get(index);
+    const value = this.stepValue.get(index);
     const key = item(this.keys.items, keyId);
     if (kind === STEP.unknownRead) return ['r', key];
     if (kind === STEP.divergentRead) return ['r', key, item(this.divergentReads, value)];

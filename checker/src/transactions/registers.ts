@@ -29,11 +29,9 @@ function checkReads(inference: Inference): Map<number, number> {
   const lastRead = new Int32Array(log.keys.items.length).fill(NONE);
   for (let step = 0; step < log.stepKind.length; step++) {
     if (log.stepKind.get(step) !== STEP.read) continue;
-    const [key, value, owner] = [
-      log.stepKey.get(step),
-      log.stepValue.get(step),
-      log.stepOwner.get(step),
-    ];
+    const key = log.stepKey.get(step);
+    const value = log.stepValue.get(step);
+    const owner = log.stepOwner.get(step);
     const write = value === NONE ? NONE : log.findWrite(key, value);
     const own = at(previousWrite, step);
     const earlier =
@@ -66,7 +64,8 @@ export function inferRegisters(inference: Inference): void {
   const lastRead = new Map<number, number>();
   const accesses: Access[][] = log.keys.items.map(() => []);
   for (let step = 0; step < log.stepKind.length; step++) {
-    const [key, id] = [log.stepKey.get(step), log.stepOwner.get(step)];
+    const key = log.stepKey.get(step);
+    const id = log.stepOwner.get(step);
     const isWrite = log.stepKind.get(step) === STEP.write;
     const version = isWrite ? step : versions.get(step);
     if (version === undefined || inference.isCommitted[id] === 0) continue;
@@ -116,7 +115,9 @@ export function addWriteOrder({ log, graph, source }: Inference): void {
   /** For each key, the owner of its next write. */
   const nextWriter = new Int32Array(log.keys.items.length).fill(NONE);
   for (let step = source.length - 1; step >= 0; step--) {
-    const [key, id, writer] = [log.stepKey.get(step), log.stepOwner.get(step), at(source, step)];
+    const key = log.stepKey.get(step);
+    const id = log.stepOwner.get(step);
+    const writer = at(source, step);
     if (log.stepKind.get(step) === STEP.write) nextWriter[key] = id;
     // A dirty read does not show that an indeterminate writer committed.
     else if (nextWriter[key] === id && writer >= 0 && log.status.get(writer) === STATUS.committed)

@@ -63,7 +63,8 @@ export function visitSources(
     const steps = stepsOf(id);
     const observations = steps.filter((step) => at(source, step) >= 0);
     if (steps.length < 2 || observations.length === 0) continue;
-    const [own, writers] = [new Map<number, number[]>(), new Set<number>()];
+    const own = new Map<number, number[]>();
+    const writers = new Set<number>();
     for (const step of steps) if (isIncluded(step)) addTo(own, log.stepKey.get(step), step);
     for (const observation of own.size === 0 ? [] : observations) {
       const writer = at(source, observation);
@@ -71,7 +72,8 @@ export function visitSources(
       writers.add(writer);
       const writes = writesOf(writer);
       for (const key of (writes.size < own.size ? writes : own).keys()) {
-        const [onKey, write] = [own.get(key), writes.get(key)];
+        const onKey = own.get(key);
+        const write = writes.get(key);
         if (onKey === undefined || write === undefined) continue;
         for (const step of onKey)
           if (scope === 'last' ? step === onKey.at(-1) : step > observation) visit(step, write);
@@ -146,7 +148,8 @@ function visitCausalPast(inference: Inference, graph: Graph, visit: Visit): void
     for (let read = 0; read < source.length; read++) {
       const limit = source[read] === NO_SOURCE ? NONE : at(observed, log.stepOwner.get(read));
       const writes = limit === NONE ? [] : (writesByKey.get(log.stepKey.get(read)) ?? []);
-      let [low, high] = [0, writes.length];
+      let low = 0;
+      let high = writes.length;
       while (low < high) {
         const middle = (low + high) >> 1;
         if (log.stepOwner.get(item(writes, middle)) <= limit) low = middle + 1;

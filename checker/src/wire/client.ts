@@ -74,7 +74,10 @@ export class SocketClient implements Client {
     this.link = new Link(
       this.codec,
       (bytes) => this.#socket.write(bytes),
-      (message) => (this.notifications.push(message), this.#onMessage(message)),
+      (message) => {
+        this.notifications.push(message);
+        this.#onMessage(message);
+      },
     );
     this.#socket = this.#listen(new net.Socket()).setNoDelay().connect({ host, port });
   }

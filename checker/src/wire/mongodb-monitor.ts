@@ -139,7 +139,8 @@ export async function createMongoMonitor(client: Client, url: URL): Promise<Mong
   // The server retries a write that conflicts with a transaction. Of two further conflicts, the second
   // is from an attempt that started after the latest transaction ended.
   const isBlocked = ({ opid, waitingForLock, writeConflicts = 0 }: Document): boolean => {
-    const [key, count] = [`${toNumber(opid)} ${transactions.endCount}`, toNumber(writeConflicts)];
+    const key = `${toNumber(opid)} ${transactions.endCount}`;
+    const count = toNumber(writeConflicts);
     const first = firstConflicts.get(key) ?? count;
     firstConflicts.set(key, first);
     return transactions.open.size > 0 && (waitingForLock === true || count >= first + 2);

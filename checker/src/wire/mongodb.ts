@@ -132,7 +132,8 @@ function describeResult(reply: Document): string {
 const codec: Codec<MongoRequest> = {
   *readRequest(reader): Parser<MongoRequest> {
     const bytes = yield* readMessage(reader);
-    const [id, command] = [bytes.readInt32LE(4), decodeMessage(bytes)];
+    const id = bytes.readInt32LE(4);
+    const command = decodeMessage(bytes);
     const [[name] = [''], ...options] = Object.entries(command);
     if (LOGIN.test(name))
       return { ...HANDSHAKE, id, command, isHeartbeat: 'maxAwaitTimeMS' in command };

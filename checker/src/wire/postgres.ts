@@ -179,7 +179,8 @@ class PostgresCodec implements Codec<PostgresRequest> {
     if (type === 'Q') return portalOf({ text: fields.string(), columns: [] });
     if (type === 'E') return findPortal(fields.string());
     if (type === 'D' || type === 'C') {
-      const [kind, name] = [fields.take(1).toString(), fields.string()];
+      const kind = fields.take(1).toString();
+      const name = fields.string();
       const portal = kind === 'S' ? portalOf(statementOf(name)) : findPortal(name);
       if (type === 'C') (kind === 'S' ? this.#statements : this.#portals).delete(name);
       return portal;
@@ -265,7 +266,8 @@ class PostgresCodec implements Codec<PostgresRequest> {
     }
     if (type !== 'T') return;
     statement.columns = readList(fields, () => {
-      const [name, info] = [fields.string(), fields.take(18)];
+      const name = fields.string();
+      const info = fields.take(18);
       const source = `${info.readUInt32BE()}.${info.readInt16BE(4)}`;
       const idSource = this.#generatedColumns[source] ?? guessIdSource(name);
       return { name, type: info.readUInt32BE(6), idSource };

@@ -96,7 +96,9 @@ export class RedisExpiry implements Expiry<RedisRequest> {
       Promise.all([earlier ?? read(ask), send(), read(ask)]),
     );
     for (const [index, key] of request.keys.entries()) {
-      const [id, before, reading] = [`${database} ${key}`, befores[index], afters[index]];
+      const id = `${database} ${key}`;
+      const before = befores[index];
+      const reading = afters[index];
       if (before === undefined || reading === undefined) continue;
       const known = this.#keys.get(id);
       const isOwn =

@@ -24,8 +24,14 @@ export function withinTime<T>(work: Promise<T>, ms: number, createError: () => E
   return new Promise((resolve, reject) => {
     const timer = setRealTimeout(() => reject(createError()), Math.min(ms, 2 ** 31 - 1));
     void work.then(
-      (value) => (clearRealTimeout(timer), resolve(value)),
-      (error: unknown) => (clearRealTimeout(timer), reject(error)),
+      (value) => {
+        clearRealTimeout(timer);
+        resolve(value);
+      },
+      (error: unknown) => {
+        clearRealTimeout(timer);
+        reject(error);
+      },
     );
   });
 }

@@ -84,7 +84,8 @@ class Bisection {
    * the good commit passes and the bad commit fails with that signature.
    */
   async #checkEnds(): Promise<string> {
-    const [bad, good] = [await this.#probeEnd('bad'), await this.#probeEnd('good')];
+    const bad = await this.#probeEnd('bad');
+    const good = await this.#probeEnd('good');
     const reject = (text: string, where: string): never => {
       throw new CliError('bisect', text, where);
     };

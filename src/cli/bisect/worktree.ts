@@ -159,7 +159,8 @@ export class Worktree {
    * Links each package separately, so that workspace packages resolve to the checkout's own copy.
    */
   #linkFolder(name: string): void {
-    const [from, to] = [join(this.root, name), join(this.path, name)];
+    const from = join(this.root, name);
+    const to = join(this.path, name);
     if (existsSync(to) || !existsSync(join(to, '..'))) return;
     mkdirSync(to);
     for (const entry of readdirSync(from)) {

@@ -140,10 +140,8 @@ async function buildComparisonTables(
   firstDir: string,
   secondDir: string,
 ): Promise<readonly DataTable[]> {
-  const [first, second] = [
-    await loadCampaignSummary(io, firstDir),
-    await loadCampaignSummary(io, secondDir),
-  ];
+  const first = await loadCampaignSummary(io, firstDir);
+  const second = await loadCampaignSummary(io, secondDir);
   return compareCampaigns(first, second).tables;
 }
 

@@ -85,7 +85,8 @@ function exitCodeOf(status: FinalStatus, folder: string): ExitCode {
 
 function printResult(io: Io, folder: string, campaign: CampaignOutput, exitCode: ExitCode): void {
   const verdict = campaignVerdict(campaign);
-  const [colors, doubts] = [colorsFor(io, io.stdout), doubtsOf(campaign)];
+  const colors = colorsFor(io, io.stdout);
+  const doubts = doubtsOf(campaign);
   print(io, colorVerdict(colors, verdict, describeCounts(campaign), doubts));
   for (const line of doubtLines(colors, doubts)) print(io, line);
   if (exitCode === EXIT.interrupted)

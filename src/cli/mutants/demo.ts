@@ -61,7 +61,8 @@ async function runPhase(
   flags: DemoFlags,
   phase: PhaseOptions,
 ): Promise<FinishedCampaign> {
-  const [{ seed }, { host }] = [flags, phase];
+  const { seed } = flags;
+  const { host } = phase;
   const name = phase.system.name;
   const rerunCommand = (cases: number): string =>
     `${io.command} run --system ${name} --host ${host} --seed ${String(seed)} --cases ${String(Math.max(1, cases))}`;

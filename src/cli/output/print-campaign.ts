@@ -60,7 +60,8 @@ const FURTHER_STORY_LINES = 12;
 
 /** Prints a line of a campaign's result, within the width of the terminal. */
 function say(io: Io, text: string, tone?: Verdict): void {
-  const [colors, indent = ''] = [colorsFor(io, io.stdout), /^ *(?:[✓✗!?] )?/.exec(text)?.[0]];
+  const colors = colorsFor(io, io.stdout);
+  const indent = /^ *(?:[✓✗!?] )?/.exec(text)?.[0] ?? '';
   for (const line of wrapText(indent, text.slice(indent.length), terminalWidth(io.stdout, io.env)))
     print(io, tone === undefined ? line : inTone(colors, tone, line));
 }

@@ -74,7 +74,8 @@ async function putAll(
   file: string,
   onDone: (count: number) => void,
 ): Promise<void> {
-  let [nextIndex, doneCount] = [0, 0];
+  let nextIndex = 0;
+  let doneCount = 0;
   const putOne = async ({ line, key, value }: Put): Promise<void> => {
     try {
       await client.put(key, value);

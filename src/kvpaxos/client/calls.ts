@@ -107,7 +107,8 @@ export class Calls {
   }
 
   begin(operation: KvOperation, read: ReadMode, settle: Call['settle']): Call {
-    const [request, invokedAtMs] = [this.#host.newRequestId(), this.#host.nowMs()];
+    const request = this.#host.newRequestId();
+    const invokedAtMs = this.#host.nowMs();
     const call = {
       request,
       operation,
@@ -139,13 +140,15 @@ export class Calls {
 
   /** Ends all calls and stops retrying them. Later calls use a new session. */
   abortAll(reason: string): void {
-    const [sent, unsent] = [[...this.#inFlight.values()], [...this.#waiting.values()]];
+    const sent = [...this.#inFlight.values()];
+    const unsent = [...this.#waiting.values()];
     for (const { request } of [...sent, ...unsent]) this.#host.cancelTimer('deadline', request);
     const requests = this.#session.inFlight;
     this.#inFlight.clear();
     this.#replaceSession();
     this.#waiting.clear();
-    [this.#inFlightUnits, this.#writesInFlight] = [0, 0];
+    this.#inFlightUnits = 0;
+    this.#writesInFlight = 0;
     for (const call of sent) {
       const wasSent = (requests.get(call.request)?.sentTo ?? null) !== null;
       settleCall(call, { kind: wasSent ? 'info' : 'fail', reason });

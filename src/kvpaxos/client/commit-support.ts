@@ -19,7 +19,8 @@ export function checkCommitSupport(
   { replicas, timing }: Session,
   onResult: (isSupported: boolean) => void,
 ): void {
-  let [unanswered, hasOldFormat] = [replicas, false];
+  let unanswered = replicas;
+  let hasOldFormat = false;
   const onStatus = (status: unknown): void => {
     const format = (status as { configuration: Configuration | null } | null)?.configuration
       ?.format;

@@ -98,7 +98,8 @@ export function recordChanges(
 export function changesFrom(changes: ChangeFeed, slot: number): readonly SlotChanges[] | null {
   const { from, next, slots } = changes;
   if (slot < from || slot > next) return null;
-  let [low, high] = [0, slots.length];
+  let low = 0;
+  let high = slots.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((slots[middle]?.slot ?? slot) < slot) low = middle + 1;

@@ -131,7 +131,8 @@ export function sameCommit(left: Commit, right: Commit): boolean {
 }
 
 function sameValues(left: Values, right: Values): boolean {
-  const [leftEntries, rightEntries] = [Object.entries(left), Object.entries(right)];
+  const leftEntries = Object.entries(left);
+  const rightEntries = Object.entries(right);
   return (
     leftEntries.length === rightEntries.length &&
     leftEntries.every(([key, value], index) => {

@@ -58,7 +58,8 @@ export function newOrderedIndex(leafEntriesMax: number): OrderedIndex {
 
 /** Returns the index of the last leaf that starts at or before `key`, or 0 if there is none. */
 function findLeaf(leaves: readonly Leaf[], key: string): number {
-  let [low, high] = [1, leaves.length];
+  let low = 1;
+  let high = leaves.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((leaves[middle]?.keys[0] ?? key) <= key) low = middle + 1;
@@ -69,7 +70,8 @@ function findLeaf(leaves: readonly Leaf[], key: string): number {
 
 /** Returns the number of keys that are less than `key`. */
 function findOffset(keys: readonly string[], key: string): number {
-  let [low, high] = [0, keys.length];
+  let low = 0;
+  let high = keys.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((keys[middle] ?? key) < key) low = middle + 1;
@@ -180,7 +182,8 @@ export function readSlice(
   const ends: [string, number][] = [];
   const slice = (next: number | null): IndexSlice =>
     ends.length === 0 ? { entries, next } : { entries, ends, next };
-  let [leafIndex, offset] = [Math.floor(position / leafEntriesMax), position % leafEntriesMax];
+  let leafIndex = Math.floor(position / leafEntriesMax);
+  let offset = position % leafEntriesMax;
   let units = 0;
   for (let leaf = leaves[leafIndex]; leaf !== undefined; leaf = leaves[++leafIndex], offset = 0) {
     for (let key = leaf.keys[offset]; key !== undefined; key = leaf.keys[++offset]) {

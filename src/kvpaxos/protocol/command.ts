@@ -58,7 +58,8 @@ export function isNextConfiguration(command: Command, { number }: Configuration)
 }
 
 function sameOperationOrCommit(left: KvOperation, right: KvOperation): boolean {
-  const [leftCommit, rightCommit] = [asCommit(left), asCommit(right)];
+  const leftCommit = asCommit(left);
+  const rightCommit = asCommit(right);
   if (leftCommit === null || rightCommit === null)
     return leftCommit === rightCommit && sameOperation(left, right);
   return sameCommit(leftCommit, rightCommit);

@@ -30,12 +30,14 @@ export function chooseClockCorrection(
 ): boolean {
   const { timeMs, timeAppliedAtMs, store } = replica;
   const { clockSkewMs } = replica.clusterSettings;
-  let [estimateMs, hasTtls] = [timeMs, store.expiries.at.size > 0];
+  let estimateMs = timeMs;
+  let hasTtls = store.expiries.at.size > 0;
   let elapsedMs = nowMs - timeAppliedAtMs;
   for (const { command } of recovered) {
     if (!('timeMs' in command)) continue;
     // The time that passed before this command was proposed must not count toward its TTL.
-    [estimateMs, elapsedMs] = [Math.max(estimateMs, command.timeMs), 0];
+    estimateMs = Math.max(estimateMs, command.timeMs);
+    elapsedMs = 0;
     hasTtls ||= command.kind === 'request' && 'ttlMs' in command.operation;
   }
   const aheadMs = nowMs - (estimateMs + elapsedMs);
@@ -76,7 +78,8 @@ export function hasOverdueKey(replica: Replica, atMs: number): boolean {
  */
 export function advanceIdleLogTime(step: Step, leader: Leader): void {
   const { replica } = step;
-  const [timeMs, expiryMs] = [commandTimestamp(step), nextExpiryMs(replica)];
+  const timeMs = commandTimestamp(step);
+  const expiryMs = nextExpiryMs(replica);
   const isOutdated = timeMs - replica.timeMs > replica.clusterSettings.clockSkewMs / 2;
   const isDue = expiryMs < timeMs || (expiryMs < Infinity && isOutdated);
   const isIdle = replica.log.nextToApply === leader.nextSlot && leader.barrier === null;

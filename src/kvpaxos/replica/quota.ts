@@ -45,7 +45,8 @@ export function quotaError(replica: Replica, operation: KvOperation): string | n
   if (surelyFits(replica, COMMAND_UNITS + operationUnits(operation))) return null;
   const { store, capacity } = replica;
   const { quotaBytes } = capacity;
-  const [growth, usedBytes] = [growthOf(store, operation), storeBytes(store)];
+  const growth = growthOf(store, operation);
+  const usedBytes = storeBytes(store);
   if (growth <= 0 || usedBytes + growth <= quotaBytes) return null;
   return `the write would exceed the storage quota: ${String(usedBytes)} of ${String(quotaBytes)} bytes are in use; delete keys or raise the quota`;
 }

@@ -85,7 +85,8 @@ async function measureDisk(dir: string): Promise<DiskUsage | null> {
 
 /** A log keeps up to three segments beyond what it needs, so a small disk gets small segments. */
 const SEGMENTS_PER_DISK = 32;
-const [SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX] = [1 << 18, 16 << 20];
+const SEGMENT_BYTES_MIN = 1 << 18;
+const SEGMENT_BYTES_MAX = 16 << 20;
 
 export class CapacityMonitor {
   readonly #replica: Replica;

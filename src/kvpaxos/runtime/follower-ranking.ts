@@ -38,7 +38,10 @@ export class FollowerRanking {
     else if (message.kind === 'heard')
       updateRanking(this.#heartbeatRanking, from, message.round, nowMs);
     // A promise starts a new term, so discard the old rankings.
-    else if (message.kind === 'promise') [this.#acceptRanking, this.#heartbeatRanking] = [[], []];
+    else if (message.kind === 'promise') {
+      this.#acceptRanking = [];
+      this.#heartbeatRanking = [];
+    }
   }
 
   #rankingOf(kind: PeerMessage['kind']): Ranking {

@@ -61,7 +61,8 @@ const KIND_ORDERS = [
 
 /** Returns how many of the first parts make up the next frame. */
 function countFrameParts(parts: readonly Uint8Array[], mayBeLarge: boolean): number {
-  let [count, bytes] = [0, 0];
+  let count = 0;
+  let bytes = 0;
   for (const { length } of parts) {
     if (mayBeLarge ? bytes >= FRAME_BYTES : bytes + length > SMALL_FRAME_BYTES) break;
     bytes += length;

@@ -80,7 +80,9 @@ export class OpenViews {
    */
   #keepNewest(current: Retention): void {
     const limit = CLIENT_SHARES.views * this.#replica.capacity.clientBytes;
-    let [ownBytes, sharedBytes, room] = [0, 0, limit];
+    let ownBytes = 0;
+    let sharedBytes = 0;
+    let room = limit;
     current.belowVersion = 0;
     for (const [id, { index, retention, opened }] of [...this.#views].sort(([a], [b]) => b - a)) {
       ownBytes += POINTER_BYTES * index.leaves.length;

@@ -99,7 +99,9 @@ function readPeerRevisions(bytes: Uint8Array, copyOffset: number): Map<number, n
  * writes no slots, and knows only the mark `DIVERGED`.
  */
 const EVIDENCE_OFFSET = 399;
-const [DIVERGED, DISPUTED, CONTESTED] = [1, 2, 3];
+const DIVERGED = 1;
+const DISPUTED = 2;
+const CONTESTED = 3;
 
 function writeEvidence(writer: Writer, evidence: Evidence): void {
   const { contestedSlot, disputedSlot, isDiverged, agreedUpTo = 0 } = evidence;
@@ -137,7 +139,8 @@ function writeChosen(writer: Writer, { from, upTo }: ChosenRange): void {
 
 function readChosen(bytes: Uint8Array, copyOffset: number): ChosenRange | null {
   const at = copyOffset + CHOSEN_OFFSET;
-  const [from, upTo] = [wideAt(bytes, at), wideAt(bytes, at + 8)];
+  const from = wideAt(bytes, at);
+  const upTo = wideAt(bytes, at + 8);
   return from < upTo ? { from: slotAt(from), upTo: slotAt(upTo) } : null;
 }
 

@@ -289,22 +289,19 @@ export function describeRegression(current: MutantSummary, baseline: MutantSumma
   // If most trials missed the bug, the median number of cases is unknown, so use the longest trial
   // as a lower bound. A low case limit therefore cannot cause a false regression.
   const isMissed = current.cases.median === null;
-  const [cases, baselineCases] = [
-    current.cases.median ?? current.cases.max,
-    baseline.cases.median ?? Infinity,
-  ];
+  const cases = current.cases.median ?? current.cases.max;
+  const baselineCases = baseline.cases.median ?? Infinity;
   if (cases > Math.max(EASY_CASES, REGRESSION_FACTOR * baselineCases)) {
     const description = `${isMissed ? 'more than ' : ''}${String(cases)} cases to the first finding`;
     return `${current.system}: ${description} (baseline: ${String(baselineCases)})`;
   }
-  const [parts, baselineParts] = [
-    current.shrunk?.parts.median ?? 0,
-    baseline.shrunk?.parts.median ?? Infinity,
-  ];
+  const parts = current.shrunk?.parts.median ?? 0;
+  const baselineParts = baseline.shrunk?.parts.median ?? Infinity;
   if (parts > baselineParts + 2) {
     return `${current.system}: shrunk to ${String(parts)} operations and faults (baseline: ${String(baselineParts)})`;
   }
-  const [forms, baselineForms] = [current.shrunk?.forms ?? 0, baseline.shrunk?.forms ?? Infinity];
+  const forms = current.shrunk?.forms ?? 0;
+  const baselineForms = baseline.shrunk?.forms ?? Infinity;
   if (shrunkCount(current) <= shrunkCount(baseline) && forms > Math.max(FORMS_MAX, baselineForms)) {
     return `${current.system}: shrunk to ${String(forms)} different forms (baseline: ${String(baselineForms)})`;
   }

@@ -66,7 +66,8 @@ export async function confirmLive(
     signal,
   }: Pick<Examination, 'system' | 'start' | 'guarantees' | 'statesMax' | 'signal'>,
 ): Promise<Omit<Finding['confirmed'], 'zeromq'>> {
-  const [{ waitedMs = 0, faultPeriods = [] }, settleMs] = [record, system.eventual?.settleMs];
+  const { waitedMs = 0, faultPeriods = [] } = record;
+  const settleMs = system.eventual?.settleMs;
   if (settleMs === undefined && waitedMs > SETTLE_MS.live)
     return {
       live: null,

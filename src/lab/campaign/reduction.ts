@@ -128,7 +128,8 @@ export async function reduceFailure(request: Failure): Promise<Reduction> {
     ? await failure.errors.attempt('shrinking', () => shrinkBySingleRuns(failure, slow !== null))
     : null;
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
-  const [result, slipped] = [shrunk ?? unshrunk(failure), shrunk?.slipped ?? new Map()];
+  const result = shrunk ?? unshrunk(failure);
+  const slipped = shrunk?.slipped ?? new Map();
   if (slow) {
     let run = shrunk?.failed ?? slow;
     // A campaign prolongs the wait within the case's own run, so a repetition has another trace.

@@ -121,7 +121,8 @@ export function ratePerSecond(tally: Tally): number {
 export function checkpointOf(tally: Tally): CampaignState {
   const { sum, explorer } = tally;
   const knowledge = explorer?.state() ?? null;
-  const [findings, unknowns] = [[...tally.findings.values()], [...tally.unknowns.values()]];
+  const findings = [...tally.findings.values()];
+  const unknowns = [...tally.unknowns.values()];
   const others = [...tally.others.values()];
   if (tally.finalState) return { ...tally.finalState, findings, others };
   return {

@@ -59,7 +59,8 @@ export function withAnchor(
     atMs,
   };
   if (step?.point !== undefined && takesPoint(fault)) {
-    const [{ nth, ...site }, node] = [step.point, nodeNames.indexOf(step.node)];
+    const { nth, ...site } = step.point;
+    const node = nodeNames.indexOf(step.node);
     moved = withStopPoint(
       { ...moved, atMs: 0 },
       { ...site, ...(nth > 1 && { nth }), ...(node !== targetOf(moved) && { node }) },

@@ -116,12 +116,14 @@ function compareSteps(trail: Trail, runs: ComparedRuns, untilMs: number): Sides<
     toRows(trail, trail.stepsOf({ ...run, judgement: runs.passing.judgement })).filter(
       ({ step, carries }) => carries || step.atMs <= untilMs,
     );
-  const [failing, passing] = [findRows(runs.failing), findRows(runs.passing)];
+  const failing = findRows(runs.failing);
+  const passing = findRows(runs.passing);
   const failures = runs.failures.map(findRows);
   const passes = [...runs.passes, ...runs.movedPasses].map(findRows);
   const countsOf = (key: string, all: readonly Row[][]): number[] =>
     all.map((rows) => rows.filter((row) => row.key === key).length);
-  const [extra, lacking] = [differenceOf(failing, passing), differenceOf(passing, failing)];
+  const extra = differenceOf(failing, passing);
+  const lacking = differenceOf(passing, failing);
   // A message that is lost, late or refused only restates the fault.
   const own = extra.filter(
     ({ key, step }) =>
@@ -181,7 +183,8 @@ export function compareRuns(trail: Trail, runs: ComparedRuns): Comparison | null
   );
   // One run may wait longer for its verdict, and then runs periodic work that has nothing to do with it.
   const untilMs = Math.max(Math.min(endOf(failing), endOf(passing)), healedMs + RECOVERY_MS);
-  const [steps, places] = [compareSteps(trail, runs, untilMs), compareLines(runs, untilMs)];
+  const steps = compareSteps(trail, runs, untilMs);
+  const places = compareLines(runs, untilMs);
   if ([...Object.values(steps), ...Object.values(places)].flat().length === 0) return null;
   return {
     change,

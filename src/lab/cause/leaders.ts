@@ -44,7 +44,8 @@ const changesIn = (samples: readonly LeaderChange[]): [LeaderChange, LeaderChang
   });
 
 function timesBetween([before, after]: readonly [LeaderChange, LeaderChange]): number[] {
-  const [fromMs, toMs] = [Math.floor(before.atMs), Math.ceil(after.atMs)];
+  const fromMs = Math.floor(before.atMs);
+  const toMs = Math.ceil(after.atMs);
   if (before.isExact && after.isExact && toMs - fromMs <= PRECISION_MS) return [];
   const times = Array.from({ length: PARTS + 1 }, (_, nth) => (nth * (toMs - fromMs)) / PARTS);
   return times.map((ms) => fromMs + Math.round(ms));

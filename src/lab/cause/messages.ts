@@ -21,7 +21,8 @@ export function selectMessages(
   const untilMs = violatedMsOf({ history, failures, judgement });
   const steps = messages
     .flatMap(({ from, to, type, content, sentMs, arrivals }, order): RecordedStep | [] => {
-      const [node, peer] = [nameOf(from), nameOf(to)];
+      const node = nameOf(from);
+      const peer = nameOf(to);
       if (node === null || peer === null || sentMs > untilMs || content === '') return [];
       const arrivedMs = arrivals.find(({ lost }) => lost === undefined)?.atMs;
       const transfer = { atMs: sentMs, order, node, label: type, text: content, places: [] };

@@ -47,7 +47,8 @@ function problemOf(step: RecordedStep): string | null {
 /** `previous` is the node's last step of the same kind. */
 export function toRow(trail: Trail, recorded: RecordedStep, previous?: RecordedStep): Row {
   const { atMs, node, peer, label, text, reply } = recorded;
-  const [place, problem] = [trail.placeOf(recorded), problemOf(recorded)];
+  const place = trail.placeOf(recorded);
+  const problem = problemOf(recorded);
   const step = {
     atMs,
     node,
@@ -151,7 +152,8 @@ export function limitRows(
   const isSent = rows.some(({ step, carries }) => carries && step.peer !== undefined);
   const weightOf = ({ step, key, kind, count, carries, content }: Row): number => {
     const { node, peer, atMs, problem, reply } = step;
-    const [earlier, copies] = [countEarlier(key, kind), countEarlier(node, atMs, content)];
+    const earlier = countEarlier(key, kind);
+    const copies = countEarlier(node, atMs, content);
     if (needed.some((other) => other.atMs === atMs && other.node === node && other.peer === peer))
       return Infinity;
     const isFile = kind === 'file' && !filesMatter;

@@ -36,15 +36,13 @@ export function valuesOf({ outcome, judgement }: FailedRun): string[] {
   const operations = operationsOf(outcome.history);
   const argumentsOf = (some: typeof operations): string[] =>
     some.flatMap(({ input }) => stringsIn({ ...input, kind: null }));
-  const [all, core] = [
-    // The final checks write values of their own.
-    argumentsOf(
-      operations.filter(
-        ({ process }, index) => process < FIRST_PROBE_PROCESS || judgement.core.includes(index),
-      ),
+  // The final checks write values of their own.
+  const all = argumentsOf(
+    operations.filter(
+      ({ process }, index) => process < FIRST_PROBE_PROCESS || judgement.core.includes(index),
     ),
-    argumentsOf(judgement.core.flatMap((index) => operations[index] ?? [])),
-  ];
+  );
+  const core = argumentsOf(judgement.core.flatMap((index) => operations[index] ?? []));
   const filters = [
     (value: string) => FRESH_VALUE.test(value),
     (value: string) => core.includes(value),
@@ -115,7 +113,8 @@ function stepsOfScenario({
   const during = new Set<RecordedStep>();
   const readsByOrigin = new Map<string, Set<RecordedStep>>();
   for (const step of steps) {
-    const [read, origin] = [reads.findLast((each) => isDuring(step, each)), step.places.join()];
+    const read = reads.findLast((each) => isDuring(step, each));
+    const origin = step.places.join();
     if (read === undefined) continue;
     during.add(step);
     readsByOrigin.set(origin, (readsByOrigin.get(origin) ?? new Set<RecordedStep>()).add(read));

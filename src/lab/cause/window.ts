@@ -19,7 +19,8 @@ export async function findEdge(
   last: number,
   fails: (distance: number) => Promise<boolean | null>,
 ): Promise<number | null> {
-  let [inside, outside] = [0, Infinity];
+  let inside = 0;
+  let outside = Infinity;
   while (outside - inside > 1) {
     if (inside >= last) return null;
     const next = outside === Infinity ? Math.min(last, 2 * inside || 1) : (inside + outside) >> 1;

@@ -66,7 +66,8 @@ const clockSkew: FaultDescriptor<'clock'> = {
     {
       fields: { byMs, drifts },
       tell(fault, targetName) {
-        const [isAhead, span] = [fault.byMs >= 0, formatDuration(Math.abs(fault.byMs))];
+        const isAhead = fault.byMs >= 0;
+        const span = formatDuration(Math.abs(fault.byMs));
         if (fault.drifts !== true)
           return `the clock of ${targetName} jumps ${span} ${isAhead ? 'ahead' : 'back'}`;
         return `the clock of ${targetName} runs too ${isAhead ? 'fast' : 'slowly'}, until it is ${span} ${isAhead ? 'ahead' : 'behind'}`;

@@ -27,7 +27,8 @@ function cutsUpTo(last: number): number[] {
 function sectorLossesOf({ files }: Unsynced): DiskLoss[] {
   let total = 0;
   const ranges = files.flatMap(({ sectors, overwrites }): (readonly [number, number])[] => {
-    const [from, to] = [total, (total += sectors)];
+    const from = total;
+    const to = (total += sectors);
     const cuts = cutsUpTo(sectors - 1).map((cut) => from + cut);
     const holes = cuts.filter((cut) => cut + 1 < to).map((cut) => [cut, cut + 1] as const);
     return [

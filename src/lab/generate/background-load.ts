@@ -50,7 +50,8 @@ export function backgroundClients(
     operations.draw(dice.oneOf(...kinds), randomSeed(dice), nth++);
   const samples = firstNodes(ACTIVE_KEYS).map(() => draw(writeKinds));
   const step = (kinds: readonly string[], client: number, turn: number, afterMs = 0) => {
-    const [drawn, slot] = [draw(kinds), turn % ACTIVE_KEYS];
+    const drawn = draw(kinds);
+    const slot = turn % ACTIVE_KEYS;
     const sample = samples[slot] as Operation;
     const { key } = operations.mayShareKey?.(drawn.kind, sample) === false ? drawn : sample;
     const number = ACTIVE_KEYS * Math.floor(turn / ACTIVE_KEYS / WRITES_PER_KEY) + slot;

@@ -54,9 +54,11 @@ export function generateCatchUp(settings: CatchUpSettings, seed: number): Scenar
   const writeKinds = operations.appendingKinds?.length
     ? operations.appendingKinds
     : operations.kinds.filter((kind) => !readKindsOf(operations).includes(kind));
-  const [faults, clients]: [Fault[], ClientPlan[]] = [[], [...load]];
+  const faults: Fault[] = [];
+  const clients: ClientPlan[] = [...load];
   for (let round = 0; round < rounds; round++) {
-    const [target, atMs] = [pick(victims, round, 0), 1 + round * roundMs];
+    const target = pick(victims, round, 0);
+    const atMs = 1 + round * roundMs;
     // The last form of a partition resets the connections, so that they do not deliver the writes later.
     faults.push(...formsOf(absence, target, { atMs, forMs: absentMs }).slice(-1));
     for (const { kind, point, lost } of ambushes.filter((_, nth) => nth % rounds === round)) {

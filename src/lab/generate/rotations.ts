@@ -161,7 +161,9 @@ function scheduleOf(
   turns: readonly Turn[],
 ): { faults: Fault[]; requests: Request[] } {
   const members = membersOf(stage);
-  const [faults, sent, absences]: [Fault[], Request[], Absence[]] = [[], [], []];
+  const faults: Fault[] = [];
+  const sent: Request[] = [];
+  const absences: Absence[] = [];
   const isPresent = (node: number): boolean => absences.every(({ target }) => target !== node);
   const minority = Math.max(1, (members.length - 1) >> 1);
   const maxMs = stage.faults.includes('delay') ? Math.ceil(style.latency * unitMs) : 0;

@@ -255,7 +255,8 @@ export function denseClients(
     extraMs: number[] = [],
   ): ClientPlan[] =>
     Array.from({ length: clients }, (_, nth) => {
-      const [firstReplica, timesMs] = [nth % replicas, spreadOver(period, count, dice)];
+      const firstReplica = nth % replicas;
+      const timesMs = spreadOver(period, count, dice);
       return options.isRealTime
         ? timedClient(
             firstReplica,

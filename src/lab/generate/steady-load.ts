@@ -12,7 +12,9 @@ import { crashOf, DOWN_MS } from './stage.ts';
 /** By this time, every client has completed several writes. */
 export const WARM_MS = 200;
 
-const [TURN_MS, WARM_TURNS, LATER_TURNS] = [40, 4, 5];
+const TURN_MS = 40;
+const WARM_TURNS = 4;
+const LATER_TURNS = 5;
 
 /** This many writes make many stores compact their log or take a snapshot. */
 export const MANY_WRITES = 130;

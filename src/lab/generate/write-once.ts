@@ -125,7 +125,8 @@ export function withLastWrite(
     const times = timesMs[index] ?? [];
     const last = times.findLastIndex((fromMs) => fromMs < ms);
     const plans = client.operations.map((planned, nth) => {
-      const [span, fromMs = 0] = [spanOf(planned), times[nth]];
+      const span = spanOf(planned);
+      const fromMs = times[nth] ?? 0;
       if (nth < last) return planned;
       // The write waits for this operation. An open span has replaced the delay, but a closed one would not.
       if (nth === last)

@@ -182,7 +182,8 @@ function eventsUntil(events: readonly RunEvent[], untilMs: number): RunEvent[] {
 
 /** A failure with evidence keeps only the final reads that are in conflict, and starts at its first value. */
 function storyOf(record: NarratedRun, linesMax: number): readonly Line[] {
-  const [{ cause, judgement }, { core, events }] = [record, analyzeRun(record)];
+  const { cause, judgement } = record;
+  const { core, events } = analyzeRun(record);
   const isRelevant = (event: RunEvent): boolean =>
     event.kind === 'other' ||
     event.operation.process < FIRST_PROBE_PROCESS ||
@@ -212,8 +213,10 @@ function quoteError(
 
 /** Events beyond `linesMax` lines of the story are replaced with a count. */
 export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Account {
-  const [{ judgement, doubts = [] }, { core }] = [record, analyzeRun(record)];
-  const [tally, story] = [tallyOf(record), storyOf(record, linesMax)];
+  const { judgement, doubts = [] } = record;
+  const { core } = analyzeRun(record);
+  const tally = tallyOf(record);
+  const story = storyOf(record, linesMax);
   const failure = reportedFailureOf(record);
   const listed = tally.operations.done > FEW_OPERATIONS ? core : [];
   return {

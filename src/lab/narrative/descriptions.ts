@@ -193,7 +193,8 @@ export function describeNoise(noise: Noise | null, hasElections = true): string 
 
 export function showAddress(address: MessageAddress, naming: Naming): string {
   const { message, about, occurrence } = address;
-  const [from, to] = [endpointOf(address.from, naming), endpointOf(address.to, naming)];
+  const from = endpointOf(address.from, naming);
+  const to = endpointOf(address.to, naming);
   // In tests of in-process objects, a message name with a dot is a call to a dependency, and a name
   // that ends in `=` is the response to such a call.
   if (message.endsWith('='))

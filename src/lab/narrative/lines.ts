@@ -147,7 +147,8 @@ function describeRepeats(
 ): string {
   const untilMs = history[repeats.at(-1)?.completeIndex ?? -1]?.time;
   if (untilMs === undefined) return '';
-  const [count, until] = [String(repeats.length), formatTime(untilMs)];
+  const count = String(repeats.length);
+  const until = formatTime(untilMs);
   return repeats.every(({ input }) => JSON.stringify(input) === JSON.stringify(first.input))
     ? ` (repeated ${count} times until ${until})`
     : ` (${count} more with other arguments end in the same way until ${until})`;
@@ -176,7 +177,8 @@ function pairAdjacentEvents(
     return event.kind !== 'again' || attempts.get(event.operation)?.[0] === event;
   });
   return rest.flatMap((event, index) => {
-    const [before, next] = [rest[index - 1], rest[index + 1]];
+    const before = rest[index - 1];
+    const next = rest[index + 1];
     const isEnd =
       event.kind === 'end' && before?.kind === 'ask' && before.operation === event.operation;
     if (isEnd) return [];

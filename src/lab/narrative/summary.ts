@@ -294,7 +294,8 @@ function summarizeAnomaly(record: NarratedRun): string {
 /** The checker's explanation of a pass speaks of every operation, although it ignores those without a result. */
 function describeUnfinished({ history, judgement }: NarratedRun): string | null {
   const countOf = (wanted: string): number => history.filter(({ type }) => type === wanted).length;
-  const [invoked, succeeded] = [countOf('invoke'), countOf('ok')];
+  const invoked = countOf('invoke');
+  const succeeded = countOf('ok');
   if (judgement.verdict !== 'linearizable' || succeeded === invoked) return null;
   const share = `${succeeded.toLocaleString('en')} of ${pluralize(invoked, 'operation')} succeeded`;
   return succeeded === 0 ? share : `${share}, and a valid order explains every result`;

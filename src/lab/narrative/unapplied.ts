@@ -10,7 +10,8 @@ import type { Override, Scenario } from '../scenario/scenario.ts';
 import { describeTrigger, showAddress } from './descriptions.ts';
 
 export function describeUnstartedFault(fault: Fault, naming = REPLICAS): string {
-  const [{ kind, after, atMs }, point] = [fault, stopPointOf(fault)];
+  const { kind, after, atMs } = fault;
+  const point = stopPointOf(fault);
   if (isLateTurn(fault))
     return `the ${kind} fault did not occur, because the final checks ended before its turn`;
   const occurrence = (point?.nth ?? 1) > 1 ? `occurrence ${String(point?.nth)} of ` : '';

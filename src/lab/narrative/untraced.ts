@@ -56,7 +56,8 @@ function withNamedSend({ cause }: NarratedRun, period: FaultPeriod): FaultPeriod
 
 function faultEvents(record: NarratedRun): RunEvent[] {
   const { scenario, virtualMs } = record;
-  const [size, { naming }] = [clusterSize(scenario), record.plugin];
+  const size = clusterSize(scenario);
+  const { naming } = record.plugin;
   const toEvent = (
     fault: Fault,
     target = targetOf(fault),

@@ -67,7 +67,8 @@ export async function tryOutage(
   settings: CaseSettings,
   guarantees: readonly Guarantee[],
 ): Promise<TrialResult> {
-  const [{ stage }, scenario] = [settings, outageScenario(settings, 'crash')];
+  const { stage } = settings;
+  const scenario = outageScenario(settings, 'crash');
   const outcome = await running.execute(scenario, { isTrial: true }).catch((error: unknown) => {
     if (error instanceof HostError) return null;
     throw error;

@@ -59,7 +59,8 @@ export class FileSites {
   readonly #struck = new Set<string>();
 
   constructor(settings: CaseSettings, seed: number) {
-    [this.#settings, this.#seed] = [settings, seed];
+    this.#settings = settings;
+    this.#seed = seed;
     this.#kinds = crashKindsOf(settings.stage, 0);
   }
 
@@ -155,7 +156,8 @@ export class FileSites {
 
   #ambushesAt(point: CrashPoint, { disks }: Site): Ambush[] {
     const torn = tornStatesOf(disks).flatMap(({ lost }) => {
-      const [kind, sectorsMin] = [kindLosing(this.#kinds, lost), lost.sectors?.[1]];
+      const kind = kindLosing(this.#kinds, lost);
+      const sectorsMin = lost.sectors?.[1];
       return kind ? { kind, lost, point: { ...point, ...(sectorsMin && { sectorsMin }) } } : [];
     });
     return [{ kind: this.#kinds[0] as CrashKind, point }, ...torn];

@@ -71,12 +71,14 @@ export class Points {
   readonly #dependencies = new Set<number>();
 
   constructor(settings: PlanSettings, durations: Durations) {
-    [this.#settings, this.#durations] = [settings, durations];
+    this.#settings = settings;
+    this.#durations = durations;
   }
 
   /** Adds a member to a group. Returns its position, or null if the group already has it. */
   #add(group: readonly unknown[], member: unknown = null): number | null {
-    const [name, key] = [JSON.stringify(group), JSON.stringify(member)];
+    const name = JSON.stringify(group);
+    const key = JSON.stringify(member);
     const members = this.#groups.get(name) ?? [];
     this.#groups.set(name, members);
     return members.includes(key) ? null : members.push(key) - 1;
@@ -165,7 +167,8 @@ export class Points {
   }
 
   #entriesAt(probe: Scenario, step: Step): Entry[] {
-    const [{ stage, workload, settles }, durations] = [this.#settings, this.#durations];
+    const { stage, workload, settles } = this.#settings;
+    const durations = this.#durations;
     const {
       node,
       phase,
@@ -174,7 +177,8 @@ export class Points {
       shape,
       point: { call, stack = [], reply },
     } = step;
-    const [role, peer] = [this.#roleOf(node), request && this.#roleOf(request.peer)];
+    const role = this.#roleOf(node);
+    const peer = request && this.#roleOf(request.peer);
     const site = [role, phase, call, stack, reply, lost];
     const isHealthy =
       phase !== 'first-start' &&

@@ -41,7 +41,8 @@ function laterProbes(
   points: Points,
 ): Entry[] {
   const { stage, workload, scenarioOf, nameOf } = settings;
-  const [basic, endMs] = [workload.basic(), Math.ceil(busy.endMs) + 1];
+  const basic = workload.basic();
+  const endMs = Math.ceil(busy.endMs) + 1;
   const probe = (
     [name, rank, cost]: readonly [string, number, number?],
     operations: readonly PlannedOperation[],

@@ -62,7 +62,8 @@ export class PlanWorkload {
   readonly #writeKinds: readonly string[];
 
   constructor(operations: Operations, seed: number) {
-    [this.#operations, this.#seed] = [operations, seed];
+    this.#operations = operations;
+    this.#seed = seed;
     this.#readKinds = readKindsOf(operations);
     this.#writeKinds = operations.kinds.filter((kind) => !this.#readKinds.includes(kind));
     this.roundLength = this.#writeKinds.length;

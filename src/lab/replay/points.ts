@@ -97,7 +97,9 @@ class PointSearch {
   readonly #results = new Map<string, boolean>();
 
   constructor(scenario: Scenario, [group = [], ...later]: readonly number[][], probe: RunOutcome) {
-    [this.#scenario, this.#group, this.#later] = [scenario, group, later.flat()];
+    this.#scenario = scenario;
+    this.#group = group;
+    this.#later = later.flat();
     this.#fault = scenario.faults[group[0] ?? 0] as Fault;
     this.#saved = stopPointOf(this.#fault) ?? {};
     this.#nth = this.#saved.distinct ? 1 : (this.#saved.nth ?? 1);

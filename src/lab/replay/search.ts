@@ -232,12 +232,10 @@ class Search {
 
   async result(): Promise<VariationResult> {
     await this.#explore();
-    const [variations, passed, failure, undecided] = [
-      this.#variations,
-      this.#passed,
-      this.#failure,
-      this.#undecided,
-    ];
+    const variations = this.#variations;
+    const passed = this.#passed;
+    const failure = this.#failure;
+    const undecided = this.#undecided;
     if (failure === null && undecided !== null)
       return { variations, passed: 0, failure, undecided };
     if (failure === null && this.#unapplied.length > 0) {

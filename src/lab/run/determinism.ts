@@ -47,7 +47,8 @@ const inputOf = (entry: TraceEntry | undefined): string | null =>
 
 /** Describes the first divergence between two runs of one scenario. */
 function describeDivergence(first: RunOutcome, second: RunOutcome): string {
-  const [left, right] = [first.trace ?? [], second.trace ?? []];
+  const left = first.trace ?? [];
+  const right = second.trace ?? [];
   const divergenceIndex = left.findIndex(
     (entry, index) => JSON.stringify(entry) !== JSON.stringify(right[index]),
   );

@@ -70,7 +70,8 @@ export async function measureRate(
   runsMax: number,
   shouldStop: () => boolean,
 ): Promise<Rate> {
-  let [runs, reproduced] = [0, 0];
+  let runs = 0;
+  let reproduced = 0;
   for (let attempt = 0; attempt < runsMax && !shouldStop(); attempt++) {
     const didReproduce = await runOnce();
     if (didReproduce === null) continue;

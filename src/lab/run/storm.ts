@@ -87,7 +87,8 @@ export class StormDetector {
   }
 
   #totalsAt(atMs: number): Totals {
-    let [low, high] = [0, this.#totals.length - 1];
+    let low = 0;
+    let high = this.#totals.length - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       if ((this.#totals[middle] as Totals).atMs <= atMs) low = middle;

@@ -50,7 +50,10 @@ export function isParseFailure(
 
 /** Converts an offset to a one-based line and column. */
 export function lineAndColumn(text: Text, offset: number): { line: number; column: number } {
-  let [line, start, base, previous] = [1, 0, 0, ''];
+  let line = 1;
+  let start = 0;
+  let base = 0;
+  let previous = '';
   for (const chunk of chunksOf(text)) {
     if (base >= offset) break;
     for (const { index, 0: end } of chunk.matchAll(/\r\n|\n|\r/g)) {

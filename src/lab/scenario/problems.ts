@@ -54,7 +54,8 @@ export function oneForEachMistake(problems: readonly Problem[]): Problem[] {
   const shapeOf = ({ cause, field, text }: Problem): string =>
     cause === undefined ? text : field.replace(/\b\d+\b/g, '#') + text.slice(field.length);
   return groupBy(groupBy(distinct, parentOf).flatMap(pairFields), shapeOf).map((group) => {
-    const [first, others] = [group[0] as Problem, group.length - 1];
+    const first = group[0] as Problem;
+    const others = group.length - 1;
     if (others === 0) return first;
     const places = `${String(others)} more ${others === 1 ? 'place' : 'places'}`;
     return { ...first, text: `${first.text} (also in ${places})` };

@@ -98,7 +98,8 @@ function replaceReplicaNames(root: unknown, issues: readonly Issue[]): boolean {
     // Operations and other kinds of file use the same field names for their data.
     if (!['faults', 'clients'].includes(String(path[0])) || path.includes('operation'))
       return false;
-    const [value, field] = [valueAt(root, path), path.findLast((name) => typeof name === 'string')];
+    const value = valueAt(root, path);
+    const field = path.findLast((name) => typeof name === 'string');
     if (typeof value !== 'string' || !/^r\d+$/.test(value) || !REPLICA_FIELD.test(field ?? ''))
       return false;
     return Reflect.set(

@@ -71,7 +71,8 @@ export async function tryAlternatives(
       await removeParts(fork);
       if (countParts(fork.current) <= PARTS_MAX) await simplify(fork);
     }
-    [state.runs, state.smallest] = [fork.runs, fork.smallest];
+    state.runs = fork.runs;
+    state.smallest = fork.smallest;
     return alternative === null || countParts(fork.current) > PARTS_MAX ? null : fork.current;
   };
   const tryStandard = (tier: StandardTier): Promise<Scenario | null> =>

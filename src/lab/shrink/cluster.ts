@@ -61,7 +61,8 @@ export async function simplifyCrashes(state: ShrinkState): Promise<void> {
     if (fault === undefined || !('target' in fault)) continue;
     if (state.shrinking.faults[fault.kind]?.isWorseCrash !== true) continue;
     const { target, atMs, forMs } = fault;
-    const [point, turn] = [crashPointOf(fault), turnOf(fault)];
+    const point = crashPointOf(fault);
+    const turn = turnOf(fault);
     const crash: Fault = {
       kind: 'crash',
       target,

@@ -59,7 +59,8 @@ function recordedFaults(
 /** Returns a function that moves a span forward by the idle time before it. */
 function createIdleRemover(busy: readonly Span[]): <Timed extends Span>(span: Timed) => Timed {
   const cuts: { readonly atMs: number; readonly totalMs: number }[] = [];
-  let [endMs, totalMs] = [0, 0];
+  let endMs = 0;
+  let totalMs = 0;
   for (const { fromMs, toMs } of busy.toSorted((left, right) => left.fromMs - right.fromMs)) {
     const idleMs = fromMs - endMs - PAUSE_MS;
     if (idleMs > 0) cuts.push({ atMs: fromMs, totalMs: (totalMs += idleMs) });

@@ -157,7 +157,8 @@ function longRunSelections(state: ShrinkState, run: FailedRun): TimedPart[][] {
   const onKey = nearest.filter(hasKey);
   // A read matters only if the verdict names it, but a crash may follow from any operation.
   const suspects = onKey.filter((each) => each.isNamed || isWrite(each) || keys.size === 0);
-  const [few, many] = [suspects.slice(0, EXCERPT.few), suspects.slice(0, EXCERPT.many)];
+  const few = suspects.slice(0, EXCERPT.few);
+  const many = suspects.slice(0, EXCERPT.many);
   const turns = parts.filter(
     ({ part }) => part.kind === 'fault' && turnOf(part.fault) !== undefined,
   );

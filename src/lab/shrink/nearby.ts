@@ -153,5 +153,6 @@ export async function searchNearby(state: ShrinkState): Promise<void> {
     smallest = state.current;
     attempts = 0;
   }
-  [state.current, state.pinned] = [smallest, null];
+  state.current = smallest;
+  state.pinned = null;
 }

@@ -62,7 +62,9 @@ export async function restartFromOtherCases(
     fork.current = fork.smallest;
     fork.runsMax = fork.runs + WINNER_RUNS;
     await runSequence(fork);
-    [state.current, state.smallest, state.runsMax] = [fork.current, fork.smallest, fork.runsMax];
+    state.current = fork.current;
+    state.smallest = fork.smallest;
+    state.runsMax = fork.runsMax;
   } else state.runsMax += fork.runs - state.runs;
   state.runs = fork.runs;
 }

@@ -165,7 +165,8 @@ export async function simplifyServerFaults(state: ShrinkState): Promise<void> {
     if (nth !== undefined) await tryWith({ point });
     const isLong = state.current.backgroundMs !== undefined && fault.forMs > LONG_FAULT_MS;
     if (!isLong && fault.kind !== 'idle' && !('statement' in fault)) continue;
-    let [passingMs, failingMs] = [100, fault.forMs];
+    let passingMs = 100;
+    let failingMs = fault.forMs;
     while (failingMs > 1.2 * passingMs) {
       const forMs = Number(Math.sqrt(passingMs * failingMs).toPrecision(2));
       if (await tryWith({ forMs })) failingMs = forMs;

@@ -86,7 +86,8 @@ export function excerptOf({ scenario, parts }: Timeline, kept: readonly TimedPar
     }
     const { client } = part;
     if (scenario.clients[client]?.oneShot) return part;
-    const [previous, sinceMs] = [parts[index - 1], freeSinceMs.get(client)];
+    const previous = parts[index - 1];
+    const sinceMs = freeSinceMs.get(client);
     freeSinceMs.set(client, toMs);
     const follows = previous?.part.kind === 'operation' && previous.part.client === client;
     const { after, ...planned } = part.planned;

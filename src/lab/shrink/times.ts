@@ -36,7 +36,10 @@ export function spansOf(
       spans[location.client]?.push(span);
     } else {
       const span = pending.get(process);
-      if (span !== undefined) [span.toMs, span.isOk] = [time, type === 'ok'];
+      if (span !== undefined) {
+        span.toMs = time;
+        span.isOk = type === 'ok';
+      }
     }
   }
   return spans;

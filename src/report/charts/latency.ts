@@ -129,7 +129,8 @@ export function latencyMarkup(
   const summary = [...quantileLabels, `slowest ${formatMs(sorted.at(-1) ?? 0)}`].join(', ');
   const faults = view.faults.filter(({ begun }) => begun);
   const shades = faults.map(({ fromMs, toMs, label }) => {
-    const [from, to] = [x(fromMs), x(Math.min(toMs, view.endMs))];
+    const from = x(fromMs);
+    const to = x(Math.min(toMs, view.endMs));
     return html`<rect
       class="shade"
       x="${from}%"

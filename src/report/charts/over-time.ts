@@ -159,7 +159,8 @@ export function overTimeChart(buckets: readonly TimeBucket[]): Markup {
   const throughputY: YScale = (value) => TOP + PANEL_HEIGHT - (value * PANEL_HEIGHT) / maxRate;
   const latencies = buckets.flatMap(({ latency: { p50, p99 } }) => [p50, p99]);
   const latencyTicks = decades(latencies.filter((ms): ms is number => ms !== null && ms > 0));
-  const [minMs = 1, maxMs = 10] = [latencyTicks[0], latencyTicks.at(-1)];
+  const minMs = latencyTicks[0] ?? 1;
+  const maxMs = latencyTicks.at(-1) ?? 10;
   const latencyY: YScale = (ms) =>
     latencyTop +
     PANEL_HEIGHT -

@@ -118,7 +118,8 @@ function faultBand(layout: Layout, window: Window, { fault, top }: FaultLayout):
     Math.min(window.widthPx, ...laterFaultXs) - labelX - 4,
   );
   // A pointed end marks a fault that continues, as it marks a pending operation.
-  const [right, bottom] = [band.x + band.width, top + band.height];
+  const right = band.x + band.width;
+  const bottom = top + band.height;
   const points = [
     band.x,
     top,

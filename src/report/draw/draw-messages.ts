@@ -100,7 +100,8 @@ const DELAY_MARKER_POSITION = 0.8;
 function drawDelayMarker(line: Line): Shape {
   const { x1, y1, x2, y2 } = line;
   const length = Math.hypot(x2 - x1, y2 - y1) || 1;
-  const [dx, dy] = [(x2 - x1) / length, (y2 - y1) / length];
+  const dx = (x2 - x1) / length;
+  const dy = (y2 - y1) / length;
   const { x2: x, y2: y } = shortenLine(line, DELAY_MARKER_POSITION);
   const across = (along: number): string => {
     const from = `${round(x + dx * along - dy * 4)} ${round(y + dy * along + dx * 4)}`;

@@ -120,7 +120,8 @@ export function parseViewSettings(fragment: string): Partial<ViewSettings> {
   const params = new URLSearchParams(fragment.replace(/^#/, ''));
   const view = params.get('view') ?? '';
   const ends = /^(\d+(?:\.\d+)?)-(\d+(?:\.\d+)?)$/.exec(view);
-  const [fromMs, toMs] = [Number(ends?.[1]), Number(ends?.[2])];
+  const fromMs = Number(ends?.[1]);
+  const toMs = Number(ends?.[2]);
   return {
     ...(view === 'all' ? { stretch: view } : fromMs < toMs ? { stretch: { fromMs, toMs } } : {}),
     ...(params.has('without') ? { without: parseList(params.get('without')) } : {}),

@@ -28,7 +28,8 @@ type FaultEntry = Extract<TraceEntry, { readonly kind: 'fault' }>;
  * Returns the recorded start and end of each fault, or null if only the planned schedule is known.
  */
 export function faultEntries(record: ReportedRun): readonly FaultEntry[] | null {
-  const [{ trace }, faultPeriods] = [record, faultPeriodsOf(record)];
+  const { trace } = record;
+  const faultPeriods = faultPeriodsOf(record);
   if (trace !== null) return trace.filter((entry) => entry.kind === 'fault');
   if (faultPeriods === undefined) return null;
   return faultPeriods.flatMap(({ fault, fromMs, toMs, replica = null }): FaultEntry[] => {

@@ -80,7 +80,8 @@ export class FinalWait {
 
   /** `configuredMs` is the definition's `settleMs`. */
   constructor(host: SettlingHost, configuredMs: number | undefined) {
-    [this.#host, this.#configuredMs] = [host, configuredMs];
+    this.#host = host;
+    this.#configuredMs = configuredMs;
   }
 
   /** By default, the wait outlasts the programs' timers, because any of them may start a retry. */
@@ -112,7 +113,8 @@ export class FinalWait {
    */
   prolong(backlog = 1): boolean {
     const { pendingTimers, nowMs, isPatient } = this.#host;
-    const [{ settleMs }, fullMs] = [this, this.fullMs(backlog)];
+    const { settleMs } = this;
+    const fullMs = this.fullMs(backlog);
     const timers = pendingTimers().filter(
       ({ place, ms }) => ms > settleMs && ms <= TIMER.maxMs && !this.#awaitedTimers.has(place),
     );
@@ -170,7 +172,8 @@ export class FinalWait {
   /** Pauses while wrong results wait for a backlog. The pause ends early if no job is left. */
   async pauseForBacklog(neededMs: number, jobs: number): Promise<void> {
     const { sleepUntilStill, nowMs } = this.#host;
-    const [pauseMs, minMs] = [this.pauseMs(neededMs), this.fullMs()];
+    const pauseMs = this.pauseMs(neededMs);
+    const minMs = this.fullMs();
     this.#isStill = false;
     if (!sleepUntilStill || pauseMs <= minMs || nowMs() + pauseMs <= this.#timersDueMs)
       return this.#host.sleep(pauseMs);

@@ -144,7 +144,8 @@ export const reorderedInQueue: Check = ({ writes, reads }) => {
   // A dequeue with an unknown outcome may have been the first delivery of any item.
   const unknown = reads.find((read) => !isAcknowledged(read));
   return findReordering(writes, (first, second) => {
-    const [late, early] = [deliveries.get(first)?.[0], deliveries.get(second)?.[0]];
+    const late = deliveries.get(first)?.[0];
+    const early = deliveries.get(second)?.[0];
     if (late === undefined || early === undefined) return null;
     return precedes(early, late) && precedes(early, unknown ?? late) ? [early, late] : null;
   });

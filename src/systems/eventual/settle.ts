@@ -50,7 +50,8 @@ export class SettlingPhase {
     guarantees: readonly Guarantee[],
     host: SettlingHost,
   ) {
-    [this.#workload, this.#host] = [workload, host];
+    this.#workload = workload;
+    this.#host = host;
     this.#finalWait = new FinalWait(host, workload.settleMs);
     for (const guarantee of guarantees.filter(isEventual)) {
       const check = checkFor(workload, guarantee, guarantees);
@@ -158,7 +159,8 @@ export class SettlingPhase {
     afterMs: number,
   ): Promise<{ view: RunView; failure: string | null; outputs: unknown[] }> {
     const { driver, nodeNames } = this.#host;
-    const [firstEvent, nodes] = [driver.history.length, nodeNames.length];
+    const firstEvent = driver.history.length;
+    const nodes = nodeNames.length;
     const failed = await runProbes(
       driver,
       reads.map((read) => () => read),

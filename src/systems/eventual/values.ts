@@ -76,7 +76,8 @@ export const wrongSum =
     if (verdict !== 'violation') return null;
     const sumOf = (calls: readonly Call[]): number =>
       calls.reduce((sum, { input }) => sum + Number(input.amount), initial);
-    const [value, expected] = [Number(read.output), sumOf(writes.filter(isAcknowledged))];
+    const value = Number(read.output);
+    const expected = sumOf(writes.filter(isAcknowledged));
     const facts = `the counter is ${show(read.output)}, but the acknowledged additions give ${String(expected)}.`;
     const onlyGrows = writes.every(({ input }) => Number(input.amount) >= 0);
     if (!onlyGrows || (value >= expected && value <= sumOf(writes)))

@@ -91,7 +91,9 @@ export class Cluster {
     options: RunOptions,
     hooks: ClusterHooks,
   ) {
-    [this.#definition, this.#options, this.#hooks] = [definition, options, hooks];
+    this.#definition = definition;
+    this.#options = options;
+    this.#hooks = hooks;
     this.#seed = scenario.seed;
     this.nodes = sandboxes.map((sandbox, id) => new Node(id, definition.names[id] ?? '', sandbox));
     this.#nodeByName = new Map(this.nodes.map((node) => [node.name, node]));
@@ -220,7 +222,8 @@ export class Cluster {
     const { scheduler } = this;
     const realTimeNodes = this.nodes.filter((node) => node.isActive && node.isInRealTime);
     if (realTimeNodes.length === 0) {
-      [scheduler.nowMs, this.#realOriginMs] = [untilMs, null];
+      scheduler.nowMs = untilMs;
+      this.#realOriginMs = null;
       return;
     }
     this.usedRealTime = true;
@@ -287,7 +290,8 @@ export class Cluster {
   send(message: Message, sender?: Node): void {
     const { dest } = message;
     const from = sender?.name ?? message.src;
-    const [receiver, service] = [this.#nodeByName.get(dest), this.#services.get(dest)];
+    const receiver = this.#nodeByName.get(dest);
+    const service = this.#services.get(dest);
     const isInternal = !isClient(from) && !isClient(dest);
     this.messageCounts[isInternal ? 'servers' : 'clients']++;
     if (sender !== undefined && isInternal) {
@@ -306,7 +310,10 @@ export class Cluster {
         return null;
       });
     } else if (isClient(dest)) {
-      this.network.send(from, message, () => (this.#hooks.onResponse(message), null));
+      this.network.send(from, message, () => {
+        this.#hooks.onResponse(message);
+        return null;
+      });
     } else {
       const destinations = [...this.#nodeByName.keys(), ...this.#services.keys()].join(', ');
       const text = `${from} sent a message to the unknown destination ${JSON.stringify(dest)}; expected a client or one of: ${destinations}`;

@@ -116,7 +116,8 @@ export class FaultInjector {
   }
 
   async #begin(index: number): Promise<void> {
-    const [fault, nodes] = [this.#faults[index] as SupportedFault, this.#nodes];
+    const fault = this.#faults[index] as SupportedFault;
+    const nodes = this.#nodes;
     const target = targetOf(fault);
     this.#leaders.see(nodes.leader());
     const node = resolveTarget(target ?? 0, nodes.size, this.#leaders);

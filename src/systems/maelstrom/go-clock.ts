@@ -122,7 +122,8 @@ export class GoClock {
   }
 
   private constructor(pid: number, memory: number, epochMs: number, nowMs: number) {
-    [this.pid, this.#memory] = [pid, memory];
+    this.pid = pid;
+    this.#memory = memory;
     const vdso = mappingOf(pid, 'vdso');
     const image = readAt(memory, vdso.start, Number(vdso.end - vdso.start));
     const entry = BigInt(findSymbol(image, '__vdso_clock_gettime'));
@@ -143,10 +144,8 @@ export class GoClock {
   /** Sets the clock, which never moves backward. The process must be idle. */
   advanceTo(nowMs: number): void {
     const word = readAt(this.#memory, this.#counter, 8);
-    const [targetNs, leastNs] = [
-      this.#originNs + toNs(nowMs),
-      word.readBigUInt64LE() + MESSAGE_TICK_NS,
-    ];
+    const targetNs = this.#originNs + toNs(nowMs);
+    const leastNs = word.readBigUInt64LE() + MESSAGE_TICK_NS;
     word.writeBigUInt64LE(targetNs > leastNs ? targetNs : leastNs);
     this.#write(this.#counter, word);
   }

@@ -271,7 +271,8 @@ export class IdleDetector {
     const threads = this.#threadsOf(this.#pid);
     if (this.#threads.size > threads.length) this.#closeAllExcept(new Set(threads));
     const others = threads.filter((thread) => thread !== mainThread);
-    const [timeslices, mainTimeslices] = [countTimeslices(others), countTimeslices([mainThread])];
+    const timeslices = countTimeslices(others);
+    const mainTimeslices = countTimeslices([mainThread]);
     let wakesMs = Infinity;
     let areIdle = true;
     for (const thread of threads) {

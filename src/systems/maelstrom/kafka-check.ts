@@ -92,7 +92,8 @@ function findBadPoll(run: RunHistory, logs: Logs): CustomViolation | null {
       const poll = `${node} answered a poll of key ${key} from offset ${String(from)} with the offsets ${offsets.join(', ')}`;
       if (offsets.some((offset, nth) => offset <= (offsets[nth - 1] ?? from - 1n)))
         return { anomaly: 'disordered-offsets', sentence: `${poll}.`, core: [index] };
-      const [returned, last = from] = [new Set(offsets), offsets.at(-1)];
+      const returned = new Set(offsets);
+      const last = offsets.at(-1) ?? from;
       for (const [offset, skipped] of logs.get(key) ?? []) {
         if (offset < from || offset >= last || returned.has(offset)) continue;
         const sentence = `${describe(skipped)}, but ${poll}, which skips that message.`;

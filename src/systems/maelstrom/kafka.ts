@@ -48,7 +48,8 @@ function newConsumer(): ClientState {
     observe({ kind }, output) {
       let hasAdvanced = false;
       for (const [key, entries] of kind === 'poll' ? Object.entries(output as Messages) : []) {
-        const [last, previous] = [entries.at(-1)?.[0], lastOffsets.get(key)];
+        const last = entries.at(-1)?.[0];
+        const previous = lastOffsets.get(key);
         if (last === undefined) continue;
         hasAdvanced ||= previous === undefined || toBigInt(last) > toBigInt(previous);
         lastOffsets.set(key, last);

@@ -15,8 +15,10 @@ export class KeyPool {
   /** Returns the slot's key. A write that would exceed the limit gets a new key. */
   use(slot: unknown, isWrite: boolean): number {
     const entry = this.#slots[Number(slot)] ?? { key: Number(slot), writes: 0 };
-    if (isWrite && ++entry.writes > this.#writesMax)
-      [entry.key, entry.writes] = [this.#nextKey++, 1];
+    if (isWrite && ++entry.writes > this.#writesMax) {
+      entry.key = this.#nextKey++;
+      entry.writes = 1;
+    }
     return entry.key;
   }
 }

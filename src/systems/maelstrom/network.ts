@@ -122,7 +122,8 @@ export class Network {
 
   #addressOf(sender: string, { dest, body }: Message): MessageAddress {
     const [from = '', to = ''] = [sender, dest].map((name) => this.#addresses.get(name) ?? name);
-    const [type, about] = [typeOf(body), formatBody(body)];
+    const type = typeOf(body);
+    const about = formatBody(body);
     const hash = newHash();
     mixString(hash, `${from} ${to} ${type} ${about}`);
     const name = hashNumber(hash);

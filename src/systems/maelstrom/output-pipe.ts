@@ -57,7 +57,8 @@ export class OutputPipe {
 
   discard(): void {
     while (this.read() > 0);
-    [this.#text, this.pendingBytes] = ['', 0];
+    this.#text = '';
+    this.pendingBytes = 0;
   }
 
   close(): void {

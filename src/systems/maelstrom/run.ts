@@ -56,7 +56,9 @@ export class Run {
     scenario: Scenario,
     options: RunOptions,
   ) {
-    [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
+    this.#definition = definition;
+    this.#scenario = scenario;
+    this.#options = options;
     const cluster = (this.#cluster = new Cluster(definition, sandboxes, scenario, options, {
       countOperations: () => this.#clients.driver.responders.length,
       onResponse: (message) => this.#clients.receive(message),
@@ -94,7 +96,8 @@ export class Run {
 
   /** Runs the clients under the faults. Stops early and returns a violation if it finds one. */
   async #runLoad(): Promise<CustomViolation | null> {
-    const [cluster, { driver }] = [this.#cluster, this.#clients];
+    const cluster = this.#cluster;
+    const { driver } = this.#clients;
     const { nodes, scheduler } = cluster;
     const node = (id: number): Node => nodes[id] as Node;
     this.#faults = new FaultInjector(this.#scenario.faults, scheduler, this.#triggers, {
@@ -125,11 +128,9 @@ export class Run {
 
   /** Heals the faults and reads once from every node. Returns the violation found, or null. */
   async #checkFinalState(): Promise<CustomViolation | null> {
-    const [cluster, clients, { workload, settings }] = [
-      this.#cluster,
-      this.#clients,
-      this.#definition,
-    ];
+    const cluster = this.#cluster;
+    const clients = this.#clients;
+    const { workload, settings } = this.#definition;
     // The load stopped early, and the history already shows why.
     if (clients.driver.activeCount > 0) return null;
     // The faults must also affect the messages that the last operation caused.
@@ -165,7 +166,8 @@ export class Run {
     const failed = history[failedAt];
     if (settings.availability === null || failed === undefined) return null;
     const count = (wanted: string): number => history.filter(({ type }) => type === wanted).length;
-    const [ok, ended] = [count('ok'), history.length - count('invoke')];
+    const ok = count('ok');
+    const ended = history.length - count('invoke');
     const sample = Math.min(AVAILABILITY_SAMPLE, (settings.rate * settings.fullTestMs) / 2000);
     const isRepresentative =
       this.#scenario.name === FULL_TEST &&
@@ -210,7 +212,8 @@ export class Run {
   }
 
   #outcome(violation: CustomViolation | null): RunOutcome {
-    const [cluster, { workload, names }] = [this.#cluster, this.#definition];
+    const cluster = this.#cluster;
+    const { workload, names } = this.#definition;
     const { trace, deviations } = this.#options;
     const { history, responders } = this.#clients.driver;
     const { messages } = cluster.network;

@@ -117,7 +117,8 @@ class LastWriteWinsStore implements Service {
   handle(_: string, request: Body): Body {
     if (this.#randomInt(2) === 0)
       for (const { key, value } of this.#recent.splice(0)) this.#synchronized.set(key, value);
-    const [replica, key] = [this.#randomInt(2), canonicalJson(request.key)];
+    const replica = this.#randomInt(2);
+    const key = canonicalJson(request.key);
     const local = this.#recent.findLast((write) => write.replica === replica && write.key === key);
     const current = local === undefined ? this.#synchronized.get(key) : local.value;
     const { body, written } = perform(current, request);

@@ -54,7 +54,8 @@ export class StateObserver {
 
   observe({ nowMs, pending }: World): void {
     if (this.#snapshot === undefined || this.monitor.error !== null) return;
-    const [previous, pendingBefore] = [this.#previous, pending.length];
+    const previous = this.#previous;
+    const pendingBefore = pending.length;
     let state: unknown;
     try {
       // The copy keeps its value when the object changes, so that it can serve as `previous`.

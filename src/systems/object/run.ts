@@ -194,7 +194,8 @@ function findStorm({ world, clients }: Execution): CustomViolation | null {
   const calls = clients.driver.history.filter(({ type }) => type === 'invoke');
   const storm = new StormDetector(REPETITION_ALLOWANCE);
   const seen = new Set<string>();
-  let [invoked, repeated] = [0, 0];
+  let invoked = 0;
+  let repeated = 0;
   for (const request of requests.sort((left, right) => left.sinceMs - right.sinceMs)) {
     const { sinceMs, owner, of: dependency } = request;
     while ((calls[invoked]?.time ?? Infinity) <= sinceMs) invoked++;

@@ -32,7 +32,10 @@ interface Frame {
  * loops, and 1 while the long limit applies.
  */
 const counts = new Int32Array(new SharedArrayBuffer(4 * Int32Array.BYTES_PER_ELEMENT));
-const [HEARTBEATS, RUNS, STOPS, IS_LONG] = [0, 1, 2, 3];
+const HEARTBEATS = 0;
+const RUNS = 1;
+const STOPS = 2;
+const IS_LONG = 3;
 
 /** Captured before virtual time replaces the timer functions. */
 const { setInterval: setRealInterval } = timers;

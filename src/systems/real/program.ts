@@ -152,7 +152,8 @@ export class Program {
 
   /** Sends SIGTERM. Resolves when all processes have exited, or after `withinMs`. Call `kill` next. */
   async terminate(withinMs: number): Promise<void> {
-    const [{ tree }, child] = [this, this.#child];
+    const { tree } = this;
+    const child = this.#child;
     if (tree === null || child === null) return;
     // A shell exits at once, which must not end the server that it started.
     child.isKilled = this.#isTerminating = true;

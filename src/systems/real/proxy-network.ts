@@ -285,20 +285,16 @@ export class ProxyNetwork implements Network {
   /** Returns the partitions that block a link. Partitions affect only connections between nodes. */
   #partitionsOn([from, to]: Endpoints): NetworkPartition[] {
     if (from === null || to === null) return [];
-    const [fromIndex, toIndex] = [
-      this.#layout.scenarioIndexOf(from),
-      this.#layout.scenarioIndexOf(to),
-    ];
+    const fromIndex = this.#layout.scenarioIndexOf(from);
+    const toIndex = this.#layout.scenarioIndexOf(to);
     return [...this.#partitions.values()].filter(({ isCut }) => isCut(fromIndex, toIndex));
   }
 
   /** Returns the delay that the active faults add to the next chunk on a link, in milliseconds. */
   #delayOn([sender, receiver]: Endpoints): number {
     if (sender === null || receiver === null) return 0;
-    const [from, to] = [
-      this.#layout.scenarioIndexOf(sender),
-      this.#layout.scenarioIndexOf(receiver),
-    ];
+    const from = this.#layout.scenarioIndexOf(sender);
+    const to = this.#layout.scenarioIndexOf(receiver);
     let delayMs = 0;
     for (const active of this.#linkFaults.values()) {
       const { fault } = active;
@@ -378,10 +374,8 @@ export class ProxyNetwork implements Network {
 
   #recordEffects({ caller, route }: ProxyConnection): void {
     if (caller === null || caller === route.node) return;
-    const [from, to] = [
-      this.#layout.scenarioIndexOf(caller),
-      this.#layout.scenarioIndexOf(route.node),
-    ];
+    const from = this.#layout.scenarioIndexOf(caller);
+    const to = this.#layout.scenarioIndexOf(route.node);
     for (const [index, { isCut }] of this.#partitions) {
       if (isCut(from, to) || isCut(to, from)) this.#effective.add(index);
     }

@@ -49,7 +49,8 @@ export class RealCalls implements CallWatcher {
   #isOnDisk = false;
 
   constructor(folder: string, cwd: string | URL = '.') {
-    [this.#folder, this.#cwd] = [folder, realpathSync(cwd)];
+    this.#folder = folder;
+    this.#cwd = realpathSync(cwd);
     for (const name of ['armed', 'blocked']) mkdirSync(join(folder, name), { recursive: true });
   }
 

@@ -14,7 +14,9 @@ export class ClientLink {
   readonly #includesNodes: boolean;
 
   constructor(fault: ClientLink['fault'], address: NodeAddress, includesNodes: boolean) {
-    [this.fault, this.address, this.#includesNodes] = [fault, address, includesNodes];
+    this.fault = fault;
+    this.address = address;
+    this.#includesNodes = includesNodes;
   }
 
   /** Decides whether to hold or lose data on a connection that the node has accepted. */

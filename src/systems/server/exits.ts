@@ -137,11 +137,13 @@ export class ExitLog {
 
   /** Records the end of the node's program, if it has ended by itself. */
   onChange(node: RunningNode): void {
-    const [{ ending, outputLog }, { exitsOnPurpose = false }] = [node.program, node];
+    const { ending, outputLog } = node.program;
+    const { exitsOnPurpose = false } = node;
     if (ending === null || ending.isExternal || this.#recorded.has(ending)) return;
     this.#recorded.add(ending);
     if (ending.isRequested && (ending.signal ?? ending.stack) === null) return;
-    const [faults, isInStart] = [[...this.#faults], this.#starting.has(node)];
+    const faults = [...this.#faults];
+    const isInStart = this.#starting.has(node);
     // A start may find the lock or the lease of the previous process.
     const causes = faults.filter(({ unaffected }) => isInStart || !unaffected.has(node));
     const isDiskError = ({ kind, target, unaffected }: BegunFault): boolean =>

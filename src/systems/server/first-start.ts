@@ -33,7 +33,8 @@ export class FirstStart {
 
   /** Waits until a node that has just been launched is ready, and crashes it on the way if that is planned. */
   readonly untilReady = async (cluster: Cluster, node: RunningNode): Promise<void> => {
-    const [{ faults, seed }, { id }] = [this.#scenario, node.address];
+    const { faults, seed } = this.#scenario;
+    const { id } = node.address;
     for (const [index, fault] of faults.entries()) {
       if (!isInFirstStart(fault) || isExempt(node, fault)) continue;
       // No leader has been elected yet, so scenario indexes are node IDs.
@@ -75,7 +76,8 @@ export class FirstStart {
       try {
         return await cluster.untilReady(node);
       } catch (error) {
-        const [{ ending }, waitedMs] = [node.program, performance.now() - startMs];
+        const { ending } = node.program;
+        const waitedMs = performance.now() - startMs;
         if (ending !== null && (!node.exitsOnPurpose || (ending.stack ?? ending.signal) !== null))
           throw error;
         const loopMs = ending === null ? 0 : cluster.waits.exitLoop;

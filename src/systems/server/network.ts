@@ -92,7 +92,8 @@ export function addressesOf(
 ): NodeAddress[] {
   return Array.from({ length: size }, (_, id) => {
     const nodePorts = ports.slice(portOffset + id * names.length);
-    const [host, port] = [hostOf(id), nodePorts[0] ?? 0];
+    const host = hostOf(id);
+    const port = nodePorts[0] ?? 0;
     const portsByName = Object.fromEntries(names.map((name, at) => [name, nodePorts[at] ?? 0]));
     return {
       id,

@@ -178,7 +178,8 @@ export class NodeFaultState {
     this.#diskFullFaults++;
     if (!this.#settings.actsAs070) this.#diskFaultsBegun++;
     this.#node.program.mayExit = true;
-    const [{ disks }, { id }] = [this.#cluster, this.#node.address];
+    const { disks } = this.#cluster;
+    const { id } = this.#node.address;
     await (call === undefined ? disks?.fill(id) : disks?.fail?.(id, call));
   }
 

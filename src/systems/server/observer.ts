@@ -125,7 +125,8 @@ export class ClusterObserver {
   async #watchState(fetchState: FetchState, awaitsSlowNodes: boolean): Promise<void> {
     const { nowMs } = this.#clock;
     while (!this.#isStopped) {
-      const [startMs, ended] = [nowMs(), this.#request(fetchState)];
+      const startMs = nowMs();
+      const ended = this.#request(fetchState);
       await (awaitsSlowNodes
         ? ended
         : withCallbackTimeout(STATE_INTERVAL_MS, '`state`', ended).catch(() => undefined));
@@ -168,7 +169,8 @@ export class ClusterObserver {
       );
       // The node was killed in the meantime, and may since have lost this state.
       if (node.program.group !== group) return void this.#samples.delete(index);
-      const [previous, receivedMs] = [this.#previous.get(index), this.#clock.nowMs()];
+      const previous = this.#previous.get(index);
+      const receivedMs = this.#clock.nowMs();
       this.#previous.set(index, state);
       this.#stateErrors.set(node.name, null);
       this.monitor.recordState(receivedMs, index, state);

@@ -218,7 +218,8 @@ export class Turns {
 
   /** The next turn could lose the last write unnoticed if it overlapped another one. */
   async #write({ absent = [], ...options }: ProbeOptions): Promise<ProbeFailure | null> {
-    const [{ driver, writes }, nodes] = [this.#parts, [...Array(options.nodes).keys()]];
+    const { driver, writes } = this.#parts;
+    const nodes = [...Array(options.nodes).keys()];
     let failed: ProbeFailure | null = null;
     for (const node of nodes)
       failed ??= await runProbes(driver, writes, {

@@ -180,7 +180,8 @@ export class ClientDriver {
 
   /** Sends each operation of a one-shot lane from the first of its processes that is free. */
   #sendEach(lane: Lane, openWritesMax: number, done: () => void): void {
-    const [host, busy] = [this.#host, new Set<number>()];
+    const host = this.#host;
+    const busy = new Set<number>();
     let unfinished = 1;
     const finishOne = (): void => {
       if (--unfinished > 0) return;
@@ -207,7 +208,8 @@ export class ClientDriver {
       else host.perform(call, end);
     };
     for (let next = lane.operations.next(); next.done !== true; next = lane.operations.next()) {
-      const [planned, operation] = [next.value, next.value.operation as Operation];
+      const planned = next.value;
+      const operation = next.value.operation as Operation;
       const due = { lane, process: lane.firstProcess, planned, operation, isFirst: true };
       unfinished++;
       host.schedule(due, () => send(due));
@@ -217,7 +219,8 @@ export class ClientDriver {
 
   /** Records an invocation. The returned function records its outcome, and returns the event's type. */
   #record(call: Call): (outcome: CallOutcome) => CallOutcome['type'] {
-    const [host, { process }] = [this.#host, call];
+    const host = this.#host;
+    const { process } = call;
     const position = this.responders.push(null) - 1;
     const input = host.resolve?.(call) ?? call.operation;
     this.history.push({ process, type: 'invoke', time: host.nowMs(), input });

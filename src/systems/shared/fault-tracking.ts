@@ -14,7 +14,10 @@ export class SeenLeaders {
   }
 
   see(leader: number): void {
-    if (leader !== this.#latest) [this.#previous, this.#latest] = [this.#latest, leader];
+    if (leader !== this.#latest) {
+      this.#previous = this.#latest;
+      this.#latest = leader;
+    }
   }
 
   leader(): number {

@@ -81,10 +81,8 @@ export class Monitor<Args extends unknown[]> {
 
   /** Records a node's state for the report. */
   recordState(atMs: number, replica: number, state: unknown): void {
-    const [before = new Map<string, string>(), after] = [
-      this.#fields.get(replica),
-      fieldsOf(state),
-    ];
+    const before = this.#fields.get(replica) ?? new Map<string, string>();
+    const after = fieldsOf(state);
     this.#fields.set(replica, after);
     const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
       (name) => before.get(name) !== after.get(name),

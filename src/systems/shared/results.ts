@@ -43,7 +43,8 @@ export class Results {
       };
     }
     const operation = mapReferences(planned, (reference) => {
-      const [results, { nth = -1 }] = [this.#candidates(planned, reference), reference];
+      const results = this.#candidates(planned, reference);
+      const { nth = -1 } = reference;
       return toJsonValue(fieldOf(results.at(nth) ?? results.at(nth < 0 ? 0 : -1), reference));
     });
     return { operation };
@@ -71,7 +72,8 @@ export class Results {
   }
 
   #explain(reference: Reference): string {
-    const [{ $result, path }, result] = [reference, this.#latest(reference)];
+    const { $result, path } = reference;
+    const result = this.#latest(reference);
     if (result === undefined) return `no ${$result} operation had succeeded`;
     const text = JSON.stringify(result).slice(0, RESULT_TEXT_MAX);
     return `${$result} returned ${text}${path === '' ? '' : `, which has no \`${path}\``}`;

@@ -89,7 +89,9 @@ export class SimulatedRun {
     options: FollowUpOptions,
   ) {
     this.#host = host;
-    [this.#definition, this.#scenario, this.#options] = [definition, scenario, options];
+    this.#definition = definition;
+    this.#scenario = scenario;
+    this.#options = options;
   }
 
   async #main(environment: Environment, { untilReady }: FirstStart): Promise<RunOutcome> {
@@ -204,7 +206,9 @@ export class SimulatedRun {
     const journal = purpose === 'audit' || purpose === 'comparison' ? this.journal : null;
     const firstStart = new FirstStart(this.#scenario, this.#definition);
     const onUncaught = (error: unknown): void => void (this.#uncaughtError ??= String(error));
-    [this.journal.length, this.#uncaughtError, this.#started] = [0, null, null];
+    this.journal.length = 0;
+    this.#uncaughtError = null;
+    this.#started = null;
     const simulation = await simulate(
       {
         seed: this.#scenario.seed,
@@ -229,7 +233,8 @@ export class SimulatedRun {
   async execute(purpose: Purpose): Promise<ServerOutcome> {
     const { name, model } = this.#definition;
     const { environment, result } = await this.#simulate(purpose);
-    const [{ world }, network] = [environment, this.#platform?.network ?? null];
+    const { world } = environment;
+    const network = this.#platform?.network ?? null;
     this.carriesUdp = network?.carriesUdp === true;
     const stray = network?.describeStrayConnection() ?? null;
     const refusal = explainRefusal(world.refusal, stray);

@@ -99,8 +99,10 @@ export function simulate<T>(
       starts: 0,
     });
     let result: PromiseSettledResult<T> | null = null;
-    const finish = (settled: PromiseSettledResult<T>): void =>
-      void ([result, world.isOver] = [settled, true]);
+    const finish = (settled: PromiseSettledResult<T>): void => {
+      result = settled;
+      world.isOver = true;
+    };
     first.cwd = process.cwd();
     first.onUncaught = onUncaught;
     first.crash = (reason) => finish({ status: 'rejected', reason });

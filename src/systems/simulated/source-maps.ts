@@ -27,7 +27,8 @@ export const mapComment = (map: string): string =>
  * Node.js records maps only for the modules that it loads, so each map gets a coverage file of its own.
  */
 export function publishMap(file: string, code: string, createMap: () => string): string {
-  const [directory, url] = [process.env['NODE_V8_COVERAGE'], pathToFileURL(file).href];
+  const directory = process.env['NODE_V8_COVERAGE'];
+  const url = pathToFileURL(file).href;
   const withUrls = (): object => {
     const map = JSON.parse(createMap()) as SourceMapPayload;
     return {

@@ -286,7 +286,8 @@ export class World {
     const generation = ++this.#generation;
     this.#onBatchEnd = onBatchEnd;
     return new Promise((resolve) => {
-      let [left, continues] = [0, true];
+      let left = 0;
+      let continues = true;
       let size: number = BATCH_SIZE.min;
       let endSeconds = 0;
       const mayStep = (): boolean =>
@@ -296,8 +297,10 @@ export class World {
       const turn = (): void => {
         if (generation !== this.#generation) return;
         running?.leave();
-        if (isStopped()) [continues, running] = [false, null];
-        else if (this.#skipsStep) this.#skipsStep = false;
+        if (isStopped()) {
+          continues = false;
+          running = null;
+        } else if (this.#skipsStep) this.#skipsStep = false;
         else if (left > 1 && mayStep()) process.nextTick(step);
         // The last immediate of a batch runs no event, so that no process stays current after it.
         if (--left > 0) return;

@@ -133,7 +133,10 @@ export function describeRows(anomaly: TransactionAnomaly): TransactionAnomaly {
   });
   const row = ROW_KEY.exec(summary)?.[0];
   if (row !== undefined) summary = summarize(name, row);
-  if (row !== undefined && name === 'internal') [name, title] = ['PMP', 'PMP (phantom)'];
+  if (row !== undefined && name === 'internal') {
+    name = 'PMP';
+    title = 'PMP (phantom)';
+  }
   return { ...anomaly, name, title, summary, dependencies };
 }
 

@@ -68,7 +68,8 @@ export function parseProbe(probe: string): PlannedTransaction[] {
   const transactions: { steps: TransactionStep[]; turns: number[] }[] = [];
   for (const [index, [action = '', number, name]] of probe.split(' ').entries()) {
     const { steps, turns } = (transactions[Number(number) - 1] ??= { steps: [], turns: [index] });
-    const [key, value] = [Number(name === 'y'), index + 1];
+    const key = Number(name === 'y');
+    const value = index + 1;
     const byAction: Readonly<Record<string, TransactionStep>> = {
       r: ['r', key, null],
       w: ['append', key, value],

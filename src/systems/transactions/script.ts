@@ -41,7 +41,8 @@ function transactionsOf(outcome: RunOutcome): Recorded[] {
   const history = outcome.history as unknown as readonly ClientEvent[];
   return pairEvents(history).map(({ invokeIndex, completeIndex, process, input }, index) => {
     const { type = 'info', output } = history[completeIndex ?? -1] ?? {};
-    const [steps, node] = [stepsOf(input), outcome.responders?.[index] ?? 0];
+    const steps = stepsOf(input);
+    const node = outcome.responders?.[index] ?? 0;
     return {
       invokeIndex,
       process,
@@ -116,7 +117,8 @@ async function runScript(
     { ...scenario, clients, faults: [] },
     BLOCKED_MS,
   );
-  const [planned, repeated] = [groups.flat(), transactionsOf(outcome)];
+  const planned = groups.flat();
+  const repeated = transactionsOf(outcome);
   const isRepeated = (before: Recorded): boolean => {
     const after = repeated.find(
       ({ session }) => session === schedule.sessions[planned.indexOf(before)],

@@ -102,7 +102,8 @@ export async function runSqlTransaction(
   dialect: SqlDialect,
 ): Promise<SqlResult<RecordedStep>> {
   const statements: Statement[] = [];
-  const [session, isOrdered] = [sessionOf(steps), dialect.isOrdered !== false];
+  const session = sessionOf(steps);
+  const isOrdered = dialect.isOrdered !== false;
   if (session !== undefined) session.schedule.isWanted ||= isOrdered;
   const send = async (texts: readonly string[], action?: string): Promise<unknown> => {
     try {

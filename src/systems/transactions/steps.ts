@@ -44,7 +44,8 @@ export const isRead = ([action]: RecordedStep): boolean => action === 'r' || act
  * refused, because it is indistinguishable from a step that was returned unchanged.
  */
 export function findResultProblem(operation: Operation, output: unknown): string | undefined {
-  const [steps, results] = [stepsOf(operation), resultsOf(output)];
+  const steps = stepsOf(operation);
+  const results = resultsOf(output);
   if (steps.some(([action]) => action === 'rollback'))
     return 'At a `rollback` step, roll the transaction back and throw `Aborted`';
   const isSame = ([action, key, value]: RecordedStep, index: number): boolean => {

@@ -188,10 +188,8 @@ function describeOrderCycle<I, O>(
   phrases: CellPhrases<I, O>,
   { tell }: CoreView<I, O>,
 ): string[] {
-  const [a, b] = [
-    phrases.describeState(first.beforeValue),
-    phrases.describeState(first.afterValue),
-  ];
+  const a = phrases.describeState(first.beforeValue);
+  const b = phrases.describeState(first.afterValue);
   return [
     `There was only one period in which ${a}, and only one in which ${b}.`,
     `${tell(first.before)} had returned before ${tell(first.after)} was called, so the periods ` +

@@ -84,7 +84,8 @@ function ranksFor(selected: number): ReadonlyMap<number, number> {
 function select(position: number): void {
   state.selected = position;
   if (position >= 0 && canvas !== null) {
-    const [call, lane] = [history.call[position] ?? 0, history.lane[position] ?? 0];
+    const call = history.call[position] ?? 0;
+    const lane = history.lane[position] ?? 0;
     reveal(camera, call, lane, canvas.clientHeight - FOOTER_HEIGHT);
     window.history.replaceState(null, '', `#op=${String(history.id[position])}`);
   } else {
@@ -106,7 +107,8 @@ function endOf(position: number): number {
 /** Scrolls to an operation and zooms until its label is readable. */
 function focusOperation(position: number): void {
   if (canvas === null || position < 0) return;
-  const [call, lane] = [history.call[position] ?? 0, history.lane[position] ?? 0];
+  const call = history.call[position] ?? 0;
+  const lane = history.lane[position] ?? 0;
   focusRange(camera, call, endOf(position), history.to - history.from, canvas.clientWidth);
   reveal(camera, call, lane, canvas.clientHeight - FOOTER_HEIGHT);
   redraw();

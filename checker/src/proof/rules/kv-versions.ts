@@ -71,7 +71,8 @@ function verifyVersionOrder(
   { cites }: CertificateStep,
 ): string | undefined {
   if (cites.length > 0) return 'the rule takes no cited operations';
-  const [first, second] = [before.output.version, after.output.version];
+  const first = before.output.version;
+  const second = after.output.version;
   if (first < second) return undefined;
   const isWriteThenRead = isWrite(before) && !isWrite(after);
   return first === second && isWriteThenRead ? undefined : 'the versions do not imply this order';

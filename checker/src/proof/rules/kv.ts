@@ -257,7 +257,8 @@ function verifyTorn(facts: Facts, line: CertificateStep): string | undefined {
   const previous = new Map<number, number>();
   for (const sequence of sequences) {
     for (let i = 1; i < sequence.length; i++) {
-      const [first, second] = [item(sequence, i - 1), item(sequence, i)];
+      const first = item(sequence, i - 1);
+      const second = item(sequence, i);
       if ((next.get(first) ?? second) !== second) return undefined;
       if ((previous.get(second) ?? first) !== first) return undefined;
       next.set(first, second);

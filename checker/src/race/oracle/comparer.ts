@@ -92,7 +92,8 @@ export class Comparer {
       const match = this.compare(first, again, 'learn');
       tolerance.learn(match, probes);
       pairs.push(match.pairs);
-      const [wanted, found] = [first.at(-1), again.at(-1)];
+      const wanted = first.at(-1);
+      const found = again.at(-1);
       if (wanted?.method === DATA_METHOD && found?.method === DATA_METHOD)
         this.amounts.learn(methodsOf(first), this.#decodeData(wanted), this.#decodeData(found));
       if (tolerance.variations.size > known) needed = FIRST_SAMPLES;

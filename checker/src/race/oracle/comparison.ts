@@ -83,7 +83,8 @@ export class Match implements Constraints<PairBinding> {
     pairsSimilar = this.#mode === 'learn',
   ): [Item[], Item[]] {
     const isCompared = ({ place }: Item): boolean => !this.#tolerance.varies('count', place);
-    const [left, right] = [expected.filter(isCompared), actual.filter(isCompared)];
+    const left = expected.filter(isCompared);
+    const right = actual.filter(isCompared);
     const matches = new Map(left.map((item) => [item, new Map<Item, Match>()]));
     const matchOf = (a: Item, b: Item): Match => {
       const match = matches.get(a)?.get(b) ?? this.#fork().add(a.place, a.tree, b.tree);

@@ -55,7 +55,8 @@ export class Observations {
       if (operation.return === null) continue;
       const { id, call, client } = operation.input.plannedCall;
       if (id.startsWith(FIXED_SETUP)) continue;
-      const [[method], key] = [call, keyOf(call)];
+      const [method] = call;
+      const key = keyOf(call);
       const output = this.#comparer.ignored.omitFrom(method, operation.output);
       const outcome = { method, output, provenance };
       const first = this.#firstResults.get(key) ?? outcome;

@@ -81,10 +81,8 @@ function isPlainInteger(tree: Pair['actual']): boolean {
 
 /** Finds the tables in which two integers are both new, or have the same position among the old rows. */
 function trace({ expected, actual }: Pair): { from: string; to: string; tables: string[] } {
-  const [[from = '', rest], [to = '', otherRest]] = [
-    splitInteger(expected) ?? [],
-    splitInteger(actual) ?? [],
-  ];
+  const [from = '', rest] = splitInteger(expected) ?? [];
+  const [to = '', otherRest] = splitInteger(actual) ?? [];
   const tables = new Set<string>();
   for (const a of (rest === otherRest && expected.provenance.ids?.of(from)) || [])
     for (const b of actual.provenance.ids?.of(to) ?? []) {

@@ -63,7 +63,8 @@ export class Tolerance {
       !this.isDerived(place) && this.#constants.has(`${place.slot} ${actual.text}`);
     if (!variation?.allows(expected, actual, isConstant)) return null;
     if (isUnbound || !variation.isIdentifier) return [];
-    const [from, to] = [String(expected.value), String(actual.value)];
+    const from = String(expected.value);
+    const to = String(actual.value);
     return [{ scope: from.length >= UNIQUE_LENGTH ? 'tokens' : place.slot, from, to }];
   }
 
@@ -80,7 +81,8 @@ export class Tolerance {
     { pairs, mismatches }: { pairs: readonly Pair[]; mismatches: readonly Mismatch[] },
     probes?: WeakMap<Tree, Tree[]>,
   ): void {
-    const [history, isProbe] = [probes ?? this.#samples, probes !== undefined];
+    const history = probes ?? this.#samples;
+    const isProbe = probes !== undefined;
     for (const pair of pairs) {
       const { place, expected, actual } = pair;
       if (this.serialIds.learn(pair) || actual.provenance.ids?.hasAlteredData) continue;

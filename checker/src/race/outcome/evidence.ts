@@ -80,10 +80,8 @@ export class EvidenceTracker {
 
   /** Returns the most fundamental reasons why a pass would be inconclusive. */
   gaps(): Unchecked[] {
-    const [{ evidence }, { isConcurrent, comparesResults, unusedServices }] = [
-      this,
-      this.#expectations,
-    ];
+    const { evidence } = this;
+    const { isConcurrent, comparesResults, unusedServices } = this.#expectations;
     // The calls of a synchronous object in memory cannot overlap in production either.
     const clients = this.#isSynchronous ? 1 : isConcurrent ? 2 : evidence.clients;
     const gaps = evidenceGaps({ ...evidence, clients });

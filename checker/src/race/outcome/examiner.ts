@@ -87,7 +87,10 @@ export class Examiner {
   ) {
     this.isTimed = isTimed;
     this.#startMs = runner.now();
-    [this.#test, this.#runner, this.#cases, this.#listener] = [test, runner, cases, listener];
+    this.#test = test;
+    this.#runner = runner;
+    this.#cases = cases;
+    this.#listener = listener;
   }
 
   /** Whether an earlier finding with services has already decided the verdict. */
@@ -224,7 +227,8 @@ export class Examiner {
     failure: FailedRun,
     isReplay: boolean,
   ): Promise<Finding | 'retry' | null> {
-    const [runner, { clock, hasOtherUsers, hasOnlyFiles }] = [this.#runner, services];
+    const runner = this.#runner;
+    const { clock, hasOtherUsers, hasOnlyFiles } = services;
     const finding = await this.describe(failure);
     const withCaveat = (caveat: Caveat): Finding => ({
       ...finding,

@@ -63,7 +63,10 @@ export class Investigation {
   #search: Search | null = null;
 
   constructor(test: AnyRaceOptions, runner: Runner, baseline: Baseline, listener: Listener) {
-    [this.#test, this.#runner, this.#baseline, this.#listener] = [test, runner, baseline, listener];
+    this.#test = test;
+    this.#runner = runner;
+    this.#baseline = baseline;
+    this.#listener = listener;
     this.#cases = new CaseGenerator(test.calls, test.then ?? {}, runner.setup);
     const isTimed = test.runs === undefined && !this.#isAccepting;
     this.#examiner = new Examiner(test, runner, this.#cases, listener, isTimed);
@@ -73,7 +76,8 @@ export class Investigation {
 
   /** Throws only for a mistake in the test, such as a `reset` that fails. */
   async run(): Promise<Observed> {
-    const [test, runner] = [this.#test, this.#runner];
+    const test = this.#test;
+    const runner = this.#runner;
     try {
       await runner.services?.open();
       await runner.checkInitialState();
@@ -123,7 +127,9 @@ export class Investigation {
 
   /** Records an error after which no further run is possible. */
   async #abort(error: unknown): Promise<void> {
-    const [examiner, { findings }, { lastHang }] = [this.#examiner, this.#triage, this.#runner];
+    const examiner = this.#examiner;
+    const { findings } = this.#triage;
+    const { lastHang } = this.#runner;
     if (error instanceof TimedOutError) {
       const fault = { kind: 'stuck', error: error.message } as const;
       findings.push(await examiner.describe({ run: error.run, fault }, 'timed-out'));
@@ -165,13 +171,12 @@ export class Investigation {
   }
 
   async #runSearch(): Promise<void> {
-    const [test, runner, triage, { doubts }] = [
-      this.#test,
-      this.#runner,
-      this.#triage,
-      this.#examiner,
-    ];
-    const [{ minRuns }, isAccepting] = [budgetOf(test), this.#isAccepting];
+    const test = this.#test;
+    const runner = this.#runner;
+    const triage = this.#triage;
+    const { doubts } = this.#examiner;
+    const { minRuns } = budgetOf(test);
+    const isAccepting = this.#isAccepting;
     let startMs = runner.now();
     const countFindings = (): number => triage.findings.length + triage.newlyAccepted.length;
     const search: Search = new Search(test, runner, this.#cases, {

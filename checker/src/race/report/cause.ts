@@ -81,7 +81,8 @@ function findConflicts(statements: readonly Statement[], headline: string): Conf
   });
   const best = new Map<string, Conflict>();
   const add = (from: number, to: number, pair: Conflict['pair']): void => {
-    const [a = '', b = ''] = [actors[from], actors[to]];
+    const a = actors[from] ?? '';
+    const b = actors[to] ?? '';
     const weight = weigh(...pair, headline);
     if (weight > (best.get(`${a}>${b}`)?.weight ?? -1))
       best.set(`${a}>${b}`, { pair, actors: [a, b], weight });

@@ -77,7 +77,8 @@ const mapTexts = (
 });
 
 export function reportFinding(group: Group<Finding>, context: ReportContext): FindingReport {
-  const [[finding, ...variants], { test, seed, redact }] = [group, context];
+  const [finding, ...variants] = group;
+  const { test, seed, redact } = context;
   const { run, harm, methods, runNumber } = finding;
   const headline = formatHeadline(finding);
   const parts = test.services && summarize(run, headline);

@@ -27,7 +27,8 @@ export function clientColumn(owner: string): string {
 
 /** Returns the diagram column of an event. The background work of each instance has its own. */
 export function columnOf(turn: PendingEvent): string {
-  const [column, instance] = [clientColumn(turn.owner), instanceOf(turn)];
+  const column = clientColumn(turn.owner);
+  const instance = instanceOf(turn);
   return column === SETUP_OWNER && instance !== undefined ? `instance ${instance.index}` : column;
 }
 

@@ -19,13 +19,17 @@ export class BlindCases {
   readonly #batch: Plan[] = [];
 
   constructor(test: AnyRaceOptions, runner: Runner, cases: CaseGenerator, size: CaseSize) {
-    [this.#test, this.#runner, this.#cases, this.#size] = [test, runner, cases, size];
+    this.#test = test;
+    this.#runner = runner;
+    this.#cases = cases;
+    this.#size = size;
   }
 
   /** `count` is the number of earlier blind runs. */
   async next(count: number): Promise<Plan> {
     const { observations, silentWriters, seed } = this.#runner;
-    const [size, batch] = [this.#size, this.#batch];
+    const size = this.#size;
+    const batch = this.#batch;
     if (batch.length === 0)
       batch.push(...(await this.#cases.generate(size, seed + count, BATCH_SIZE)));
     const plan = first(batch.splice(0, 1));

@@ -80,7 +80,8 @@ export class Budget {
 
   /** Real concurrency cannot make up for too few scheduled runs. */
   get hasMinimum(): boolean {
-    const [{ scheduled }, { minRuns }] = [this.counts, this.defaults];
+    const { scheduled } = this.counts;
+    const { minRuns } = this.defaults;
     if (!this.#countsAll) return scheduled >= minRuns;
     return scheduled >= RESERVED.scheduled && this.#earlyRuns >= minRuns - RESERVED.concurrent;
   }

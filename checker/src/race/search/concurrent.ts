@@ -18,7 +18,9 @@ export class ConcurrentSearch {
   readonly #cases = new Map<Plan['calls'], { readonly plan: Plan; readonly skippedMs: number }>();
 
   constructor(test: AnyRaceOptions, runner: Runner, budget: Budget) {
-    [this.#test, this.#runner, this.#budget] = [test, runner, budget];
+    this.#test = test;
+    this.#runner = runner;
+    this.#budget = budget;
   }
 
   /** Adds the case of a run that has passed under a schedule. */
@@ -29,7 +31,9 @@ export class ConcurrentSearch {
   }
 
   async *findFailures(isOver: () => boolean): AsyncIterable<CheckedRun> {
-    const [runner, budget, { size }] = [this.#runner, this.#budget, this.#cases];
+    const runner = this.#runner;
+    const budget = this.#budget;
+    const { size } = this.#cases;
     if (runner.services === null) return;
     const { clock } = runner.services;
     const hasWaitedLong = runner.watchWaiting();

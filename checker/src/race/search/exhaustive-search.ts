@@ -35,7 +35,8 @@ export async function searchExhaustively(
   for (const plan of plans) {
     for (let scheduler = new ExhaustiveScheduler(), isFirst = true; ;) {
       if (runs++ >= runsMax || host.isOver()) return { progress: NO_PROGRESS, complete: false };
-      const [facts, steps] = [knownFacts.size, limits.steps];
+      const facts = knownFacts.size;
+      const steps = limits.steps;
       const attempt = await runner.attempt(plan, runner.limitIdling(scheduler.schedule));
       await host.record(attempt);
       // Only the first run shows how many steps a case needs. Later ones prolong its retry loops.

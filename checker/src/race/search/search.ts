@@ -63,7 +63,10 @@ export class Search {
   #strategy: { readonly progress: PlanProgress; readonly complete?: boolean } | undefined;
 
   constructor(test: AnyRaceOptions, runner: Runner, cases: CaseGenerator, host: SearchHost) {
-    [this.#test, this.#runner, this.#cases, this.#host] = [test, runner, cases, host];
+    this.#test = test;
+    this.#runner = runner;
+    this.#cases = cases;
+    this.#host = host;
     this.#budget = new Budget(test, () => host.elapsedMs());
     this.#concurrent = new ConcurrentSearch(test, runner, this.#budget);
   }
@@ -75,7 +78,9 @@ export class Search {
   }
 
   async run(): Promise<void> {
-    const [test, runner, host] = [this.#test, this.#runner, this.#host];
+    const test = this.#test;
+    const runner = this.#runner;
+    const host = this.#host;
     if (test.exhaustive) {
       this.#strategy = await searchExhaustively(test, runner, this.#cases, {
         record: (attempt) => this.#record(attempt),
@@ -95,7 +100,9 @@ export class Search {
   async #searchByConflicts(): Promise<void> {
     const { thorough = false } = this.#test;
     const { services, limits, evidence, methods } = this.#runner;
-    const [budget, host, clock] = [this.#budget, this.#host, services?.clock];
+    const budget = this.#budget;
+    const host = this.#host;
+    const clock = services?.clock;
     const search = (this.#strategy = await this.#createDirectedSearch());
     const hasWork = (): boolean => budget.hasScheduledRuns || (thorough && search.hasWork);
     const hasWaitedLong = (): boolean =>
@@ -125,7 +132,9 @@ export class Search {
   }
 
   async #createDirectedSearch(): Promise<DirectedSearch> {
-    const [runner, cases, { counts, defaults }] = [this.#runner, this.#cases, this.#budget];
+    const runner = this.#runner;
+    const cases = this.#cases;
+    const { counts, defaults } = this.#budget;
     const { clients = DEFAULT_CLIENTS, model } = this.#test;
     const blindCases = new BlindCases(this.#test, runner, cases, { ...defaults, clients });
     return new DirectedSearch({

@@ -63,7 +63,8 @@ interface Polled {
 
 function factsOf({ source: { id, idColumns = [], references = {} } }: Polled, row: Row): string[] {
   return Object.entries(row).flatMap(([column, value]) => {
-    const [name, text] = [`${id}\0${column}\0`, JSON.stringify(value)];
+    const name = `${id}\0${column}\0`;
+    const text = JSON.stringify(value);
     if (value === null) return name + text;
     return idColumns.includes(column) || column in references || DATE.test(text)
       ? name
@@ -92,7 +93,8 @@ const sign = (place: string, fact: string): Leftover => ({
 
 async function leftoversOf(polled: Polled): Promise<Leftover[]> {
   const { id, name: place } = polled.source;
-  const [rows, later] = [(await polled.rows) ?? [], (await polled.read()) ?? []];
+  const rows = (await polled.rows) ?? [];
+  const later = (await polled.read()) ?? [];
   const factsIn = (list: readonly Row[]): string[] => list.flatMap((row) => factsOf(polled, row));
   const columnOf = (fact: string): string => fact.split('\0')[1] ?? '';
   const matters = (fact: string): boolean =>

@@ -79,8 +79,14 @@ export class Connection {
     this.#tap = new Tap(socket, {
       onData: (chunk) => this.#guard(this.origin, () => this.#receive(chunk)),
       onEnd: (finish) => {
-        this.#finishWriting = () => ((this.#finishWriting = null), finish());
-        this.#requests.add((next) => (this.#finishWriting?.(), next()));
+        this.#finishWriting = () => {
+          this.#finishWriting = null;
+          finish();
+        };
+        this.#requests.add((next) => {
+          this.#finishWriting?.();
+          next();
+        });
         this.#endIfBlocked();
       },
       onEvent: (name, emit) => {
@@ -302,7 +308,8 @@ export class Connection {
   async #send(exchange: Exchange, maySplit: boolean): Promise<Reply> {
     const { request, party, notes } = exchange;
     const { host, monitor } = this.#context;
-    const [link, codec] = [this.#link, this.#codec];
+    const link = this.#link;
+    const codec = this.#codec;
     const world = isScheduled(exchange) ? host.world : null;
     const expiry = world?.isRealTime === false ? monitor?.expiry : undefined;
     const send = (): Promise<Reply> => {
@@ -350,7 +357,8 @@ export class Connection {
   /** Returns the bytes to send. The scheduler times the test's blocking commands, if it can end them. */
   #removeTimeout(exchange: Exchange): Buffer {
     const { blocking, bytes } = exchange.request;
-    const [{ session }, { monitor }] = [this, this.#context];
+    const { session } = this;
+    const { monitor } = this.#context;
     if (
       blocking === undefined ||
       !isTest(exchange) ||
@@ -376,7 +384,10 @@ export class Connection {
         origin: exchange.origin,
         mayFail: false,
         describe: () => ['the statement commits', ...notes],
-        fire: () => (this.#markSent({ ...exchange, notes }), resolve()),
+        fire: () => {
+          this.#markSent({ ...exchange, notes });
+          resolve();
+        },
       }),
     );
   }

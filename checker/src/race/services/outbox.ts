@@ -58,7 +58,8 @@ export class Outbox {
     users: ConnectionUsers,
     deliver: () => void,
   ): void {
-    const [{ request, origin }, mayFail] = [exchange, users.mayFail(exchange)];
+    const { request, origin } = exchange;
+    const mayFail = users.mayFail(exchange);
     const { label, http } = request;
     const message = { label: `${label}=`, origin, generatedIds, http, isRejection, mayFail };
     this.respond(
@@ -93,7 +94,10 @@ export class Outbox {
 
   /** Runs the application's code after all earlier responses have been delivered. */
   afterResponses(work: () => void, origin: Origin): void {
-    this.#responses.add((next) => (this.inApplication(work, origin), next()));
+    this.#responses.add((next) => {
+      this.inApplication(work, origin);
+      next();
+    });
   }
 
   /** Delivers all current and future messages without the scheduler. */

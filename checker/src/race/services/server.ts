@@ -143,7 +143,8 @@ export class Server implements ConnectionContext {
   /** Returns false for a driver's own traffic, such as a health check or the end of an idle connection. */
   #usesData(bytes: Buffer): boolean {
     const { protocol, url } = this.settings;
-    const [codec, reader] = [protocol.createCodec(url), new Reader()];
+    const codec = protocol.createCodec(url);
+    const reader = new Reader();
     reader.push(bytes);
     try {
       if (!protocol.startsRequest(bytes)) return false;

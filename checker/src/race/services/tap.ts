@@ -87,7 +87,8 @@ export class Tap {
   remove(): void {
     this.#replacements.undo();
     if (this.#writes.length === 0) return;
-    const [socket, holds] = [this.#socket as Required<net.Socket>, new Replacements()];
+    const socket = this.#socket as Required<net.Socket>;
+    const holds = new Replacements();
     let resume = (): void => undefined;
     for (const name of ['_write', '_writev'] as const) {
       holds.replace(socket, name, () => (...args: unknown[]) => {

@@ -36,7 +36,8 @@ function restrict(
   for (let id = 0; id < log.count; id++) {
     const steps: MicroOperation[] = [];
     for (let step = log.firstStep.get(id); step < log.firstStep.get(id + 1); step++) {
-      const [key, writer] = [log.stepKey.get(step), at(source, step)];
+      const key = log.stepKey.get(step);
+      const writer = at(source, step);
       if (!isKept(id, key) || log.stepKind.get(step) === STEP.unknownRead) continue;
       const operation = log.step(step);
       const [, name, value] = operation;
@@ -82,7 +83,8 @@ function findParticipants({ polygraph, cases }: Refutation): Set<number> {
 
 /** Removes transactions and then keys for as long as the rest has no execution. */
 export function reduce(refutation: Refutation, rules: Rules, isLate: () => boolean): Refutation {
-  let [best, stepsLeft] = [refutation, REDUCTION_STEPS];
+  let best = refutation;
+  let stepsLeft = REDUCTION_STEPS;
   const keep = (isKept: (id: number, key: number) => boolean): boolean => {
     const inference = new Inference(restrict(best.polygraph.inference, isKept));
     (inference.log.isList ? inferLists : inferRegisters)(inference);

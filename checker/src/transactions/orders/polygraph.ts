@@ -44,7 +44,8 @@ export class Polygraph {
   /** The history must have no anomaly of single reads and writes, such as a lost update. */
   constructor(inference: Inference, dependencies: Graph, rules: Rules) {
     const { log } = inference;
-    const [stepCount, keyCount] = [log.stepKind.length, log.keys.items.length];
+    const stepCount = log.stepKind.length;
+    const keyCount = log.keys.items.length;
     this.inference = inference;
     this.#rules = rules;
     this.#firstKeyNode = dependencies.nodeCount;
@@ -60,7 +61,8 @@ export class Polygraph {
     this.#linkVersions();
     for (const [key, chains] of this.chains.entries()) {
       for (const chain of [stepCount + key, ...chains]) this.#addChain(chain);
-      const [last, end] = [at(this.#lastVersion, stepCount + key), this.#firstKeyNode + key];
+      const last = at(this.#lastVersion, stepCount + key);
+      const end = this.#firstKeyNode + key;
       for (const reader of this.#readersOf(last)) this.graph.add(reader, end);
       for (const chain of chains) {
         this.graph.add(end, this.writerOf(chain));
@@ -94,7 +96,8 @@ export class Polygraph {
 
   /** Returns the edges that put the chain `earlier` before the chain `later`. */
   requirements(earlier: number, later: number): Requirement[] {
-    const [last, writer] = [at(this.#lastVersion, earlier), this.writerOf(later)];
+    const last = at(this.#lastVersion, earlier);
+    const writer = this.writerOf(later);
     return [
       [[this.writerOf(last)], this.snapshotOf(writer)],
       [this.#readersOf(last), writer],
@@ -130,7 +133,8 @@ export class Polygraph {
     const lastReader = new Int32Array(this.chains.length).fill(NONE);
     const versionRead = new Int32Array(this.chains.length);
     for (let step = 0; step < source.length; step++) {
-      const [key, id] = [log.stepKey.get(step), log.stepOwner.get(step)];
+      const key = log.stepKey.get(step);
+      const id = log.stepOwner.get(step);
       if (source[step] !== NO_SOURCE) {
         const version =
           source[step] === NONE

@@ -63,7 +63,8 @@ export function isExecution(
   { hasSnapshots, order }: Rules,
   schedule: Iterable<number>,
 ): boolean {
-  const [store, running] = [new Store(), new Map<number, Transaction>()];
+  const store = new Store();
+  const running = new Map<number, Transaction>();
   const isDone = new Uint8Array(history.count);
   /** Of the transactions that have begun, the latest invocation and each process's latest completion. */
   let latestInvocation = -1;
@@ -71,7 +72,8 @@ export function isExecution(
   for (const id of schedule) {
     const transaction = running.get(id) ?? history.transaction(id);
     const { process, status, invokeIndex, completeIndex } = transaction;
-    const [end, latest] = [completeIndex ?? Infinity, latestOfProcess.get(process) ?? -1];
+    const end = completeIndex ?? Infinity;
+    const latest = latestOfProcess.get(process) ?? -1;
     if (running.delete(id)) {
       store.commit(transaction);
       isDone[id] = 1;

@@ -157,7 +157,9 @@ class Solver {
 
   /** Derives a conflict with only one choice since the latest guess, and makes the opposite choice. */
   #learn(conflict: Conflict): void {
-    const [latest, older, premises] = [new Set<number>(), new Set<number>(), [conflict]];
+    const latest = new Set<number>();
+    const older = new Set<number>();
+    const premises = [conflict];
     let last = NONE;
     for (let index = this.#trail.length; ; premises.push(this.#reason[last] as Conflict)) {
       for (const choice of item(premises, premises.length - 1).choices) {

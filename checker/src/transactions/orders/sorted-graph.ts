@@ -63,7 +63,8 @@ export class SortedGraph {
 
   /** Orders `roots` and their ancestors, keeping the order of `roots` where possible. */
   sort(roots: Iterable<number>): Cycle | null {
-    const [nextEdge, search] = [this.#lastEdge.slice(), ++this.#search];
+    const nextEdge = this.#lastEdge.slice();
+    const search = ++this.#search;
     let count = 0;
     for (const root of roots) {
       for (const path = this.position[root] === NONE ? [root] : []; path.length > 0;) {
@@ -91,7 +92,9 @@ export class SortedGraph {
    * The cycle has as few edges as possible that were added since the graph had the size `settled`.
    */
   findObstacles(sources: readonly number[], target: number, settled: number): number[] | Cycle {
-    const [edges, search, limit] = [this.#edges, ++this.#search, at(this.position, target)];
+    const edges = this.#edges;
+    const search = ++this.#search;
+    const limit = at(this.position, target);
     const found: number[] = [];
     const reach = (node: number, edge: number): void => {
       if (at(this.position, node) < limit || this.#visit[node] === search) return;
@@ -133,7 +136,8 @@ export class SortedGraph {
   }
 
   #trace(first: number): Cycle {
-    const [nodes, labels] = [[first], new Set<number>()];
+    const nodes = [first];
+    const labels = new Set<number>();
     for (let edge = at(this.#via, first); edge !== NONE;) {
       const node = at(this.#edges, edge + TARGET);
       nodes.push(node);

@@ -10,7 +10,10 @@ import type { Replica } from '../replica.ts';
 type Count = readonly [label: string, actual: number, expected: number];
 
 function counts({ acceptor, store, log }: Replica): readonly Count[] {
-  let [lost, openUnits, units, longValues] = [0, 0, 0, 0];
+  let lost = 0;
+  let openUnits = 0;
+  let units = 0;
+  let longValues = 0;
   for (const { slot, command } of acceptor.accepted.values()) {
     if (command === null) lost++;
     if (slot >= log.firstUndecided) openUnits += commandUnits(command);

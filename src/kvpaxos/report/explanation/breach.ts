@@ -190,7 +190,8 @@ interface Difference {
  */
 function findDifferences(code: ProtocolRules, scenario: Scenario): Difference[] {
   const differences: Difference[] = [];
-  let [nth, next] = [0, 0];
+  let nth = 0;
+  let next = 0;
   for (const { entry, rules } of observeRun(scenario, code, CORRECT_CODE, { omitsStates: true })) {
     nth++;
     const step = 'step' in entry ? entry.step : next;

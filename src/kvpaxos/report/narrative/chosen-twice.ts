@@ -282,7 +282,8 @@ export function summarizeChosenTwice(
   { slot, first, second }: ChosenTwice,
   operations: OperationsByRequest,
 ): string {
-  const [before, now] = [first.command, second.command];
+  const before = first.command;
+  const now = second.command;
   const assignment = `slot ${String(slot)} is assigned ${describeDistinctly(now, before, operations)}`;
   return `${assignment}, although ${describeDistinctly(before, now, operations)} was already chosen for it`;
 }

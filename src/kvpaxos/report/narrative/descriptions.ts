@@ -11,7 +11,8 @@ import { STORE_FAULTS } from '../../testing/fault-descriptors.ts';
 export const STORE_WORDING: Wording = {
   faults: STORE_FAULTS,
   describeOperation(operation, formatter) {
-    const [stream, commit] = [asStream(operation), asCommit(operation)];
+    const stream = asStream(operation);
+    const commit = asCommit(operation);
     if (stream !== null) return describeStream(stream, formatter);
     return commit === null ? null : describeCommit(commit, formatter);
   },

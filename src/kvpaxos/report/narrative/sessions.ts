@@ -34,6 +34,7 @@ export function describeSnapshotContents({ effects }: ReplicaEntry): string | nu
   if (chunks === undefined) return null;
   const sessions = chunks.reduce((sum, chunk) => sum + chunk.sessions.length, 0);
   const keys = new Map(chunks.flatMap(({ entries }) => entries)).size;
-  const [keysText, sessionsText] = [pluralize(keys, 'key'), pluralize(sessions, 'session')];
+  const keysText = pluralize(keys, 'key');
+  const sessionsText = pluralize(sessions, 'session');
   return `${keys === 0 ? 'no keys' : keysText} and ${sessions === 0 ? 'no sessions' : sessionsText}`;
 }

@@ -327,7 +327,8 @@ function narrateEntry(narrator: Narrator, entry: TraceEntry): void {
     case 'client':
       return narrateClient(narrator, entry);
     case 'fault': {
-      const [{ atMs, phase }, text] = [entry, narrateFault(narrator.faults, entry)];
+      const { atMs, phase } = entry;
+      const text = narrateFault(narrator.faults, entry);
       if (text === null || phase === 'end') return addEvent(narrator, atMs, text);
       narrator.events.push({ kind: 'other', atMs, text, isFailure: false, isFault: true });
       return;

@@ -105,12 +105,14 @@ function recordStates(
   // Most actors are idle in a step, and keep their rows.
   const currentRows = new Map<string, Rows>();
   for (const replica of seen) {
-    const [lane, before] = [replicaName(replica.replica), observed.seen[replica.replica]];
+    const lane = replicaName(replica.replica);
+    const before = observed.seen[replica.replica];
     const kept = before !== undefined && hasSameRows(before, replica) ? rows.get(lane) : undefined;
     currentRows.set(lane, kept ?? replicaRowsOf(replica));
   }
   for (const client of clients) {
-    const [lane, before] = [processName(client.session), observed.clients[client.client]];
+    const lane = processName(client.session);
+    const before = observed.clients[client.client];
     const isSame =
       before?.state === client.state &&
       JSON.stringify(before.timers) === JSON.stringify(client.timers);

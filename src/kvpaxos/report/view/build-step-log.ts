@@ -123,7 +123,8 @@ interface LockstepResult {
 function runUntilDivergence(main: Replay, baseline: Replay): LockstepResult {
   let shared: number | null = null;
   for (let steps = 0; ; steps++) {
-    const [mainStep, baselineStep] = [nextStep(main), nextStep(baseline)];
+    const mainStep = nextStep(main);
+    const baselineStep = nextStep(baseline);
     if (mainStep === null && baselineStep === null)
       return { divergence: null, shared: shared ?? steps };
     const isSame =

@@ -55,7 +55,8 @@ export function withStallMarker(
   const [blockedOperation = slow] = findStall(view.operations).waiting;
   if (blockedOperation === undefined) return events;
   const id = Math.max(-1, ...events.map((event) => event.id)) + 1;
-  const [lane, sentence] = [findBlockingLane(view), reasons.join('. ') || first];
+  const lane = findBlockingLane(view);
+  const sentence = reasons.join('. ') || first;
   return [
     ...events,
     { id, lane, kind: 'broken', atMs: blockedOperation.callMs, label: first, sentence },

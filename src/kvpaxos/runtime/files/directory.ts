@@ -93,7 +93,8 @@ async function writeFile(
 ): Promise<void> {
   const file = await layer.create(path);
   try {
-    let [offset, syncedUpTo] = [0, 0];
+    let offset = 0;
+    let syncedUpTo = 0;
     for (const piece of pieces) {
       await file.write(piece, offset);
       offset += piece.length;

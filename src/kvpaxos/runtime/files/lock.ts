@@ -70,7 +70,8 @@ async function checkHolder(
   rules = CORRECT_DIRECTORY_RULES,
 ): Promise<HolderState> {
   const { boot, host, socket } = holder;
-  const [ownBoot, isOwnHost] = [bootId(), host === hostname()];
+  const ownBoot = bootId();
+  const isOwnHost = host === hostname();
   if (boot !== '' && ownBoot !== '') {
     if (boot !== ownBoot) return isOwnHost ? 'dead' : 'elsewhere';
   } else if (host !== '' && !(isOwnHost && boot === ownBoot)) {

@@ -7,7 +7,8 @@ import type { ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
 import { FIRST_ELECTED_MS } from './fault-scripts.ts';
 
 const KEY = 'x';
-const [READS, WRITES_PER_CLIENT] = [108, 3];
+const READS = 108;
+const WRITES_PER_CLIENT = 3;
 
 /** The load starts before the faults, and lasts until the cluster has had time for an election. */
 const [LEAD_MS, TAIL_MS, LENGTH_MS_MAX] = [100, 250, 2500];
@@ -32,7 +33,8 @@ function readersIn(
   shifts: number,
   dice: Dice,
 ): ClientPlan[] {
-  const [count, shiftMs] = [replicas * shifts, (toMs - fromMs) / shifts];
+  const count = replicas * shifts;
+  const shiftMs = (toMs - fromMs) / shifts;
   return Array.from({ length: count }, (_, nth) => {
     const startMs = fromMs + Math.floor(nth / replicas) * shiftMs;
     const shift = { fromMs: startMs, toMs: startMs + shiftMs };

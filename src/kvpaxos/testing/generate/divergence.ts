@@ -13,7 +13,8 @@ import { interpret } from './interpret.ts';
 /** A client that stays active for about three comparisons. */
 function slowClient(firstReplica: number, { oneOf }: Dice): ClientPlan {
   const operations = Array.from({ length: 12 }, (_, index): PlannedOperation => {
-    const [afterMs, key] = [oneOf(20, 250, 450), oneOf('x', 'y')];
+    const afterMs = oneOf(20, 250, 450);
+    const key = oneOf('x', 'y');
     if (index % 3 === 2) return { afterMs, operation: { kind: 'get', key }, read: 'here' };
     const value = `${String(firstReplica)}.${String(index)}`;
     return { afterMs, operation: { kind: 'put', key, value } };

@@ -269,7 +269,8 @@ const linksBetween = (
 export const catchUpStaleLeader: FaultScript = (draft, { replicas, voters }, generatedMs) => {
   const atMs = FIRST_ELECTED_MS + (generatedMs % 200);
   const partitionMs = atMs + 200 + (draft.level % 50);
-  const [next, follower] = [1, 2];
+  const next = 1;
+  const follower = 2;
   const rest = Array.from({ length: voters }, (_, id) => id).filter(
     (id) => id !== next && id !== follower,
   );

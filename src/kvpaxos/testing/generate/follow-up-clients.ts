@@ -15,7 +15,8 @@ const OPERATION_MS = 18;
 
 /** The operations that the clients of all replicas share, before and during the partition. */
 const [EARLY_READS, LATE_READS] = [18, 36];
-const [WRITERS, WRITES] = [2, 12];
+const WRITERS = 2;
+const WRITES = 12;
 
 export interface FollowUpTimes {
   /** The start of the last event. */

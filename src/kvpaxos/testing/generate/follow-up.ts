@@ -103,7 +103,8 @@ function scheduleEvents(
 ): TimedEvent[] {
   const { replicas } = setup;
   const { random, oneOf, chance } = dice;
-  let [atMs, leader] = [150 + Math.floor(random() * 150), 0];
+  let atMs = 150 + Math.floor(random() * 150);
+  let leader = 0;
   // Events that concern the same two replicas interact the most.
   const partner = 1 + Math.floor(random() * (replicas - 1));
   return events.map((event) => {

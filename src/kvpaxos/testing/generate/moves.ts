@@ -11,8 +11,10 @@ export function moves(scenario: Scenario, { random, oneOf }: Dice): Fault[] {
   // Only the client library has addresses.
   if (!isFullStack(scenario)) return [];
   const size = clusterSize(scenario);
-  const [fromMs, first] = [Math.floor(random() * 600), Math.floor(random() * size)];
-  const [gapMs, forMs] = [oneOf(70, 250), oneOf(10, 60)];
+  const fromMs = Math.floor(random() * 600);
+  const first = Math.floor(random() * size);
+  const gapMs = oneOf(70, 250);
+  const forMs = oneOf(10, 60);
   return Array.from({ length: oneOf(1, 2, size, size + 1) }, (_, turn): Fault => {
     return { kind: 'move', target: (first + turn) % size, atMs: fromMs + turn * gapMs, forMs };
   });

@@ -61,11 +61,13 @@ export function settingsChange(
     ? MISTYPED_LEASE
     : drawChange(dice, condition === null ? oneOf(0, 0.3) : 0.8);
   const first = Math.floor(random() * size);
-  const [gapMs, forMs] = [oneOf(0, 0, 70, isMistake ? 0 : 250), oneOf(10, 60)];
+  const gapMs = oneOf(0, 0, 70, isMistake ? 0 : 250);
+  const forMs = oneOf(10, 60);
   const length = chance(0.75) ? size : 1 + Math.floor(random() * size);
   const restarts = (settings: ChangedSettings, firstMs: number): Fault[] =>
     Array.from({ length }, (_, turn): Fault => {
-      const [target, atMs] = [(first + turn) % size, firstMs + turn * gapMs];
+      const target = (first + turn) % size;
+      const atMs = firstMs + turn * gapMs;
       return { kind: 'change-settings', target, settings, ...condition, atMs, forMs };
     });
   const backMs = startMs + length * gapMs + oneOf(300, 600);

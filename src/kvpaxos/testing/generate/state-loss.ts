@@ -13,7 +13,8 @@ const DECIDING_MS = 300;
 
 export function stateLossFaults(draft: FaultDraft, { voters }: FaultLimits): Fault[] {
   const ids = Array.from({ length: voters }, (_, id) => id);
-  const [quorum, others] = [ids.slice(0, majority(voters)), ids.slice(majority(voters))];
+  const quorum = ids.slice(0, majority(voters));
+  const others = ids.slice(majority(voters));
   const target = quorum.at(-1) ?? 0;
   const atMs = DECIDING_MS + draft.at * 2;
   const outage = { target, atMs, forMs: 5 + (draft.level % 40) };

@@ -77,7 +77,8 @@ const FAULTY_MESSAGES = [
 const CLOCK_OFFSETS_MS = [30, 1000, 86_400_000, 86_400_000];
 
 function drawMessageFault({ random, chance, oneOf }: Dice): LinkFault {
-  const [atMs, perMille] = [Math.floor(random() * 300), oneOf(250, 500)];
+  const atMs = Math.floor(random() * 300);
+  const perMille = oneOf(250, 500);
   const selection = { message: oneOf(...FAULTY_MESSAGES), perMille, atMs, forMs: 1500 };
   if (chance(0.6)) return { kind: 'drop', ...selection };
   return { kind: oneOf('delay', 'duplicate'), maxMs: oneOf(30, 300), ...selection };
@@ -90,8 +91,12 @@ export function drawSwarm(seed: number, size: number): Swarm {
   const evenSizes = [size - 1, size + 1].filter((even) => even % 2 === 0 && even <= REPLICAS_MAX);
   const voters = size > 1 && chance(0.25) ? oneOf(1, ...evenSizes, ...evenSizes) : size;
   const fullStack = chance(0.7);
-  const [listings, watches] = [fullStack ? oneOf(0, 0, 0, 1, 2) : 0, fullStack && chance(0.4)];
-  const [commits, ttls, bursts, idles] = [chance(0.4), chance(0.35), chance(0.4), chance(0.06)];
+  const listings = fullStack ? oneOf(0, 0, 0, 1, 2) : 0;
+  const watches = fullStack && chance(0.4);
+  const commits = chance(0.4);
+  const ttls = chance(0.35);
+  const bursts = chance(0.4);
+  const idles = chance(0.06);
   const values = chance(0.01)
     ? 'maximal'
     : oneOf<Swarm['values']>(

@@ -25,9 +25,11 @@ export function expiryWindow(
   toMs: number,
 ): ExpiryWindow {
   const rates = [0, ...(cluster.clocksPerMille ?? [])].map((drift) => 1 + drift / 1000);
-  const [slowest, fastest] = [Math.min(...rates), Math.max(...rates)];
+  const slowest = Math.min(...rates);
+  const fastest = Math.max(...rates);
   const offsetMs = Math.max(0, ...(cluster.clockOffsetsMs ?? []));
-  const [skewMaxMs, lateMs] = [clockSkewMsOf(settings), expiryGraceMs(settings)];
+  const skewMaxMs = clockSkewMsOf(settings);
+  const lateMs = expiryGraceMs(settings);
   // Even if clocks are wrong, log time advances at the rate of the leader's clock. A new leader
   // moves it by at most the tolerated skew.
   let earliestMs = fromMs + (ttlMs - (terms - 1) * skewMaxMs) / fastest;

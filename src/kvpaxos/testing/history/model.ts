@@ -273,7 +273,8 @@ export function unobservedWritesIn(history: Events): (operation: ModelOperation)
 function observedValuesIn(history: Events): (value: string) => boolean {
   const sorted = observedStrings(history).sort();
   return (value) => {
-    let [low, high] = [0, sorted.length];
+    let low = 0;
+    let high = sorted.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((sorted[middle] ?? value) < value) low = middle + 1;

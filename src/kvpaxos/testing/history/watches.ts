@@ -41,7 +41,8 @@ export function joinWatches(recorded: readonly ModelOperation[]): JoinedWatches 
     const { prefix } = input;
     const { after, events } = watchRecord(operation.output);
     const nameOf = (revision: number | null): string => `${String(revision)} ${prefix}`;
-    let [place, previous] = [places.get(nameOf(after)), after];
+    let place = places.get(nameOf(after));
+    let previous = after;
     const addReceipt = (): void => {
       if (place === undefined || place.count === 0) return;
       operations.push({ ...operation, input: { ...input, received: place } });

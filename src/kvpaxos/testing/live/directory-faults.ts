@@ -43,7 +43,8 @@ export async function startOnWrongDirectory(
   if (owner === id) return;
   const config = await readConfig(cluster, id);
   const { dir } = config;
-  const [wrongDir, ownDir] = [`${dir}.wrong`, `${dir}.own`];
+  const wrongDir = `${dir}.wrong`;
+  const ownDir = `${dir}.own`;
   if (owner === 'another-cluster') {
     await formatReplica({ ...config, cluster: OTHER_CLUSTER, dir: wrongDir }, LAB_FILE_OPTIONS);
   } else await copyDirectory((await readConfig(cluster, owner)).dir, wrongDir);

@@ -48,7 +48,8 @@ async function runProbes(
   isFinished: () => boolean,
 ): Promise<void> {
   const succeeds = async (operation: KvOperation): Promise<boolean> => {
-    const [outcome, stream] = [await client.invoke(operation), asStream(operation)];
+    const outcome = await client.invoke(operation);
+    const stream = asStream(operation);
     return (
       outcome.kind === 'ok' &&
       (stream?.kind !== 'watch-keys' || hasSeenProbe(stream, outcome.output))

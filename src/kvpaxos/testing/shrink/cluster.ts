@@ -57,7 +57,8 @@ const driftOf = (settings: PartialSettings): number =>
 function withSettings(plan: ClusterPlan, settings: PartialSettings): ClusterPlan {
   const { clocksPerMille, settings: before = {} } = plan;
   if (clocksPerMille === undefined) return { ...plan, settings };
-  const [oldBound, newBound] = [driftOf(before), driftOf(settings)];
+  const oldBound = driftOf(before);
+  const newBound = driftOf(settings);
   const clocks = clocksPerMille.map((drift) => {
     return Math.abs(drift) > oldBound ? drift : Math.min(newBound, Math.max(-newBound, drift));
   });

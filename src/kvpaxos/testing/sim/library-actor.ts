@@ -42,7 +42,8 @@ export class LibraryActor {
   #lastRequest = 0;
 
   constructor(name: number, options: ClientOptions) {
-    let [sessions, queries] = [0, 0];
+    let sessions = 0;
+    let queries = 0;
     const host: ClientHost = {
       nowMs: () => this.#nowMs,
       newClientId: () => libraryClientId(name, sessions++),

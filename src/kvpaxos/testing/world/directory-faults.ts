@@ -15,7 +15,8 @@ import { initialConfiguration } from './node.ts';
 import type { World } from './world.ts';
 import { recordFailure, nodeAt } from './world.ts';
 
-const [THIS_CLUSTER, OTHER_CLUSTER] = ['1'.repeat(16), '2'.repeat(16)];
+const THIS_CLUSTER = '1'.repeat(16);
+const OTHER_CLUSTER = '2'.repeat(16);
 
 /**
  * The ballot round stored in a simulated data directory from another cluster. It is higher than the

@@ -11,7 +11,8 @@ export function releaseMessage(world: World, held: HeldMessage): void {
   const { delivery, arrivals, sentAtMs } = held;
   arrivals[arrivals.length - 1] = nowMs;
   arrivals.sort((left, right) => left - right);
-  const [sender, receiver] = [nodes[delivery.from], nodes[delivery.to]];
+  const sender = nodes[delivery.from];
+  const receiver = nodes[delivery.to];
   // The operator must again wait until peers no longer rely on the sender's earlier generation.
   if (sender !== undefined && sender.generationChangedAtMs >= sentAtMs)
     sender.generationChangedAtMs = nowMs;

@@ -400,8 +400,11 @@ export class MemoryFileSystem {
     else if (command === 'end-slow') {
       if (!this.delays.end(argument)) throw new ErrnoError('EINVAL');
     } else if (command === 'sync') this.#tree.commit();
-    else if (command === 'free')
-      [this.#isFull, this.#wasFullNoticed, this.#failing] = [false, false, undefined];
-    else if (command !== 'assert-noticed' || !this.#wasFullNoticed) throw new ErrnoError('EINVAL');
+    else if (command === 'free') {
+      this.#isFull = false;
+      this.#wasFullNoticed = false;
+      this.#failing = undefined;
+    } else if (command !== 'assert-noticed' || !this.#wasFullNoticed)
+      throw new ErrnoError('EINVAL');
   }
 }

@@ -125,7 +125,8 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
       'notifications of expired keys',
     ],
     command(data, port) {
-      const [file, users] = [join(data, 'redis.conf'), join(data, REDIS_USERS)];
+      const file = join(data, 'redis.conf');
+      const users = join(data, REDIS_USERS);
       const settings = [
         'save ""',
         'appendonly yes',

@@ -59,7 +59,8 @@ export class DatabaseFiles {
   readonly watchdog = new Watchdog(this.folder, fallbackFolder(this.folder));
 
   private constructor(kind: DatabaseKind, prefix: readonly string[]) {
-    [this.kind, this.prefix] = [kind, prefix];
+    this.kind = kind;
+    this.prefix = prefix;
     mkdirSync(this.data, 0o700);
     for (const path of [this.folder, this.data]) this.#handOver(path);
   }
@@ -81,7 +82,8 @@ export class DatabaseFiles {
   restore(source: string, target = this.data): void {
     const surplus = new Set(readdirSync(target));
     for (const entry of readdirSync(source, { withFileTypes: true })) {
-      const [from, to] = [join(source, entry.name), join(target, entry.name)];
+      const from = join(source, entry.name);
+      const to = join(target, entry.name);
       const exists = surplus.delete(entry.name);
       if (entry.isDirectory()) {
         if (!exists) mkdirSync(to, 0o700);

@@ -64,7 +64,8 @@ export class Link {
   readonly #timeouts = new Set<string>();
 
   constructor(host: LinkHost, client: Client) {
-    [this.#host, this.#client] = [host, client];
+    this.#host = host;
+    this.#client = client;
     this.session = new SocketClient({ protocol: ENGINES[host.kind].protocol, url: host.url });
   }
 
@@ -98,7 +99,8 @@ export class Link {
       this.#id = Number((await session.link.query(encodeCommand('client', 'id'))).rows?.[0]?.[0]);
     }
     for (const name of IDLE_TIMEOUTS) if (request.bytes.includes(name)) this.#timeouts.add(name);
-    [this.request, this.sinceMs] = [request, this.#host.nowMs()];
+    this.request = request;
+    this.sinceMs = this.#host.nowMs();
     this.#response = session.link.send(request, bytes).finally(() => this.#alarm.wake());
     if (session.link.isWaiting && request.blocking === undefined)
       await this.#alarm.sleep(SUSPECT_MS);
@@ -109,7 +111,8 @@ export class Link {
 
   /** Lets a blocked request continue. Returns whether it got any further. */
   async resume(): Promise<boolean> {
-    const [{ request }, blockers] = [this, this.#blockers];
+    const { request } = this;
+    const blockers = this.#blockers;
     if (request === null) return false;
     if (this.dueMs <= this.#host.nowMs())
       await this.#host.monitor.unblock(this.#id ?? 0, 'timeout');
@@ -131,7 +134,8 @@ export class Link {
 
   /** Returns null if the request is running. */
   async #findBlockers(): Promise<string | null> {
-    const [{ monitor }, id] = [this.#host, this.#id];
+    const { monitor } = this.#host;
+    const id = this.#id;
     if (id === null || this.backend?.isRunning === true) return null;
     // A process that sleeps has usually just answered.
     await setImmediate();
@@ -158,7 +162,8 @@ export class Link {
       }
       await this.#alarm.sleep(SUSPECT_MS);
     }
-    [this.request, this.sinceMs] = [null, this.#host.nowMs()];
+    this.request = null;
+    this.sinceMs = this.#host.nowMs();
     const reply = await this.#response;
     const isLogin = this.#id === null && reply?.bytes.toString('latin1', 0, 1) === 'R';
     const response = isLogin ? await this.#logIn(request, reply) : reply;
@@ -187,7 +192,8 @@ export class Link {
    * arrived. With `mayBeKilled`, this also waits for the session to react to a signal.
    */
   async collect(mayBeKilled: boolean): Promise<void> {
-    const [{ session }, { marker }] = [this, ENGINES[this.#host.kind].protocol];
+    const { session } = this;
+    const { marker } = ENGINES[this.#host.kind].protocol;
     if (mayBeKilled && (await this.backend?.untilAsleep()) === false) await session.close();
     if (marker && this.request === null && session.codec.isListening)
       await session.link.query(marker.bytes);

@@ -37,7 +37,9 @@ export class Lockstep {
   #mayHaveKilled = false;
 
   private constructor(server: DatabaseServer, snapshot: Snapshot) {
-    [this.kind, this.#server, this.#snapshot] = [server.files.kind, server, snapshot];
+    this.kind = server.files.kind;
+    this.#server = server;
+    this.#snapshot = snapshot;
   }
 
   static async open(role: Role, epochMs: number): Promise<Lockstep> {

@@ -74,7 +74,8 @@ export function createSiteNamer(): (request: Request) => string | null {
 /** Returns a function that must see every write of one client, and describes its last statement. */
 export function createStatementReader(kind: DatabaseKind): (bytes: Buffer) => Statement {
   const codec = ENGINES[kind].protocol.createCodec(new URL(databaseUrl(kind, 1)));
-  const [reader, siteOf] = [new Reader(), createSiteNamer()];
+  const reader = new Reader();
+  const siteOf = createSiteNamer();
   return (bytes) => {
     const requests: Request[] = [];
     reader.push(bytes);

@@ -8,7 +8,8 @@ import type { DatabaseKind } from '../definition.ts';
 export const PASSWORD = randomBytes(12).toString('hex');
 
 export function databaseUrl(kind: DatabaseKind, port: number, isSimulated = false): string {
-  const [secret, address] = [isSimulated ? '' : `:${PASSWORD}`, `${HOST}:${String(port)}`];
+  const secret = isSimulated ? '' : `:${PASSWORD}`;
+  const address = `${HOST}:${String(port)}`;
   return kind === 'postgres'
     ? `postgres://postgres${secret}@${address}/postgres`
     : `redis://${secret && `${secret}@`}${address}`;

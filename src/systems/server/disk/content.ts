@@ -177,7 +177,8 @@ export class FileContent {
   unsyncedSectors(): number[] {
     const offsets: number[] = [];
     for (const [pageIndex, syncedPage] of this.#syncedPages) {
-      const [start, page] = [pageIndex * PAGE, this.#pages.get(pageIndex)];
+      const start = pageIndex * PAGE;
+      const page = this.#pages.get(pageIndex);
       for (let from = 0; from < PAGE && start + from < this.size; from += SECTOR) {
         const to = Math.min(from + SECTOR, this.size - start);
         if (

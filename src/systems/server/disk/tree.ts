@@ -110,7 +110,8 @@ export class InodeTree {
   }
 
   createInode(mode: number, uid: number, gid: number): Inode {
-    const [id, nowMs] = [++this.#count, Date.now()];
+    const id = ++this.#count;
+    const nowMs = Date.now();
     const times = { accessedMs: nowMs, modifiedMs: nowMs, changedMs: nowMs };
     const content = new FileContent();
     const treeFields = { entries: new Map<string, Inode>(), parent: null };
@@ -286,7 +287,8 @@ export class InodeTree {
     this.commit();
     this.#inodes.clear();
     this.#inodes.set(ROOT_ID, this.root);
-    const [files, damagedPaths] = [this.#files(), [] as string[]];
+    const files = this.#files();
+    const damagedPaths = [] as string[];
     for (const [inode, path] of files) {
       inode.id = ++this.#count;
       inode.lookups = 0;

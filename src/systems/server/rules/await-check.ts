@@ -108,7 +108,8 @@ export class AwaitCheck {
   /** Call this when the rule has returned, thrown or timed out. */
   async end(holds: boolean): Promise<void> {
     const log = this.#log;
-    [this.#log, this.doubt] = [null, null];
+    this.#log = null;
+    this.doubt = null;
     log?.close();
     const unfinished = log ? await findUnfinished(log) : [];
     this.#latest = { holds, unfinished: unfinished.length };

@@ -51,11 +51,9 @@ export async function performControl(
   driver: ClientDriver,
   { steps, sendsUnknown }: Control,
 ): Promise<CompletedOperation[]> {
-  const [results, operations, startMs] = [
-    new Results(),
-    [] as CompletedOperation[],
-    driver.nowMs(),
-  ];
+  const results = new Results();
+  const operations = [] as CompletedOperation[];
+  const startMs = driver.nowMs();
   let unpublished: { readonly endMs: number; readonly sent: CompletedOperation }[] = [];
   for (const { planned, original } of steps) {
     // A reference selects among the results that had arrived in the failed run, in the same order.
@@ -67,7 +65,8 @@ export async function performControl(
     const { operation, skip } = results.resolve(planned);
     if (skip !== undefined) continue;
     const { status, endMs = 0 } = original;
-    const [{ kind: _, ...args }, firstEvent] = [operation, driver.history.length];
+    const { kind: _, ...args } = operation;
+    const firstEvent = driver.history.length;
     const nowMs = driver.nowMs();
     if (status === 'acknowledged' || (status === 'unknown' && sendsUnknown)) {
       const afterMs = Math.max(0, startMs + original.startMs - nowMs);

@@ -47,7 +47,8 @@ export interface RuleTarget {
 /** Lists the operations that the clients sent. */
 export function completedOperations(history: readonly ClientEvent[]): CompletedOperation[] {
   return pairEvents(history).flatMap(({ input, outcome, invokeIndex, completeIndex }) => {
-    const [{ kind, ...args }, status] = [input, STATUSES[outcome]];
+    const { kind, ...args } = input;
+    const status = STATUSES[outcome];
     const { output: result, note: error = '', time = 0 } = history[completeIndex ?? -1] ?? {};
     if (wasSkipped(history[completeIndex ?? -1])) return [];
     const details = outcome === 'ok' ? { result } : { error };

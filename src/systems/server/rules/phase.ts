@@ -53,7 +53,9 @@ export class RulePhase {
   #recoveredMs = -Infinity;
 
   constructor(target: RuleTarget, host: SettlingHost, control?: Control) {
-    [this.#target, this.#host, this.#control] = [target, host, control];
+    this.#target = target;
+    this.#host = host;
+    this.#control = control;
     this.#wait = new FinalWait(host, target.definition.settleMs);
     this.#rules = Object.entries(target.definition.rules ?? {})
       .filter(([name]) => name === (control?.rule ?? name))
@@ -106,7 +108,8 @@ export class RulePhase {
 
   /** Most rules hold trivially if every operation failed, so this checks them again after another one. */
   async #addEvidence(): Promise<RulesOutcome | null> {
-    const [{ operations }, { driver }] = [this.#target.definition, this.#host];
+    const { operations } = this.#target.definition;
+    const { driver } = this.#host;
     const writes = Array.from({ length: 10 * ADDED_WRITES_MAX }, () => operations.kinds)
       .flat()
       .map((kind, nth) => operations.draw(kind, nth, FIRST_VALUE + nth))
@@ -138,7 +141,8 @@ export class RulePhase {
     for (const rule of this.#rules) {
       rule.awaits.isDecisive = isDecisive;
       const result = await evaluateRule(this.#target, rule, operations);
-      const [{ name }, { mistake: message, doubt }] = [rule, rule.awaits];
+      const { name } = rule;
+      const { mistake: message, doubt } = rule.awaits;
       results.push(message ? { name, status: 'mistake', message } : { name, doubt, ...result });
     }
     return results;
@@ -172,9 +176,11 @@ export class RulePhase {
     operations = completedOperations(this.#host.driver.history),
     watched: Watched = 'violations',
   ): Promise<RulesOutcome | null> {
-    const [wait, { nowMs, leftMs, findObstacle, sleep }] = [this.#wait, this.#host];
+    const wait = this.#wait;
+    const { nowMs, leftMs, findObstacle, sleep } = this.#host;
     const backlog = this.#backlogOf(operations, watched);
-    let [neededMs, suspicion] = [Infinity, ''];
+    let neededMs = Infinity;
+    let suspicion = '';
     wait.start(operations.length);
     while (wait.maySettle) {
       const startMs = nowMs();
@@ -242,7 +248,8 @@ export class RulePhase {
   }
 
   #judge(failures: readonly NamedResult[], waitMs: number, isQuiet: boolean): RulesOutcome {
-    const [{ history }, state] = [this.#host.driver, isQuiet ? undefined : 'it kept failing'];
+    const { history } = this.#host.driver;
+    const state = isQuiet ? undefined : 'it kept failing';
     return judgeFailures(
       failures,
       (sentence) => this.#wait.judge(sentence, waitMs, state),

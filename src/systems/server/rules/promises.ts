@@ -45,7 +45,8 @@ function onPromise(promise: Promise<unknown>, parent: Promise<unknown> | undefin
 
 /** Returns the synchronous frames of the code that is creating a promise. */
 function captureFrames(): string[] {
-  const [{ stackTraceLimit }, holder] = [Error, { stack: '' }];
+  const { stackTraceLimit } = Error;
+  const holder = { stack: '' };
   Error.stackTraceLimit = STACK_DEPTH;
   Error.captureStackTrace(holder, onPromise);
   Error.stackTraceLimit = stackTraceLimit;
@@ -83,7 +84,8 @@ export class PromiseLog {
   add(promise: Promise<unknown>, parent: SeenPromise | undefined, isDerived: boolean): void {
     const frames = this.hasStacks ? captureFrames() : [];
     const userFrames = frames.filter((frame) => userPlaceOf(frame) !== null);
-    const [stack, hasUserFrame] = [userFrames.join('\n'), userFrames.length > 0];
+    const stack = userFrames.join('\n');
+    const hasUserFrame = userFrames.length > 0;
     if (hasUserFrame && stack !== this.#latest?.stack) this.#latest = { stack, isUsed: false };
     const expression = hasUserFrame ? this.#latest : (running?.seen?.expression ?? null);
     // `then` has a frame of its own, and `await` has none.

@@ -25,14 +25,18 @@ export function openDirectory(
     return entries.shift() ?? null;
   };
   const dispose = (): void => void (entries = null);
-  const closeSync = (): void => (readSync(), dispose());
+  const closeSync = (): void => {
+    readSync();
+    dispose();
+  };
   let queue: Promise<unknown> = Promise.resolve();
   const inOrder = (action: () => unknown) => (done?: Done) => {
     const start = (): Promise<unknown> => later(action);
     queue = queue.then(start, start);
     return done === undefined ? queue : void queue.then((result) => done(null, result), done);
   };
-  const [read, close] = [inOrder(readSync), inOrder(closeSync)];
+  const read = inOrder(readSync);
+  const close = inOrder(closeSync);
   async function* iterate(): AsyncGenerator {
     try {
       for (let entry = await read(); entry !== null; entry = await read()) yield entry;

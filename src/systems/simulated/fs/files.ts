@@ -175,9 +175,19 @@ function starterOf(name: string, callSync = Reflect.get(fs, `${name}Sync`) as Ca
     const options = optionsOf(args[writes ? 2 : 1]);
     const throwIfAborted = abortCheckOf(options);
     const step = (action: () => unknown, next: Done, call = name, callArgs = args): void =>
-      later(caller, call, () => (throwIfAborted(), action()), next, { stack, args: callArgs });
+      later(
+        caller,
+        call,
+        () => {
+          throwIfAborted();
+          return action();
+        },
+        next,
+        { stack, args: callArgs },
+      );
     if (!writes) return step(() => callSync(...args), done);
-    const [file, bytes] = [args[0], bytesOf(args[1] as string, options.encoding)];
+    const file = args[0];
+    const bytes = bytesOf(args[1] as string, options.encoding);
     if (typeof file === 'number') return step(() => callSync(file, bytes, options), done);
     // The file is opened, and possibly emptied, some time before it receives the data.
     const flag = (options.flag || (name === 'writeFile' ? 'w' : 'a')) as string;
@@ -210,7 +220,8 @@ function callbackFormOf(name: string, start = starterOf(name)): Replacement {
         if (error !== null) throw error as Error;
       };
     const at = given.findLastIndex((argument) => typeof argument === 'function');
-    const [args, done] = [at < 1 ? given : given.slice(0, at), given[at] as Done];
+    const args = at < 1 ? given : given.slice(0, at);
+    const done = given[at] as Done;
     if (at < 1 && name.endsWith('sync')) throw argumentError('cb', 'function', given[1]);
     // The other functions throw for a missing callback, or an earlier mistake, before they start any I/O.
     if (at < 1) return ORIGINAL;
@@ -233,7 +244,8 @@ function callbackFormOf(name: string, start = starterOf(name)): Replacement {
 }
 
 function promiseFormOf(name: string): Replacement {
-  const [start, writes] = [starterOf(name), name === 'writeFile' || name === 'appendFile'];
+  const start = starterOf(name);
+  const writes = name === 'writeFile' || name === 'appendFile';
   return (caller, ...args: unknown[]) => {
     const isStream = writes && typeof args[1] !== 'string' && !ArrayBuffer.isView(args[1]);
     if (isStream || typeof args[0] === 'number' || 'fd' in Object(args[0])) return ORIGINAL;

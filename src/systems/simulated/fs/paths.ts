@@ -41,7 +41,8 @@ export const isInRemovedDir = ({ main, machine }: Caller, { disk }: Place): bool
   main.hasRemovedDir && disk === machine.disk;
 
 export function locate(caller: Caller, path: Path, syscall: string, follows = true): Place {
-  const [text, { cwd, environment }] = [textOf(path), caller];
+  const text = textOf(path);
+  const { cwd, environment } = caller;
   if (text === '') throw fileError('ENOENT', syscall, text);
   const place = environment.sharedDisk.locate(
     text.startsWith('/') ? text : `${toSimulatedPath(cwd)}/${text}`,

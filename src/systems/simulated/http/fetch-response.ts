@@ -38,7 +38,8 @@ export class IncomingBody {
   #room = currentProcess()?.world.isLegacy ? Infinity : UNREAD_BYTES_MAX;
 
   constructor(message: http.IncomingMessage, method: string, signal: AbortSignal | null) {
-    [this.message, this.signal] = [message, signal];
+    this.message = message;
+    this.signal = signal;
     this.isNull = method === 'HEAD' || [204, 205, 304].includes(message.statusCode ?? 0);
     const codings = message.headers['content-encoding']?.toLowerCase().split(/\s*,\s*/) ?? [];
     const isDecoded = !this.isNull && codings.every((name) => DECODERS.has(name));
@@ -83,7 +84,11 @@ export class IncomingBody {
         this.#chunks.forEach(enqueue);
         this.#decoded.on('data', enqueue);
         this.complete.then(
-          () => isCanceled || (controller.close(), controller.byobRequest?.respond(0)),
+          () => {
+            if (isCanceled) return;
+            controller.close();
+            controller.byobRequest?.respond(0);
+          },
           (error: unknown) => controller.error(error),
         );
       },
@@ -114,7 +119,8 @@ class FetchedResponse extends (Builtin as new () => object) {
 
   constructor(body: IncomingBody, urls: readonly URL[]) {
     super();
-    [this.#body, this.#urls] = [body, urls];
+    this.#body = body;
+    this.#urls = urls;
     body.readers++;
   }
 
@@ -144,7 +150,8 @@ class FetchedResponse extends (Builtin as new () => object) {
 
   get headers(): Headers {
     if (this.#headers !== null) return this.#headers;
-    const [headers, { rawHeaders }] = [new Headers(), this.#body.message];
+    const headers = new Headers();
+    const { rawHeaders } = this.#body.message;
     for (let at = 0; at < rawHeaders.length; at += 2)
       headers.append(rawHeaders[at] ?? '', rawHeaders[at + 1] ?? '');
     for (const name of ['append', 'set', 'delete'])

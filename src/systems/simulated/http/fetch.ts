@@ -110,7 +110,8 @@ export function inCallersOrder(
   headers: Readonly<Record<string, string>>,
   names: readonly string[],
 ): Record<string, string> {
-  const [left, ordered] = [new Map(Object.entries(headers)), {} as Record<string, string>];
+  const left = new Map(Object.entries(headers));
+  const ordered = {} as Record<string, string>;
   for (const name of [...names, ...left.keys()]) {
     const value = left.get(name.toLowerCase());
     if (value !== undefined) ordered[name] = value;
@@ -241,8 +242,10 @@ export async function simulatedFetch(
 ): Promise<Response> {
   const outgoing = await toOutgoing(input, init ?? {});
   for (const urls = [outgoing.url]; ; urls.push(outgoing.url)) {
-    const [{ url, method, headers, redirect }, body] = [outgoing, await exchange(caller, outgoing)];
-    const [status, { location }] = [body.message.statusCode ?? 0, body.message.headers];
+    const { url, method, headers, redirect } = outgoing;
+    const body = await exchange(caller, outgoing);
+    const status = body.message.statusCode ?? 0;
+    const { location } = body.message.headers;
     const isRedirect = REDIRECT_STATUSES.includes(status);
     if (isRedirect && redirect === 'error') throw failure(new Error('unexpected redirect'));
     if (!isRedirect || location === undefined || redirect === 'manual')
@@ -253,7 +256,10 @@ export async function simulatedFetch(
     outgoing.url = new URL(location, url);
     const becomesGet =
       status === 303 ? !/GET|HEAD/.test(method) : status < 303 && method === 'POST';
-    if (becomesGet) [outgoing.method, outgoing.body] = ['GET', null];
+    if (becomesGet) {
+      outgoing.method = 'GET';
+      outgoing.body = null;
+    }
     const removed = [
       ...(becomesGet ? BODY_HEADERS : []),
       ...(outgoing.url.origin === url.origin ? [] : CREDENTIAL_HEADERS),

@@ -44,7 +44,8 @@ export function stopRealInterval({ world }: SimulatedProcess, server: net.Server
   outside(() => {
     start.call(server);
     for (const key of Object.getOwnPropertySymbols(server)) {
-      const [name, value] = [key.description ?? '', Reflect.get(server, key) as never];
+      const name = key.description ?? '';
+      const value = Reflect.get(server, key) as never;
       if (/CheckingInterval/.test(name)) clearInterval(value);
       else if (/connections$/i.test(name))
         trackings.set(server, { startedMs: world.nowMs, parsers: value });
@@ -71,7 +72,8 @@ export function watchRequests(
       onError?.call(socket, codedError('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'));
   };
   const update = (): void => {
-    const [parser, { nowMs }] = [parserOf(socket), process.world];
+    const parser = parserOf(socket);
+    const { nowMs } = process.world;
     if (pending?.expiry !== undefined) pending.expiry.run = null;
     if (socket.destroyed || parser === undefined || !tracking.parsers.active().includes(parser))
       return void (pending = null);

@@ -6,7 +6,9 @@ import { outside } from '../world.ts';
 
 export const OPCODE = { close: 8, ping: 9, pong: 10 } as const;
 
-const [FINAL, COMPRESSED, MASKED] = [0x80, 0x40, 0x80];
+const FINAL = 0x80;
+const COMPRESSED = 0x40;
+const MASKED = 0x80;
 
 /** The sender removes these bytes from the end of a compressed message. */
 const DEFLATE_TAIL = Buffer.from([0, 0, 0xff, 0xff]);
@@ -59,7 +61,8 @@ export class WebSocketDecoder {
     const length =
       short === 127 ? bytes.readUIntBE(4, 6) : short === 126 ? bytes.readUInt16BE(2) : short;
     if (bytes.length < start + length) return null;
-    const [mask, payload] = [bytes.subarray(maskAt, start), bytes.subarray(start, start + length)];
+    const mask = bytes.subarray(maskAt, start);
+    const payload = bytes.subarray(start, start + length);
     this.#bytes = bytes.subarray(start + length);
     return { flags, payload: Buffer.from(payload.map((byte, at) => byte ^ (mask[at % 4] ?? 0))) };
   }

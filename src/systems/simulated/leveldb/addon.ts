@@ -76,7 +76,8 @@ function readFunctions(binding: Binding): object {
     },
     /** As in LevelDB, the entries that are only in the log do not count. */
     db_approximate_size(database: Database, start: unknown, end: unknown, callback?: Callback) {
-      const [from, below] = [toBytes(start), toBytes(end)];
+      const from = toBytes(start);
+      const below = toBytes(end);
       const inRange = storeOf(database).flushed.filter(([key]) => key >= from && key < below);
       return answer(database, inRange.flat().join('').length, callback);
     },

@@ -7,7 +7,8 @@ export type Snapshot = readonly Entry[];
 
 /** Returns the index of the first entry whose key is not less than `key`. */
 function lowerBound(entries: Snapshot, key: Bytes): number {
-  let [low, high] = [0, entries.length];
+  let low = 0;
+  let high = entries.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((entries[middle] as Entry)[0] < key) low = middle + 1;
@@ -40,7 +41,10 @@ export class Entries {
   }
 
   apply(changes: readonly Change[]): void {
-    if (this.#isShared) [this.#sorted, this.#isShared] = [[...this.#sorted], false];
+    if (this.#isShared) {
+      this.#sorted = [...this.#sorted];
+      this.#isShared = false;
+    }
     for (const [key, value] of changes) {
       const at = lowerBound(this.#sorted, key);
       const added = value === undefined ? [] : [[key, value] as const];
@@ -66,8 +70,10 @@ export class Cursor {
   #count = 0;
 
   constructor(entries: Snapshot, range: Range) {
-    [this.#entries, this.#range] = [entries, range];
-    const [[from = ''], [below]] = [range.from, range.below];
+    this.#entries = entries;
+    this.#range = range;
+    const [from = ''] = range.from;
+    const [below] = range.below;
     const end = below === undefined ? entries.length : lowerBound(entries, below);
     this.#at = range.isReverse ? end - 1 : lowerBound(entries, from);
   }

@@ -77,7 +77,9 @@ class Iterator {
   readonly #options: Options;
 
   constructor(binding: Binding, database: Database, options: Options, snapshot?: Snapshot) {
-    [this.#binding, this.database, this.#options] = [binding, database, { ...options }];
+    this.#binding = binding;
+    this.database = database;
+    this.#options = { ...options };
     this.#store = binding.storeOf(database);
     const entries = snapshot ?? this.#store.entries.snapshot();
     this.cursor = new Cursor(entries, rangeOf(binding, options));
@@ -93,7 +95,8 @@ class Iterator {
   }
 
   read(count: number): { readonly pairs: unknown[][]; readonly hasEnded: boolean } {
-    const [binding, options] = [this.#binding, this.#options];
+    const binding = this.#binding;
+    const options = this.#options;
     const selected = ([key, value]: Entry): Entry => [
       options['keys'] === false ? '' : key,
       options['values'] === false ? '' : value,

@@ -46,7 +46,8 @@ export class Jobs {
   #busyThreads = 0;
 
   constructor(process: SimulatedProcess, hasErrorCodes: boolean) {
-    [this.#process, this.#hasErrorCodes] = [process, hasErrorCodes];
+    this.#process = process;
+    this.#hasErrorCodes = hasErrorCodes;
   }
 
   async #execute(job: Job, stack: readonly string[]): Promise<unknown[]> {
@@ -78,7 +79,8 @@ export class Jobs {
     options: { readonly database?: Database; readonly writes?: true } = {},
   ): Promise<unknown> | undefined {
     if (callback === undefined) return promiseOf((done) => void this.start(job, done, options));
-    const [process, { database, writes }] = [this.#process, options];
+    const process = this.#process;
+    const { database, writes } = options;
     // In its own event, an exception of the callback is uncaught, and not a rejection.
     const finish = (...outcome: Parameters<Callback>): void =>
       void process.after(0, () => {

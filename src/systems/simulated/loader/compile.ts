@@ -97,10 +97,8 @@ function hideTopLevelAwaits(text: string, { errors }: TransformFailure): string 
   );
   for (const { line, column } of places.sort((a, b) => b.line - a.line || b.column - a.column)) {
     const bytes = Buffer.from(lines[line - 1] ?? '');
-    const [before, after] = [
-      bytes.toString('utf8', 0, column),
-      bytes.toString('utf8', column + 'await'.length),
-    ];
+    const before = bytes.toString('utf8', 0, column);
+    const after = bytes.toString('utf8', column + 'await'.length);
     lines[line - 1] =
       (/\bfor\s*$/.test(before)
         ? before.replace(/for\s*$/, HIDDEN_FOR_AWAIT)
@@ -207,10 +205,8 @@ function compileFile(file: string, source: string): Omit<CompiledModule, 'select
   const plain = { source, isModule: false, isNativeModule: false, isAsync: false, imports: [] };
   if (file.endsWith('.json'))
     return { ...plain, run: ({ module }) => void (Object(module).exports = JSON.parse(text)) };
-  const [isNativeModule, emitted] = [
-    project.isNativeModule(file),
-    project.emitWithMetadata(file, text),
-  ];
+  const isNativeModule = project.isNativeModule(file);
+  const emitted = project.emitWithMetadata(file, text);
   recordCompiled(file, emitted?.map ?? null);
   if (emitted !== null && !isNativeModule)
     return {
@@ -246,7 +242,8 @@ function compileFile(file: string, source: string): Omit<CompiledModule, 'select
 
 /** Without `source`, the real file is read on its first use in a campaign. */
 export function compileModule(learned: Learned, file: string, source?: string): CompiledModule {
-  const [known, files] = [compiled.get(file), learned.get(readFiles)];
+  const known = compiled.get(file);
+  const files = learned.get(readFiles);
   const text =
     source ??
     (files.has(file) ? known?.source : undefined) ??

@@ -67,12 +67,10 @@ export class ModuleLoader {
 
   /** `entry` is the main file of the program or the worker thread. */
   constructor(owner: SimulatedProcess, globals: Globals, entry: string, thread?: ThreadData) {
-    [this.#process, this.#globals, this.#entry, this.#thread] = [
-      owner,
-      globals,
-      toPath(entry),
-      thread,
-    ];
+    this.#process = owner;
+    this.#globals = globals;
+    this.#entry = toPath(entry);
+    this.#thread = thread;
     loaders.set(owner, this);
     this.#Module = createModuleClass(owner, {
       run: (module, source) => this.#run(module, source),
@@ -285,7 +283,8 @@ export class ModuleLoader {
     const parent = join(this.#process.cwd, 'index.js');
     for (const name of applyStartupVariables(this.#process))
       this.#load(this.#resolve(name, parent, false), null);
-    const [owner, file] = [this.#process, this.#resolve(this.#entry, this.#entry, false)];
+    const owner = this.#process;
+    const file = this.#resolve(this.#entry, this.#entry, false);
     if (!this.#isModule(file)) return void this.#load(file, null);
     // Node.js awaits the main ES module, so `unhandledRejection` listeners never see its failure.
     owner.isLoading = true;

@@ -115,7 +115,8 @@ export class StreamDescriber {
     const end = text.indexOf('\r\n\r\n');
     this.#header = end < 0 && text.length < HEADER_BYTES_MAX ? text : '';
     if (end < 0 || !UPGRADE.test(text.slice(0, end))) return;
-    [this.#frames, this.#followsHandshake] = [new WebSocketDecoder(), true];
+    this.#frames = new WebSocketDecoder();
+    this.#followsHandshake = true;
     this.#backlog.push(Buffer.from(bytes.subarray(end + 4 - before.length)));
   }
 }

@@ -29,7 +29,8 @@ export function describeOutsideServer(
 
 /** Finds the address in the arguments of a function such as `https.request` or `tls.connect`. */
 export function addressIn(args: readonly unknown[]): { host: string; port: number } {
-  let [host, port] = ['', 0];
+  let host = '';
+  let port = 0;
   for (const argument of args.flat()) {
     if (typeof argument === 'number') port = argument;
     else if (typeof argument === 'string' && !URL.canParse(argument)) host = argument;
@@ -37,10 +38,8 @@ export function addressIn(args: readonly unknown[]): { host: string; port: numbe
       const options = (
         typeof argument === 'string' ? new URL(argument) : Object(argument)
       ) as Partial<URL>;
-      [host, port] = [
-        String(options.hostname ?? options.host ?? host),
-        Number(options.port) || port,
-      ];
+      host = String(options.hostname ?? options.host ?? host);
+      port = Number(options.port) || port;
     }
   }
   return { host, port };

@@ -66,7 +66,8 @@ function replaceConnect(): void {
   patch(net.Socket.prototype, {
     connect(this: net.Socket, process, ...args: unknown[]) {
       if ('encrypted' in this) refuseClient('TLS', process, args);
-      const [normalized, internals] = [normalize<ConnectOptions>(args), internalsOf(this)];
+      const normalized = normalize<ConnectOptions>(args);
+      const internals = internalsOf(this);
       const { host, port, path, lookup, localPort, localAddress, blockList } = normalized[0];
       if (this.destroyed) internals._handle = internals._peername = null;
       const handle = internals._handle ? null : new TcpHandle(process, Boolean(path));
@@ -122,11 +123,14 @@ function createServerHandle(
   address: string,
   wanted: number,
 ): object {
-  const [network, context] = [networkOf(process), new AsyncResource('SimulatedServer')];
-  const [isPipe, isIpv6] = [wanted < 0, net.isIPv6(address)];
+  const network = networkOf(process);
+  const context = new AsyncResource('SimulatedServer');
+  const isPipe = wanted < 0;
+  const isIpv6 = net.isIPv6(address);
   const hasFile = isPipe && !address.startsWith('\0');
   let port = isPipe ? address : wanted || network.ephemeralPort();
-  let [hasRef, stop] = [true, null as (() => void) | null];
+  let hasRef = true;
+  let stop = null as (() => void) | null;
   const accept: Accept = context.bind((connection: Connection) => {
     if (stop === null) return connection.close('reset');
     const accepted = new TcpHandle(process, isPipe);

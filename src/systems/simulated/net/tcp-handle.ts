@@ -72,7 +72,8 @@ export class TcpHandle {
   #typeOfService = 0;
 
   constructor(process: SimulatedProcess, isPipe: boolean) {
-    [this.#process, this.isPipe] = [process, isPipe];
+    this.#process = process;
+    this.isPipe = isPipe;
     if (isPipe) Object.assign(this, { getsockname: undefined, getpeername: undefined });
   }
 
@@ -84,7 +85,8 @@ export class TcpHandle {
   }
 
   attach(connection: Connection, isIpv6: boolean): void {
-    [this.#connection, this.#isIpv6] = [connection, isIpv6];
+    this.#connection = connection;
+    this.#isIpv6 = isIpv6;
     connection.hasRef = this.#hasRef;
     connection.keepAlive = () => this.#keepAlive;
     connection.hasUnread = () => this.#unread.length > 0;
@@ -131,7 +133,8 @@ export class TcpHandle {
   }
 
   bind(address: string, port = 0): number {
-    const [network, { id }] = [networkOf(this.#process), this.#process.machine];
+    const network = networkOf(this.#process);
+    const { id } = this.#process.machine;
     if (!network.isLocal(id, address)) return errnoOf('EADDRNOTAVAIL');
     if (network.listenerAt(id, { protocol: 'tcp', port }) !== undefined)
       return errnoOf('EADDRINUSE');
@@ -166,8 +169,10 @@ export class TcpHandle {
     if (typeof segment !== 'string')
       this.#unread.push(Buffer.isBuffer(segment) ? segment : Buffer.concat(segment));
     else if (this.#hasPeerEnded) this.#writeStatus = errnoOf('EPIPE');
-    else if (segment === 'end') [this.#readStatus, this.#hasPeerEnded] = [UV_EOF, true];
-    else {
+    else if (segment === 'end') {
+      this.#readStatus = UV_EOF;
+      this.#hasPeerEnded = true;
+    } else {
       const code: ErrorCode = segment === 'reset' ? 'ECONNRESET' : 'ETIMEDOUT';
       this.#readStatus = this.#writeStatus = errnoOf(code);
     }

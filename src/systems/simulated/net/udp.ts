@@ -65,8 +65,11 @@ class UdpHandle {
     state: SocketState,
     { type, lookup }: dgram.SocketOptions,
   ) {
-    [this.#process, this.#state, this.#lookup] = [process, state, state.handle.lookup];
-    [this.#isIpv6, this.#hasOwnLookup] = [type === 'udp6', lookup !== undefined];
+    this.#process = process;
+    this.#state = state;
+    this.#lookup = state.handle.lookup;
+    this.#isIpv6 = type === 'udp6';
+    this.#hasOwnLookup = lookup !== undefined;
   }
 
   /** A send takes place at once, so that its crash point has the program's stack. */
@@ -86,7 +89,8 @@ class UdpHandle {
   }
 
   bind(address: string, wanted: unknown): number {
-    const [process, network] = [this.#process, networkOf(this.#process)];
+    const process = this.#process;
+    const network = networkOf(this.#process);
     traceCall(process);
     if (this.#state.ipv6Only === true) refuse('a UDP socket with `ipv6Only`');
     if (!network.isLocal(process.machine.id, address)) return errnoOf('EADDRNOTAVAIL');
@@ -165,8 +169,10 @@ class UdpHandle {
   }
 
   #depart(bytes: Buffer, local: AddressInfo | null, { host, port, target }: Route): Event | null {
-    const [network, { world, machine }] = [networkOf(this.#process), this.#process];
-    const [address, ownPort] = [{ protocol: 'udp', port } as const, local?.port ?? 0];
+    const network = networkOf(this.#process);
+    const { world, machine } = this.#process;
+    const address = { protocol: 'udp', port } as const;
+    const ownPort = local?.port ?? 0;
     const destination = network.destinationOf(host);
     const source = network.sourceOf(machine.id, destination, local?.address);
     world.traceBytes(this, [bytes]);
@@ -219,10 +225,10 @@ class UdpHandle {
   }
 
   #statusIfBound = (): number => (this.#local === null ? errnoOf('EBADF') : 0);
-  getsockname = (target: object): number => (
-    Object.assign(target, this.#local),
-    this.#statusIfBound()
-  );
+  getsockname = (target: object): number => {
+    Object.assign(target, this.#local);
+    return this.#statusIfBound();
+  };
   getpeername = (target: object): void => void Object.assign(target, this.#remote);
   recvStart = (): void => void (this.#isReceiving = true);
   recvStop = (): void => void (this.#isReceiving = false);

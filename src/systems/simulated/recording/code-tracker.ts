@@ -26,7 +26,8 @@ export class CodeTracker {
   #lastUserEvent = -1;
 
   constructor(world: World, cwd: string) {
-    [this.#world, this.places] = [world, new Places(cwd)];
+    this.#world = world;
+    this.places = new Places(cwd);
     const hook = outside(() =>
       createHook({
         init: (_id, _type, _trigger, resource) => {

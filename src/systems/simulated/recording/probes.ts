@@ -45,7 +45,8 @@ function wrapperOf(node: AnyNode, parent: AnyNode, field: string): readonly stri
 
 /** Throws a SyntaxError if the parser does not know some syntax in the body of a CommonJS module. */
 export function insertProbes(original: string): ProbedCode {
-  const [statements, insertions]: [Position[], Insertion[]] = [[], []];
+  const statements: Position[] = [];
+  const insertions: Insertion[] = [];
   const visit = (parent: AnyNode): void => {
     for (const [field, value] of Object.entries(parent)) {
       for (const node of [value].flat().filter(isNode)) {

@@ -53,7 +53,9 @@ export class Recorder {
   #startedMs = Infinity;
 
   constructor(world: World, cwd: string, machines: readonly Actor['machine'][]) {
-    [this.#world, this.#machines, this.code] = [world, machines, new CodeTracker(world, cwd)];
+    this.#world = world;
+    this.#machines = machines;
+    this.code = new CodeTracker(world, cwd);
   }
 
   /** Marks the moment at which the clients start. */
@@ -62,7 +64,8 @@ export class Recorder {
   }
 
   #transfer({ machine }: Actor, label: string, text: string): Transfer {
-    const [atMs, places] = [this.#world.nowMs, this.code.origin()];
+    const atMs = this.#world.nowMs;
+    const places = this.code.origin();
     return {
       atMs,
       order: this.#order++,
@@ -130,7 +133,8 @@ export class Recorder {
   }: Message): Transfer | null {
     const state: LinkState = this.#links.get(link) ?? { pending: new Map(), open: [] };
     this.#links.set(link, state);
-    const [{ pending, open }, side] = [state, Number(isFromServer)];
+    const { pending, open } = state;
+    const side = Number(isFromServer);
     const head = open[side];
     if (head !== undefined && !/^(?:[A-Z]+ [/*h]|HTTP \d)/.test(label))
       return Object.assign(head, { text: `${head.text} ${text}`.slice(0, TEXT_MAX) });

@@ -59,7 +59,8 @@ const COMPILER = /^(?:tsx|ts-node)\b/;
 export function applyStartupVariables(owner: SimulatedProcess): string[] {
   if (owner.world.isLegacy) return [];
   applyTimeZone(owner);
-  const [env = {}, inherited] = [environments.get(owner.main), owner.environment.variables];
+  const env = environments.get(owner.main) ?? {};
+  const inherited = owner.environment.variables;
   const name = ['LC_ALL', 'LC_MESSAGES', 'LANG'].find((each) => env[each]) ?? 'LANG';
   const locale = env[name]
     ?.replace(/[.@].*/, '')

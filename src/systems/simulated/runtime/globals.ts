@@ -137,7 +137,8 @@ export function createGlobals(
   owner: SimulatedProcess,
   { argv, env, ...handlers }: ProgramSettings,
 ): Globals {
-  const [stdout, stderr] = [createOutput(owner, 1), createOutput(owner, 2)];
+  const stdout = createOutput(owner, 1);
+  const stderr = createOutput(owner, 2);
   const emitter = new EventEmitter();
   const own: NodeJS.Process = Object.assign(emitter, commonMembers(), {
     [Symbol.toStringTag]: 'process',

@@ -106,7 +106,8 @@ export function replaceCompression(jobMs: number): void {
           ? this._defaultFlushFlag
           : Reflect.get(chunk, flag);
       process.after(jobMs, () => {
-        let [free, unread] = [0, chunk.length];
+        let free = 0;
+        let unread = chunk.length;
         while (free === 0 && !this.destroyed) {
           const output = Buffer.allocUnsafe(ZLIB_CHUNK_BYTES);
           this._handle?.writeSync(

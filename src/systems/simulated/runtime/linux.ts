@@ -87,7 +87,8 @@ function withSimulatedPaths(entry: unknown): unknown {
 /** Corrects the functions of `node:fs` whose JavaScript differs on Windows. */
 export function replaceWindowsFiles(): void {
   if (!isWindows) return;
-  const [{ openSync, readdirSync, realpathSync, writeFileSync }, { open }] = [fs, fs.promises];
+  const { openSync, readdirSync, realpathSync, writeFileSync } = fs;
+  const { open } = fs.promises;
   // Node.js 20 passes every path through this function.
   patch(win32, { toNamespacedPath: (_, path: unknown) => path });
   patch(fs, {

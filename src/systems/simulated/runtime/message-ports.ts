@@ -63,8 +63,10 @@ export class Port extends EventEmitter {
   }
 
   static pair(first: SimulatedProcess, second: SimulatedProcess): { port1: Port; port2: Port } {
-    const [port1, port2] = [new Port(first), new Port(second)];
-    [port1.#peer, port2.#peer] = [port2, port1];
+    const port1 = new Port(first);
+    const port2 = new Port(second);
+    port1.#peer = port2;
+    port2.#peer = port1;
     return { port1, port2 };
   }
 
@@ -168,7 +170,8 @@ function replaceWaits(): void {
     },
     waitAsync(owner, array: Int32Array, index: number, value: number, ms: number = Infinity) {
       if (Atomics.load(array, index) !== value || ms <= 0) return ORIGINAL;
-      const [cell, all] = [cellOf(array, index), waiters.get(owner.main) ?? new Map()];
+      const cell = cellOf(array, index);
+      const all = waiters.get(owner.main) ?? new Map();
       waiters.set(owner.main, all);
       const result = new Promise((resolve) => {
         all.set(cell, () => owner.after(DELIVERY_MS, () => resolve('ok')));

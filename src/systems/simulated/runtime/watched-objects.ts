@@ -51,7 +51,9 @@ class WatchedObject {
   #isNew = true;
 
   constructor(name: string, find: () => unknown, parent: WatchedObject | null) {
-    [this.name, this.#find, this.#parent] = [name, find, parent];
+    this.name = name;
+    this.#find = find;
+    this.#parent = parent;
     this.#record(Object(find()));
   }
 

@@ -57,7 +57,8 @@ function override(
     if (name === 'constructor' || typeof original !== 'function') continue;
     const handler = handlerOf(name);
     defineMethod(prototype, name, function (this: object, ...args: never[]) {
-      const [binding, native] = [bindings.get(this), original.bind(this) as Method];
+      const binding = bindings.get(this);
+      const native = original.bind(this) as Method;
       before?.();
       return binding ? handler({ ...binding, native, self: this }, ...args) : native(...args);
     });

@@ -59,7 +59,8 @@ export class SqliteConnection implements Holder {
   #output: WorkingCopy | null = null;
 
   constructor(process: SimulatedProcess, library: Library, path: string | null) {
-    [this.process, this.library] = [process, library];
+    this.process = process;
+    this.library = library;
     this.#requireAlive();
     this.copy = path === null ? null : workingCopyAt(process, path);
     this.realPath = this.copy?.realPath ?? UNOPENABLE;
@@ -87,7 +88,8 @@ export class SqliteConnection implements Holder {
 
   afterOpen(database: object): void {
     const { process, library, copy } = this;
-    [this.#database, this.#isDiscarded] = [database, false];
+    this.#database = database;
+    this.#isDiscarded = false;
     copy?.holders.add(this);
     const now = (): string => (this.#now ??= new Date().toISOString());
     for (const definition of simulatedFunctions(library.evaluate, now))
@@ -193,7 +195,8 @@ export class SqliteConnection implements Holder {
   discard(): void {
     const database = this.#database;
     if (database === null) return;
-    [this.#database, this.#isDiscarded] = [null, true];
+    this.#database = null;
+    this.#isDiscarded = true;
     this.copy?.holders.delete(this);
     for (const end of this.iterations) tryOr(undefined, end);
     // This fails if the watchdog has stopped a user-defined function.

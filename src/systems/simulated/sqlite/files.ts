@@ -104,7 +104,8 @@ export class WorkingCopy {
   #stamp: unknown[] = [];
 
   constructor(path: string, realPath: string) {
-    [this.path, this.realPath] = [path, realPath];
+    this.path = path;
+    this.realPath = realPath;
   }
 
   #placeOf(process: SimulatedProcess, suffix: Suffix): Place {
@@ -132,7 +133,8 @@ export class WorkingCopy {
     for (const suffix of SUFFIXES) {
       const { disk, inode } = this.#placeOf(process, suffix);
       if (inode !== undefined) disk.load(inode);
-      const [bytes, file] = [inode?.content.read(0, Infinity), this.realPath + suffix];
+      const bytes = inode?.content.read(0, Infinity);
+      const file = this.realPath + suffix;
       this.#images.set(suffix, bytes);
       onRealDisk(() => {
         fs.rmSync(file, { force: true });
@@ -188,7 +190,8 @@ export class WorkingCopy {
 
   /** Returns whether the file has changed. */
   #storeFile(process: SimulatedProcess, suffix: Suffix, synchronous: number): boolean {
-    const [before, file] = [this.#images.get(suffix), this.realPath + suffix];
+    const before = this.#images.get(suffix);
+    const file = this.realPath + suffix;
     const after = onRealDisk(() => (fs.existsSync(file) ? fs.readFileSync(file) : undefined));
     if (after === undefined ? before === undefined : before?.equals(after) === true) return false;
     this.#images.set(suffix, after);

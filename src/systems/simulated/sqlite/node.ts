@@ -53,10 +53,8 @@ function parseLocation(location: unknown): { path: string; query: string } | nul
         : location;
   if (typeof text !== 'string' || text.includes('\0')) return null;
   const [, encoded, query = ''] = /^file:(?:\/\/[^/]*)?([^?#]*)(\?[^#]*)?/.exec(text) ?? [];
-  const [path, options] = [
-    encoded === undefined ? text : unescape(encoded),
-    new URLSearchParams(query),
-  ];
+  const path = encoded === undefined ? text : unescape(encoded);
+  const options = new URLSearchParams(query);
   if (options.has('vfs') || options.getAll('cache').includes('shared'))
     refuse('a SQLite URI with `vfs` or `cache=shared`');
   const isInMemory =

@@ -23,7 +23,8 @@ export interface Sql {
 
 /** Splits a script into statements. As in `sqlite3_complete`, a trigger ends with `; END ;`. */
 export function* statementsOf(script: string): Generator<Sql, undefined> {
-  let [start, words] = [0, ''];
+  let start = 0;
+  let words = '';
   for (const { 1: token, index } of script.matchAll(TOKEN)) {
     if (token === undefined || (token === ';' && words === '')) continue;
     if (token !== ';' || (TRIGGER.test(words) && !words.endsWith(' ; end '))) {
@@ -31,7 +32,8 @@ export function* statementsOf(script: string): Generator<Sql, undefined> {
       continue;
     }
     yield { text: script.slice(start, index + 1), words };
-    [start, words] = [index + 1, ''];
+    start = index + 1;
+    words = '';
   }
   if (words !== '' || start === 0) yield { text: script.slice(start), words };
 }

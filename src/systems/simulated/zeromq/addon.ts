@@ -68,16 +68,15 @@ export class SocketState {
   > = {};
 
   constructor(process: SimulatedProcess, type: number, context: object) {
-    const [name, shared, refused] = [
-      TYPES[type],
-      stateOf(contexts, context),
-      REFUSED_TYPES[type - TYPES.length],
-    ];
+    const name = TYPES[type];
+    const shared = stateOf(contexts, context);
+    const refused = REFUSED_TYPES[type - TYPES.length];
     if (refused !== undefined) refuse(`a ZeroMQ ${refused} socket`);
     if (name === undefined) throw zeromqError('EINVAL');
     if (shared.sockets === shared.options[CONTEXT_OPTION.maxSockets]) throw zeromqError('EMFILE');
     shared.sockets++;
-    [this.routing, this.context] = [new Routing(process, name), context];
+    this.routing = new Routing(process, name);
+    this.context = context;
     this.endpoints = new Endpoints(this.routing, shared);
     const linger = shared.options[CONTEXT_OPTION.blocky] && !name.endsWith('sub') ? -1 : 0;
     Object.assign(this.routing.settings, {
@@ -138,7 +137,8 @@ export class SocketState {
         return attempt();
       const finish = (): void => {
         clearTimeout(timer);
-        [this.#pending[call], this.#immediateCalls] = [null, 0];
+        this.#pending[call] = null;
+        this.#immediateCalls = 0;
         attempt();
       };
       const timer = !isReady && timeoutMs > 0 ? setTimeout(finish, timeoutMs) : undefined;
@@ -252,7 +252,8 @@ class BaseSocket {
       (socket, id) => readOption(open(socket).routing.settings, id),
       (socket, id, value) => {
         const state = open(socket);
-        const [{ routing, endpoints }, name] = [state, state.setOption(id, value)];
+        const { routing, endpoints } = state;
+        const name = state.setOption(id, value);
         if (!endpoints.isEmpty && !APPLIES_AT_ONCE.test(name))
           routing.process.print(
             2,
@@ -316,8 +317,11 @@ class BaseProxy {
     for (const [name, { endpoints }] of Object.entries({ Front: front, Back: back }))
       if (endpoints.isEmpty)
         throw zeromqError('EINVAL', { message: `${name}-end socket must be bound or connected` });
-    const forward = (from: SocketState, to: SocketState): boolean =>
-      from.can('receive') && to.can('send') && (to.routing.send(from.routing.receive()), true);
+    const forward = (from: SocketState, to: SocketState): boolean => {
+      if (!from.can('receive') || !to.can('send')) return false;
+      to.routing.send(from.routing.receive());
+      return true;
+    };
     const pump = (): void => {
       try {
         while (forward(front, back) || forward(back, front));
@@ -325,7 +329,10 @@ class BaseProxy {
         this.#stop?.(error);
       }
     };
-    for (const end of this.#ends) [end.phase, end.routing.onChange] = ['blocked', pump];
+    for (const end of this.#ends) {
+      end.phase = 'blocked';
+      end.routing.onChange = pump;
+    }
     front.routing.process.after(0, pump);
     return new Promise((resolve, reject) => {
       this.#stop = (error) => {

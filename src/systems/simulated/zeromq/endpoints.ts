@@ -36,7 +36,8 @@ export class Endpoints {
   readonly #bound = new Map<string, () => void>();
 
   constructor(routing: Routing, inproc: InprocRegistry) {
-    [this.#routing, this.#inproc] = [routing, inproc];
+    this.#routing = routing;
+    this.#inproc = inproc;
   }
 
   get isEmpty(): boolean {
@@ -44,7 +45,8 @@ export class Endpoints {
   }
 
   #resolve(address: string): { readonly endpoint: string; readonly port: number | string } {
-    const [{ host, port: wanted }, { process }] = [parse(address), this.#routing];
+    const { host, port: wanted } = parse(address);
+    const { process } = this.#routing;
     const network = networkOf(process);
     if (typeof wanted === 'string') {
       const endpoint =
@@ -67,7 +69,8 @@ export class Endpoints {
   }
 
   bind(address: string): void {
-    const [routing, { endpoint, port }] = [this.#routing, this.#resolve(address)];
+    const routing = this.#routing;
+    const { endpoint, port } = this.#resolve(address);
     const settings = { ...routing.settings };
     routing.runCommands();
     const addPipe = (): Pipe => {
@@ -150,11 +153,9 @@ export class Endpoints {
   }
 
   connect(address: string): void {
-    const [routing, { host, port }, isInproc] = [
-      this.#routing,
-      parse(address),
-      address.startsWith('inproc:'),
-    ];
+    const routing = this.#routing;
+    const { host, port } = parse(address);
+    const isInproc = address.startsWith('inproc:');
     const { settings } = routing;
     routing.runCommands();
     if (host === '*' || (port === 0 && address.endsWith('*')))
@@ -164,7 +165,8 @@ export class Endpoints {
     if (connectsOnce && this.#pipesTo(address).length > 0) return;
     const pipe = new Pipe(routing, address, { ...settings }, true);
     if (settings.connectRoutingId.length > 0) pipe.routingId = settings.connectRoutingId;
-    [settings.connectRoutingId, settings.lastEndpoint] = [EMPTY, Buffer.from(address)];
+    settings.connectRoutingId = EMPTY;
+    settings.lastEndpoint = Buffer.from(address);
     routing.pipes.push(pipe);
     if (pipe.thread !== null && !settings.immediate) routing.onAttach(pipe);
     const addPeer = this.#inproc.bound.get(address);

@@ -24,7 +24,8 @@ export const markArrived = (frames: Frames): void => void arrived.add(frames);
 
 /** Copies frames for the network. The copy may be updated if the sender changes them within `READ_MS`. */
 export function readForSending(sender: SimulatedProcess, frames: Frames): Frames {
-  const [copies, { world, afterEvent }] = [frames.map(copyOf), sender];
+  const copies = frames.map(copyOf);
+  const { world, afterEvent } = sender;
   const endMs = world.nowMs + READ_MS;
   const reread = (): void => {
     const isUnread = world.nowMs <= endMs && !arrived.has(copies) && !sender.isDead;

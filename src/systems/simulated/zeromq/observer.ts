@@ -28,7 +28,8 @@ export class BaseObserver {
       this.#routing.isObserved = true;
       this.#wake = () => {
         const event = this.#events.shift();
-        [this.#wake, this.#routing.isObserved] = [null, false];
+        this.#wake = null;
+        this.#routing.isObserved = false;
         this.#isClosed ||= event?.type === 'end';
         if (event === undefined) reject(zeromqError('ENOTSOCK'));
         else resolve(event);

@@ -105,12 +105,10 @@ export class Pipe {
   #stall: Event | null = null;
 
   constructor(owner: PipeOwner, endpoint: string, settings: Settings, isOutgoing: boolean) {
-    [this.owner, this.endpoint, this.settings, this.isOutgoing] = [
-      owner,
-      endpoint,
-      settings,
-      isOutgoing,
-    ];
+    this.owner = owner;
+    this.endpoint = endpoint;
+    this.settings = settings;
+    this.isOutgoing = isOutgoing;
     this.#isInproc = endpoint.startsWith('inproc:');
     this.thread = this.#isInproc ? null : owner.thread;
     if (this.thread !== null) owner.process.resources.add(this);
@@ -168,7 +166,10 @@ export class Pipe {
   #flush(): void {
     while (this.isReady && this.peer !== null && this.#outbox.length > 0) {
       if (this.connection?.isBlocked === true)
-        return this.connection.whenWritable(() => (this.#flush(), this.owner.onChange()));
+        return this.connection.whenWritable(() => {
+          this.#flush();
+          this.owner.onChange();
+        });
       const frames = this.#outbox.shift() ?? [];
       if (this.connection === null) this.peer.#receive(frames);
       else this.#transmit(this.connection, readForSending(this.owner.process, frames));
@@ -247,13 +248,17 @@ export class Pipe {
 
   /** Joins the two ends of an `inproc` connection. */
   join(peer: Pipe): void {
-    [this.peer, this.isReady, peer.peer, peer.isReady] = [peer, true, this, true];
+    this.peer = peer;
+    this.isReady = true;
+    peer.peer = this;
+    peer.isReady = true;
     peer.#onHandshake(this);
     this.#onHandshake(peer);
   }
 
   #onHandshake(peer: Pipe): void {
-    [this.peer, this.isReady] = [peer, this.state !== 'closed'];
+    this.peer = peer;
+    this.isReady = this.state !== 'closed';
     if (this.state === 'open') this.#post(() => this.owner.onHandshake(this, peer));
     this.#flush();
     this.#notify();
@@ -271,21 +276,24 @@ export class Pipe {
       if (error === null) this.open(connection);
       else this.#retry();
     });
-    [this.connection, connection.hasRef] = [connection, this.thread === null];
+    this.connection = connection;
+    connection.hasRef = this.thread === null;
     if (!this.settings.ipv6 && host.includes(':')) connection.destinations = [];
     this.#setDeadline(this.settings.connectTimeout);
     if (typeof address.port === 'number') this.owner.report('connect:delay', this.endpoint);
   }
 
   #retry(): void {
-    const [{ reconnectInterval, reconnectMaxInterval, immediate }, { process }] = [
-      this.settings,
-      this.owner,
-    ];
-    const [target, wasReady] = [this.#target, this.isReady];
+    const { reconnectInterval, reconnectMaxInterval, immediate } = this.settings;
+    const { process } = this.owner;
+    const target = this.#target;
+    const wasReady = this.isReady;
     if (target === null || reconnectInterval <= 0) return this.#fail();
     this.#disconnect();
-    if (immediate && this.thread === null) [this.#outbox.length, this.routingId] = [0, null];
+    if (immediate && this.thread === null) {
+      this.#outbox.length = 0;
+      this.routingId = null;
+    }
     const next = this.thread !== null && wasReady ? this.#interrupt() : this;
     const ms =
       reconnectMaxInterval > 0
@@ -310,7 +318,8 @@ export class Pipe {
     }
     if (owner.type.endsWith('sub')) {
       // The next publisher gets no subscription until the socket has heard of the break.
-      [this.#outbox.length, this.attachment] = [0, 'pending'];
+      this.#outbox.length = 0;
+      this.attachment = 'pending';
       this.#post(() => owner.onAttach(this));
     }
     return this;
@@ -325,7 +334,8 @@ export class Pipe {
   open(connection: Connection, admit?: (proceed: () => void) => void): void {
     const greeting = [this.settings.routingId];
     greeters.set(greeting, this);
-    [this.connection, this.#counts.failedDials] = [connection, 0];
+    this.connection = connection;
+    this.#counts.failedDials = 0;
     connection.hasRef = this.thread === null;
     this.#setDeadline(this.settings.handshakeInterval);
     if (admit === undefined) connection.send(greeting);
@@ -349,7 +359,8 @@ export class Pipe {
       this.owner.report('disconnect', this.endpoint);
       return this.#retry();
     }
-    const [peer, { maxMessageSize }] = [greeters.get(segment), this.settings];
+    const peer = greeters.get(segment);
+    const { maxMessageSize } = this.settings;
     const isValid =
       peer === undefined
         ? maxMessageSize < 0 ||
@@ -368,7 +379,8 @@ export class Pipe {
   }
 
   #keepAlive(): KeepAlive | null {
-    const [own, other] = [this.settings, this.peer?.settings];
+    const own = this.settings;
+    const other = this.peer?.settings;
     const or = (value: number, fallback: number): number => (value > 0 ? value : fallback);
     if (own.heartbeatInterval > 0 && own.heartbeatTimeout !== 0)
       return {

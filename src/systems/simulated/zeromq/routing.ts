@@ -11,7 +11,8 @@ import { FairQueue } from './queue.ts';
 import type { IoThread } from './thread.ts';
 import { threadOf } from './thread.ts';
 
-const [UNSUBSCRIBE, SUBSCRIBE] = [0, 1];
+const UNSUBSCRIBE = 0;
+const SUBSCRIBE = 1;
 
 interface Message {
   frames: Frames;
@@ -50,7 +51,9 @@ export class Routing implements PipeOwner {
   #exchange: { readonly pipe: Pipe | null; readonly envelope: Frames } | null = null;
 
   constructor(process: SimulatedProcess, type: PipeOwner['type']) {
-    [this.process, this.type, this.thread] = [process, type, threadOf(process)];
+    this.process = process;
+    this.type = type;
+    this.thread = threadOf(process);
   }
 
   #is(...types: PipeOwner['type'][]): boolean {
@@ -102,7 +105,8 @@ export class Routing implements PipeOwner {
   #abandon(pipe: Pipe): void {
     if (pipe.attachment === 'draining') return;
     this.#inbox.discard(pipe);
-    [pipe.attachment, pipe.routingId] = ['abandoned', null];
+    pipe.attachment = 'abandoned';
+    pipe.routingId = null;
   }
 
   #generateId({ connection }: Pipe): Buffer {
@@ -181,7 +185,8 @@ export class Routing implements PipeOwner {
   }
 
   #onSubscription(pipe: Pipe, frames: Frames): void {
-    const [[first = EMPTY], { verbose, verboser }] = [frames, this.settings];
+    const [first = EMPTY] = frames;
+    const { verbose, verboser } = this.settings;
     const topic = first.toString('latin1', 1);
     const isShared = (): boolean => this.pipes.some(({ topics }) => topics.has(topic));
     const isHidden =
@@ -272,13 +277,21 @@ export class Routing implements PipeOwner {
     return message;
   }
 
+  /** A pending command may attach a pipe that has a message. */
+  #becomesReadable(): boolean {
+    if (this.isReadable) return true;
+    this.runCommands();
+    return this.isReadable;
+  }
+
   receive(): Frames {
     if (this.#is('pub', 'push')) throw zeromqError('ENOTSUP');
     if (this.#mustSend) throw zeromqError('EFSM');
-    while (this.isReadable || (this.runCommands(), this.isReadable)) {
+    while (this.#becomesReadable()) {
       const { frames = [], pipe = null } = this.#prefetched ?? this.#take() ?? {};
       if (this.#reading?.isReplaced) this.#abandon(this.#reading.pipe);
-      [this.#prefetched, this.#reading] = [undefined, null];
+      this.#prefetched = undefined;
+      this.#reading = null;
       if (!this.#is('req', 'rep')) return [...frames];
       const envelope = frames.slice(0, frames.findIndex(({ length }) => length === 0) + 1);
       if (envelope.length === 0 || envelope.length === frames.length) continue;

@@ -18,7 +18,8 @@ export class IoThread {
   #nextDrawMs = 0;
 
   constructor(process: SimulatedProcess, delayMsMax: number) {
-    [this.#process, this.#delayMsMax] = [process, delayMsMax];
+    this.#process = process;
+    this.#delayMsMax = delayMsMax;
     process.resources.add(this);
   }
 
@@ -27,7 +28,8 @@ export class IoThread {
     const { world, jitter } = this.#process;
     if (world.nowMs >= this.#nextDrawMs) {
       const ms = jitter() < LATE_SHARE ? jitter() * this.#delayMsMax : 0;
-      [this.#wakeMs, this.#nextDrawMs] = [world.nowMs + ms, world.nowMs + (ms || this.#delayMsMax)];
+      this.#wakeMs = world.nowMs + ms;
+      this.#nextDrawMs = world.nowMs + (ms || this.#delayMsMax);
       this.#waiting.clear();
     }
     return Math.max(0, this.#wakeMs - world.nowMs);

@@ -24,7 +24,8 @@ export function findJobEvents(
   steps: readonly { readonly turn: PendingEvent }[],
 ): Set<PendingEvent> {
   const events = new Set<PendingEvent>();
-  const [kinds, responses] = [new Set<string>(), new Set<string>()];
+  const kinds = new Set<string>();
+  const responses = new Set<string>();
   let hasCall = false;
   for (const { turn } of steps) {
     hasCall ||= turn.kind === 'call';

@@ -13,7 +13,8 @@ export class Agenda<T> {
   }
 
   add(rank: number, item: T): void {
-    let [low, high] = [0, this.#entries.length];
+    let low = 0;
+    let high = this.#entries.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#entries[middle]?.rank ?? 0) > rank) low = middle + 1;

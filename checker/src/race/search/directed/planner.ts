@@ -168,7 +168,8 @@ export class Planner {
     if (this.#context.clients < 2) return;
     const write = findStaleWrite(last, last);
     const rank = write === undefined || !isFirst ? COSTS.unsuspicious : -COSTS.otherArguments;
-    const [group, pauses] = [this.#groupOf([last.method, last.method]), write ? [write] : []];
+    const group = this.#groupOf([last.method, last.method]);
+    const pauses = write ? [write] : [];
     const setup = this.#context.args.withKeysOf([call], last.setup);
     this.#addCase({ group, pauses, setup, clients: [[last.call], [call]] }, rank);
   }

@@ -124,7 +124,10 @@ export class Candidates {
     let rank = Infinity;
     for (const each of among ?? this.#waiting.values()) {
       const own = each.cost < rank ? this.#rankOf(each) : Infinity;
-      if (own < rank) [best, rank] = [each, own];
+      if (own < rank) {
+        best = each;
+        rank = own;
+      }
     }
     if (best === undefined) return undefined;
     const isNew = this.#isInner(best) && !this.#runs.has(best.classes[3]);
@@ -162,7 +165,8 @@ export class Candidates {
       hasPaused: false,
     };
     this.#methods.set(call[0], method);
-    const [situation, hasEffect] = [situationOf(trace, causes), changes.length > 0];
+    const situation = situationOf(trace, causes);
+    const hasEffect = changes.length > 0;
     method.isWriter ||= hasEffect;
     if (method.effects.get(situation) !== true) method.effects.set(situation, hasEffect);
     for (const use of uses)
@@ -201,7 +205,8 @@ export class Candidates {
   #addPauses(setup: readonly Trace[], paused: Trace, rivals: readonly Trace[], base: number): void {
     if (setup.length > SETUP_CALLS_MAX) return;
     const others = rivals.flatMap(({ uses }) => uses);
-    const [[method, ...args], [rivalMethod, ...rivalArgs]] = [paused.call, first(rivals).call];
+    const [method, ...args] = paused.call;
+    const [rivalMethod, ...rivalArgs] = first(rivals).call;
     const shared = args.map((arg) => rivalArgs.findIndex((each) => isDeepStrictEqual(each, arg)));
     // A call that repeats one of the setup may have no effect left.
     const repeats = [paused, ...rivals].map(({ call }) =>

@@ -122,7 +122,8 @@ export class Flows {
 
   /** Returns methods that read the changed tables. One that also writes could repair the damage, so it comes last. */
   #readersOf(traces: readonly Trace[]): string[] {
-    const [{ random }, { writers }] = [this.#context, this.#walks];
+    const { random } = this.#context;
+    const { writers } = this.#walks;
     const tables = traces.flatMap(({ changes }) => changes.flatMap(({ changed }) => changed));
     const methods = [...new Set(tables.map(familyOf))].flatMap((table) => {
       const all = [...(this.#readers.get(table) ?? [])];

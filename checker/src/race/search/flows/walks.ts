@@ -32,7 +32,9 @@ export class Walks {
   readonly #fixed: readonly PlannedCall[];
 
   constructor(args: Arguments, random: Rng, fixed: readonly PlannedCall[]) {
-    [this.#args, this.#random, this.#fixed] = [args, random, fixed];
+    this.#args = args;
+    this.#random = random;
+    this.#fixed = fixed;
   }
 
   /** Records the state after `trace`, which follows the calls in `earlier`. */
@@ -67,7 +69,9 @@ export class Walks {
   }
 
   #continue(setup: readonly Call[], isNewState: boolean): Call[] {
-    const [args, random, recent] = [this.#args, this.#random, setup.toReversed()];
+    const args = this.#args;
+    const random = this.#random;
+    const recent = setup.toReversed();
     const methods = args.methods
       .map((method) => ({ method, rank: random() }))
       .sort((a, b) => a.rank - b.rank)

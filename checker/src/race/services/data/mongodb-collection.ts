@@ -29,7 +29,9 @@ export class MongoCollection implements Source {
   readonly #documents = new Map<string, Row>();
 
   constructor(namespace: string, monitor: MongoMonitor) {
-    [this.id, this.name, this.#monitor] = [namespace, nameOf(namespace), monitor];
+    this.id = namespace;
+    this.name = nameOf(namespace);
+    this.#monitor = monitor;
   }
 
   async read(): Promise<Row[]> {

@@ -118,7 +118,8 @@ export class PostgresTable extends Table {
     if (!this.isRestricted) return this.select(`select * ${this.#from}`);
     if (isInitial) {
       this.#identities.clear();
-      [this.revealed, this.#initialVersions] = [[], []];
+      this.revealed = [];
+      this.#initialVersions = [];
       return [];
     }
     await Promise.all(this.#identities.values());

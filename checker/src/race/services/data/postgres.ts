@@ -140,7 +140,8 @@ export class PostgresStore extends SqlStore {
 
   /** TRUNCATE also empties the tables that refer to its tables, or inherit from them. */
   override async sourcesOf(content: Sql, use: 'named' | 'written'): Promise<Source[]> {
-    const [sources, statement] = [await super.sourcesOf(content, use), this.statementOf(content)];
+    const sources = await super.sourcesOf(content, use);
+    const statement = this.statementOf(content);
     if (use === 'named' || !statement.words.has('truncate')) return sources;
     // The loop reaches the tables that it adds.
     for (const { id } of statement.tables) {

@@ -108,7 +108,9 @@ export class RedisStore implements Store<Commands> {
   #feed: ReturnType<RedisMonitor['startFeed']> | undefined;
 
   constructor(service: string, monitor: RedisMonitor, recording: Recording) {
-    [this.#service, this.#monitor, this.#recording] = [service, monitor, recording];
+    this.#service = service;
+    this.#monitor = monitor;
+    this.#recording = recording;
   }
 
   async load(): Promise<void> {
@@ -235,7 +237,8 @@ export class RedisStore implements Store<Commands> {
   async finishCalls(): Promise<Source[]> {
     const feed = (await (await this.#feed)?.()) ?? [];
     const sources: Source[] = [];
-    let [script, declared]: [Script | undefined, Words] = [undefined, []];
+    let script: Script | undefined = undefined;
+    let declared: Words = [];
     // A script runs alone, so its commands directly follow its call.
     for (const { database, isScripted, words } of feed) {
       if (!isScripted) {

@@ -47,7 +47,8 @@ export function diffSnapshots(
 ): Pick<Change, 'added' | 'removed' | 'rowCount'> {
   const ownRows = (own: Snapshot, other: Snapshot): Row[] =>
     [...own].flatMap(([digest, block]) => (other.get(digest) === block ? [] : block.rows()));
-  const [oldRows, newRows] = [[...ownRows(before, after), ...revealed], ownRows(after, before)];
+  const oldRows = [...ownRows(before, after), ...revealed];
+  const newRows = ownRows(after, before);
   return {
     rowCount: countRows(after),
     added: subtract(newRows, oldRows),

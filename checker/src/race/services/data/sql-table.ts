@@ -44,7 +44,9 @@ export abstract class Table implements Source {
 
   /** `id` is the quoted name with its schema. */
   constructor(id: string, name: string, select: Select) {
-    [this.id, this.name, this.select] = [id, name, select];
+    this.id = id;
+    this.name = name;
+    this.select = select;
   }
 
   get idColumns(): string[] {
@@ -85,7 +87,8 @@ export abstract class Table implements Source {
       const sample = `select 1 from ${this.id} limit ${TABLE_ROWS_MAX + 1}`;
       checkRowCount(Number(await this.select(`select count(*) from (${sample}) t`)));
       this.columns = await this.describe();
-      [this.#version, this.#blocks] = [layout.version, new BlockCache()];
+      this.#version = layout.version;
+      this.#blocks = new BlockCache();
     }
     return this.#blocks.keep(await this.#readBlocks(layout), isInitial);
   }

@@ -47,7 +47,9 @@ export abstract class SqlStore implements Store<Sql> {
   readonly #statements = new Map<string, Statement>();
 
   constructor(service: string, select: Select, recording: Recording) {
-    [this.service, this.select, this.recording] = [service, select, recording];
+    this.service = service;
+    this.select = select;
+    this.recording = recording;
   }
 
   /** Returns the table that a statement calls `name`, or undefined if only its execution can tell. */
@@ -83,7 +85,8 @@ export abstract class SqlStore implements Store<Sql> {
 
   protected statementOf({ sql, database }: Sql): Statement {
     return getOrCreate(this.#statements, `${database?.()} ${sql.replaceAll(VALUE, '$1?')}`, () => {
-      const [texts, words] = [new Set([sql]), new Set<string>()];
+      const texts = new Set([sql]);
+      const words = new Set<string>();
       let isIndirect = CALL.test(withoutComments(sql));
       for (const text of texts) {
         const own = [...wordsOf(text), ...text.toLowerCase().split(/["`]/)];

@@ -86,7 +86,8 @@ export class WrittenData implements Recording {
   }
 
   get unchecked(): ServiceLimit[] {
-    const [unseen, untraced] = [new Map<string, string>(), new Map(this.untraced)];
+    const unseen = new Map<string, string>();
+    const untraced = new Map(this.untraced);
     // An HTTP server reports no writes, and the method of a request is no evidence of one.
     for (const [name, reason] of this.unreadable)
       (this.usesHttp(name) ? untraced : unseen).set(name, reason);
