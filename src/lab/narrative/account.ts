@@ -166,11 +166,13 @@ function scenarioDescription({ scenario, judgement }: NarratedRun): string | nul
   return `This description is from a run on ${system} with a different result (${expectedResult}): ${description}`;
 }
 
-/** A write that is rejected later stays, because a read may have seen its value. */
-function eventsUntil(events: readonly RunEvent[], untilMs: number): RunEvent[] {
+/** After a wrong response, the rejection of an earlier operation stays, because a read may have seen its value. */
+function eventsUntilViolation(record: NarratedRun, events: readonly RunEvent[]): RunEvent[] {
+  const untilMs = violatedMsOf(record);
+  const hasConflict = record.judgement.core.length > 0;
   const begun = new Set(
     events.flatMap((event) =>
-      event.kind === 'ask' && event.atMs <= untilMs ? event.operation : [],
+      hasConflict && event.kind === 'ask' && event.atMs <= untilMs ? event.operation : [],
     ),
   );
   return events.filter(
@@ -188,7 +190,7 @@ function storyOf(record: NarratedRun, linesMax: number): readonly Line[] {
     event.kind === 'other' ||
     event.operation.process < FIRST_PROBE_PROCESS ||
     core.includes(event.operation);
-  const earlier = eventsUntil(events, violatedMsOf(record));
+  const earlier = eventsUntilViolation(record, events);
   const shown = cause === undefined || core.length === 0 ? earlier : earlier.filter(isRelevant);
   // A rule fails at the end of the run, so the work after its operations is part of the story.
   const isRule = judgement.anomaly?.startsWith(RULE_PREFIX) === true;
