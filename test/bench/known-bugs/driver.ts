@@ -168,7 +168,9 @@ async function countToFirstFailure(
       if (run) writeFileSync(`${OUT}.failure.json`, linlab.formatScenario(run.scenario));
       const work = totals.get(keyOf(run?.scenario)) ?? { steps, families };
       const effort = { ...work, cases: index + 1, finder: familyOfCase.get(index) };
-      void finish(new linlab.ViolationError(explanation, null, null, null), effort);
+      // The symptom of a public bug may be the name of its anomaly.
+      const message = `${run?.judgement.anomaly}: ${explanation}`;
+      void finish(new linlab.ViolationError(message, null, null, null), effort);
     },
     onUnknown({ case: index, record }) {
       writeFileSync(`${OUT}.unknown.json`, linlab.formatScenario(record.scenario));
