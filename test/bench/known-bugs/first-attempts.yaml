@@ -1,5 +1,41 @@
 # The first results of blind subjects. They are never measured again, because a later search would no
 # longer be blind. The format is that of results.yaml.
+parcels-attempts:
+  budget: 60
+  linlab: { verdict: found, seconds: 53.33, shrinkSeconds: 58.86 }
+  loop: { verdict: missed, seconds: 61.58 }
+parcels-completion:
+  budget: 60
+  linlab: { verdict: missed, seconds: 61.63 }
+  loop: { verdict: missed, seconds: 60.74 }
+parcels-cursor:
+  budget: 60
+  linlab: { verdict: missed, seconds: 61.3 }
+  loop: { verdict: found, seconds: 7.7 }
+parcels-funds:
+  budget: 60
+  linlab: { verdict: missed, seconds: 60.78 }
+  loop: { verdict: missed, seconds: 61.37 }
+parcels-requeue:
+  budget: 60
+  linlab: { verdict: missed, seconds: 60.59 }
+  loop: { verdict: missed, seconds: 60.45 }
+parcels-reread:
+  budget: 60
+  linlab: { verdict: found, seconds: 31.41, shrinkSeconds: 64.41 }
+  loop: { verdict: found, seconds: 7.23 }
+parcels-revision:
+  budget: 60
+  linlab: { verdict: found, seconds: 30.6, shrinkSeconds: 54.79 }
+  loop: { verdict: found, seconds: 20.21 }
+parcels-transit:
+  budget: 60
+  linlab: { verdict: found, seconds: 32.9, shrinkSeconds: 59.82 }
+  loop: { verdict: missed, seconds: 61.17 }
+parcels-unchanged:
+  budget: 60
+  linlab: { verdict: passes, seconds: 61.55 }
+  loop: { verdict: passes, seconds: 60.77 }
 rota-capacity:
   budget: 60
   linlab: { verdict: found, seconds: 4.96, shrinkSeconds: 2.23 }

@@ -31,8 +31,8 @@ async-mutex-52:
 auctions-first-deposit:
   budget: 60
   linlab:
-    seconds: 4.87
-    shrinkSeconds: 0.85
+    seconds: 2.97
+    shrinkSeconds: 0.36
     verdict: found
   loop:
     seconds: 3.54
@@ -40,8 +40,8 @@ auctions-first-deposit:
 auctions-history:
   budget: 60
   linlab:
-    seconds: 9.07
-    shrinkSeconds: 4.75
+    seconds: 4.74
+    shrinkSeconds: 2.06
     verdict: found
   loop:
     seconds: 60.12
@@ -49,16 +49,17 @@ auctions-history:
 auctions-leader-lock:
   budget: 60
   linlab:
-    seconds: 42.39
-    verdict: missed
+    seconds: 9.94
+    shrinkSeconds: 4.92
+    verdict: found
   loop:
     seconds: 60.32
     verdict: missed
 auctions-shared-lock:
   budget: 60
   linlab:
-    seconds: 10.68
-    shrinkSeconds: 3.64
+    seconds: 5.06
+    shrinkSeconds: 1.65
     verdict: found
   loop:
     seconds: 21.8
@@ -66,8 +67,8 @@ auctions-shared-lock:
 auctions-shared-read:
   budget: 60
   linlab:
-    seconds: 3.59
-    shrinkSeconds: 6.19
+    seconds: 2.45
+    shrinkSeconds: 2.53
     verdict: found
   loop:
     seconds: 60.08
@@ -75,8 +76,8 @@ auctions-shared-read:
 auctions-skip-locked:
   budget: 60
   linlab:
-    seconds: 15.13
-    shrinkSeconds: 4.21
+    seconds: 7.79
+    shrinkSeconds: 1.56
     verdict: found
   loop:
     seconds: 32.81
@@ -84,8 +85,8 @@ auctions-skip-locked:
 auctions-subquery:
   budget: 60
   linlab:
-    seconds: 10.01
-    shrinkSeconds: 3.61
+    seconds: 4.03
+    shrinkSeconds: 2.41
     verdict: found
   loop:
     seconds: 60.46
@@ -93,7 +94,7 @@ auctions-subquery:
 auctions-unchanged:
   budget: 60
   linlab:
-    seconds: 41.4
+    seconds: 19.27
     verdict: passes
   loop:
     seconds: 60.26
@@ -101,7 +102,7 @@ auctions-unchanged:
 auctions-withdrawal:
   budget: 60
   linlab:
-    seconds: 2.94
+    seconds: 1.71
     verdict: found
   loop:
     seconds: 11.5
@@ -197,8 +198,8 @@ connect-redis-75:
 courses-course-lock:
   budget: 30
   linlab:
-    seconds: 20.54
-    shrinkSeconds: 7.71
+    seconds: 4.24
+    shrinkSeconds: 2.87
     verdict: found
   loop:
     seconds: 30.18
@@ -207,7 +208,7 @@ courses-lock-order:
   budget: 30
   linlab:
     seconds: 10.52
-    shrinkSeconds: 5.54
+    shrinkSeconds: 2.11
     verdict: found
   loop:
     seconds: 30.08
@@ -215,8 +216,8 @@ courses-lock-order:
 courses-seats:
   budget: 30
   linlab:
-    seconds: 5.24
-    shrinkSeconds: 2.79
+    seconds: 2.71
+    shrinkSeconds: 0.61
     verdict: found
   loop:
     seconds: 14.35
@@ -224,8 +225,8 @@ courses-seats:
 courses-snapshot:
   budget: 30
   linlab:
-    seconds: 20.1
-    shrinkSeconds: 5.34
+    seconds: 7.18
+    shrinkSeconds: 2.3
     verdict: found
   loop:
     seconds: 30.14
@@ -233,8 +234,8 @@ courses-snapshot:
 courses-student-lock:
   budget: 30
   linlab:
-    seconds: 6.23
-    shrinkSeconds: 6.06
+    seconds: 3.85
+    shrinkSeconds: 3.7
     verdict: found
   loop:
     seconds: 30.24
@@ -242,8 +243,7 @@ courses-student-lock:
 courses-transaction:
   budget: 30
   linlab:
-    seconds: 3.16
-    shrinkSeconds: 1.59
+    seconds: 3
     verdict: found
   loop:
     seconds: 16.94
@@ -251,7 +251,7 @@ courses-transaction:
 courses-unchanged:
   budget: 30
   linlab:
-    seconds: 30.22
+    seconds: 38.6
     verdict: passes
   loop:
     seconds: 30.25
@@ -330,7 +330,7 @@ hocuspocus-344:
 lobby-inbox:
   budget: 30
   linlab:
-    seconds: 4.11
+    seconds: 1.56
     verdict: found
   loop:
     seconds: 3.27
@@ -338,7 +338,7 @@ lobby-inbox:
 lobby-player-watch:
   budget: 30
   linlab:
-    seconds: 3.88
+    seconds: 1.69
     verdict: found
   loop:
     seconds: 10.88
@@ -346,8 +346,7 @@ lobby-player-watch:
 lobby-retry:
   budget: 30
   linlab:
-    seconds: 3.77
-    shrinkSeconds: 0.99
+    seconds: 1.65
     verdict: found
   loop:
     seconds: 2.48
@@ -355,8 +354,8 @@ lobby-retry:
 lobby-room-watch:
   budget: 30
   linlab:
-    seconds: 6.6
-    shrinkSeconds: 2.7
+    seconds: 2.72
+    shrinkSeconds: 0.99
     verdict: found
   loop:
     seconds: 2.12
@@ -364,7 +363,7 @@ lobby-room-watch:
 lobby-score:
   budget: 30
   linlab:
-    seconds: 2.63
+    seconds: 1.19
     verdict: found
   loop:
     seconds: 6.23
@@ -372,7 +371,7 @@ lobby-score:
 lobby-unchanged:
   budget: 30
   linlab:
-    seconds: 24.12
+    seconds: 8.73
     verdict: passes
   loop:
     seconds: 30.12
