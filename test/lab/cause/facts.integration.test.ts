@@ -109,8 +109,9 @@ describe('a code frame', () => {
 
 it('a finding neither blames nor tells a fault after its violation', async () => {
   const store = storeWith('values.set(key, value);', "if (value !== '1.') values.set(key, value);");
-  const later = { ...PUT, value: '2.', afterMs: 500 };
-  const { cause: _, ...record } = await replay(store, withFault(POWER_LOSS, [PUT, GET, later]));
+  // The first of these meets the connection that the fault has reset.
+  const later = ['2.', '3.'].map((value) => ({ ...PUT, value, afterMs: 500 }));
+  const { cause: _, ...record } = await replay(store, withFault(POWER_LOSS, [PUT, GET, ...later]));
   expect(record.faultPeriods).toHaveLength(1);
   expect(textOf(record)).toContain('x is absent');
   expect(textOf(record)).not.toMatch(/power|"2\."/);
