@@ -353,8 +353,11 @@ export class Runner {
     const { run, fault } = await this.#executeAndCheck(plan, schedule, conditions);
     if (fault === null && this.judge.exemptionOf(run) === undefined) return { run, fault };
     const hasWaitedLong = this.watchWaiting();
+    // A better name is not worth the failure, which an error in a repetition would replace.
+    const repeat = (seed: number): Promise<Run | null> =>
+      this.#execute(run.plan, undefined, { ...conditions, seed }).catch(() => null);
     const hasLearned = await learnGeneratedWords(run, async (seed) =>
-      hasWaitedLong() ? null : this.#execute(run.plan, undefined, { ...conditions, seed }),
+      hasWaitedLong() ? null : repeat(seed),
     );
     // The damage may be accepted under its new name.
     return { run, fault: hasLearned && fault !== null ? await this.check(run) : fault };

@@ -175,7 +175,8 @@ describe.skipIf(missing('redis'))('race with services', () => {
       const holds =
         (await redis.mget('a', 'b')).reduce((sum, count) => sum + Number(count), 0) ===
         calls.length;
-      if (!holds) limit = Math.min(limit, resets + 1);
+      // One further run names the damage, and another one confirms it.
+      if (!holds) limit = Math.min(limit, resets + 2);
       return holds;
     };
     const fragile = () => (resets++ < limit ? reset() : Promise.reject(new Error('unavailable')));
