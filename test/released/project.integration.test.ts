@@ -71,7 +71,7 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
       const command = 'replay cluster/findings/01-stale-read.json --system ./cluster-system.ts';
       const { code, stdout, stderr } = await linlab(command.split(' '));
       expect(code, stderr).toBe(1);
-      expect(stdout).toContain('cluster-server.mjs:57');
+      expect(stdout).toMatch(/Passing run: .*\(cluster-server\.mjs:\d+\)/);
       expect(stderr).not.toContain('looking for the cause');
     });
   }

@@ -24,6 +24,7 @@ import {
 } from './records.ts';
 import { simulateStepLogs } from './observed-runs.ts';
 import { sampleOf } from '../../checker/test/trust/runs.ts';
+import { processName, requestName } from '../../src/kvpaxos/report/narrative/names.ts';
 
 const CORRECT_CODE = CORRECT_STORE.code;
 
@@ -203,8 +204,7 @@ describe('client session state', () => {
           const { session, input, effects } = entry;
           const pendingRequests = pendingBySession.get(session.toString()) ?? new Set();
           pendingBySession.set(session.toString(), pendingRequests);
-          const formatRequestId = (request: number): string =>
-            `c${String(session)}/${String(request)}`;
+          const formatRequestId = (request: number): string => requestName(session, request);
           if (input.kind === 'invoke') pendingRequests.add(formatRequestId(input.request));
           for (const effect of effects) {
             if (effect.kind === 'complete') pendingRequests.delete(formatRequestId(effect.request));
@@ -217,7 +217,7 @@ describe('client session state', () => {
         if (clients.length === 0) continue;
         const states = statesAt(stepLog, stepNumber);
         for (const { session } of clients) {
-          const rows = requestsIn(states.get(`c${String(session)}`));
+          const rows = requestsIn(states.get(processName(session)));
           const requestLabels = [...rows.keys()].filter(
             (label) => label !== 'in flight' && !label.endsWith('/0'),
           );

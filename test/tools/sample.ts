@@ -1,5 +1,6 @@
 // Usage: npm run tool -- sample
 // Writes the sample report of a kvpaxos mutant, and the README's picture of the cluster example.
+// The picture ships in the package, so compress it afterward: pngquant --force --ext .png 48 docs/report.png
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

@@ -27,7 +27,7 @@ function formatMessage(message: Message): string {
 }
 
 /** Throws `DecodeError` for other data, such as the routing part of a ZeroMQ message. */
-export function describeMessage(data: Buffer): string {
+export function describeMessage(data: Uint8Array): string {
   const { header, parts } = decodeFrame(data);
   if (header.kind === 'ask' || header.kind === 'answer')
     return `${header.kind} ${Buffer.concat(parts).toString()}`;
@@ -43,5 +43,5 @@ function formatRecord(record: RecoveredRecord): string {
 }
 
 /** Returns an empty string for anything but a write to the log. */
-export const describeRecord = (data: Buffer): string =>
+export const describeRecord = (data: Uint8Array): string =>
   peekRecords(data).map(formatRecord).join('; ');

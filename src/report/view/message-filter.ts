@@ -96,7 +96,7 @@ export function parseSlotFilter(input: string): SlotFilter {
 export const slotRangesOverlap = ([from, to]: SlotRange, [first, last]: SlotRange): boolean =>
   from <= last && first <= to;
 
-const isReplica = (endpoint: string): boolean => !/^c[\d.]+$/.test(endpoint);
+const isReplica = (endpoint: string): boolean => !/^(?:c[\d.]+|probe\d+|final-.+)$/.test(endpoint);
 
 function matchesEndpoint(selector: string, endpoint: string): boolean {
   if (selector === '') return true;

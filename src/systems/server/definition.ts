@@ -436,9 +436,9 @@ export interface ProcessDefinition<
    * one write to a socket, a datagram, or a ZeroMQ or WebSocket frame. The first word of the result names
    * the message. Return null for other data. Default: the size, and the test's values in the data.
    */
-  readonly describeMessage?: (data: Buffer) => string | null | undefined;
+  readonly describeMessage?: (data: Uint8Array) => string | null | undefined;
   /** Decodes one write to the file with the given name in the same way. Default: as for `describeMessage`. */
-  readonly describeRecord?: (data: Buffer, file: string) => string | null | undefined;
+  readonly describeRecord?: (data: Uint8Array, file: string) => string | null | undefined;
   /**
    * Named conditions on the nodes that responded to `state`. Each returns false or fails an assertion
    * to report a violation. The nodes are not sampled at the same instant. Default: none.
