@@ -20,7 +20,7 @@ import { groupHostErrors } from './runner/campaign/host-errors.ts';
 import { fileNameFor } from './runner/files.ts';
 import type { CampaignResult, Progress } from './lab/campaign/campaign.ts';
 import { runCampaign } from './lab/campaign/campaign.ts';
-import { describeErrors } from './lab/campaign/error-log.ts';
+import { describeErrors } from './lab/campaign/findings/error-log.ts';
 import { InconclusiveError, withUndecidedCases } from './lab/campaign/library.ts';
 import type { FaultKind } from './lab/faults/fault.ts';
 import type { CampaignStrategy } from './lab/generate/strategies.ts';

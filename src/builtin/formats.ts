@@ -2,7 +2,7 @@
 // selects the schema.
 
 import * as z from 'zod';
-import type { BatchResult } from '../lab/campaign/batch.ts';
+import type { BatchResult } from '../lab/campaign/execution/batch.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
 import { withSavedKeyOrder } from '../lab/scenario/key-order.ts';

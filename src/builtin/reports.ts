@@ -1,6 +1,6 @@
 // Connects run records to the report plugin of the system that produced them.
 
-import { SHOWN_STEPS_MAX } from '../lab/campaign/example.ts';
+import { SHOWN_STEPS_MAX } from '../lab/campaign/statistics/example.ts';
 import { namingOf } from '../lab/faults/describe.ts';
 import * as summary from '../lab/narrative/summary.ts';
 import { TRANSACTION_WORDING } from '../lab/narrative/transactions.ts';

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { pageScript } from './bundle.ts';
 import type { Markup } from './markup.ts';
 import { escapeText } from './markup.ts';
-import { PAGE_STYLE } from './style.ts';
+import { PAGE_STYLE } from './styles/sheet.ts';
 
 /** SVG fill patterns, defined once and shared by all timelines on the page. */
 const PATTERNS = `<svg class="patterns" width="0" height="0" aria-hidden="true"><defs>

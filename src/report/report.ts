@@ -1,42 +1,42 @@
 // The entry point for reports. Renders a run or a campaign as a single HTML file that works
 // offline.
 
-import type { CampaignSummary, ReportedFinding } from './campaign-summary.ts';
-import { campaignSection } from './campaign-section.ts';
-import type { ComparePage } from './compare-section.ts';
-import { formatComparisonTitle, compareSection } from './compare-section.ts';
+import type { CampaignSummary, ReportedFinding } from './campaign/summary.ts';
+import { campaignSection } from './sections/campaign.ts';
+import type { ComparePage } from './sections/compare.ts';
+import { formatComparisonTitle, compareSection } from './sections/compare.ts';
 import { renderDocument } from './document.ts';
 import { html } from './markup.ts';
-import type { RunReportOptions } from './run-section.ts';
-import { runSection } from './run-section.ts';
+import type { RunReportOptions } from './sections/run.ts';
+import { runSection } from './sections/run.ts';
 import { escapeInvisible } from './view/format.ts';
-import type { MutationPage } from './mutation-section.ts';
-import { mutationSection } from './mutation-section.ts';
+import type { MutationPage } from './sections/mutation.ts';
+import { mutationSection } from './sections/mutation.ts';
 import type { ReportedRun } from './plugin.ts';
 import { verdictLabel } from '../lab/run/check-run.ts';
 
-export { describeStatus } from './corpus-section.ts';
-export type { ComparedCampaign } from './compare-section.ts';
-export { formatSettingsWarning, describeCampaignDifferences } from './compare-section.ts';
-export type { Comparison } from './comparison.ts';
-export { compareCampaigns } from './comparison.ts';
+export { describeStatus } from './sections/corpus.ts';
+export type { ComparedCampaign } from './sections/compare.ts';
+export { formatSettingsWarning, describeCampaignDifferences } from './sections/compare.ts';
+export type { Comparison } from './campaign/comparison.ts';
+export { compareCampaigns } from './campaign/comparison.ts';
 export { describeFailingCases, sortFindings } from './campaign/findings.ts';
 export type { IndexedFinding } from './campaign/findings.ts';
 export { campaignTables } from './campaign/tables.ts';
-export type { DataTable } from './data-table.ts';
-export { displayLabel, qualifyColumns, withDisplayLabels } from './display-labels.ts';
-export { commitFacts, findingId } from './campaign-section.ts';
+export type { DataTable } from './tables/data-table.ts';
+export { displayLabel, qualifyColumns, withDisplayLabels } from './tables/display-labels.ts';
+export { commitFacts, findingId } from './sections/campaign.ts';
 export { describeAnomaly } from './verdict.ts';
-export { describeStopReason } from './stop-reason.ts';
-export { runTables } from './run-tables.ts';
+export { describeStopReason } from './campaign/stop-reason.ts';
+export { runTables } from './tables/run-tables.ts';
 export { renderRunSvg } from './svg/run-svg.ts';
 export { formatGitHubAnnotations } from './outputs/annotations.ts';
 export { formatJUnit } from './outputs/junit.ts';
 export { formatCampaignMarkdown } from './outputs/markdown.ts';
-export { mutationTable } from './mutation-section.ts';
-export type { CampaignSummary, FindingReport, ReportedFinding } from './campaign-summary.ts';
-export type { RunReportOptions } from './run-section.ts';
-export { MODULE_PLACEHOLDER } from './run-section.ts';
+export { mutationTable } from './sections/mutation.ts';
+export type { CampaignSummary, FindingReport, ReportedFinding } from './campaign/summary.ts';
+export type { RunReportOptions } from './sections/run.ts';
+export { MODULE_PLACEHOLDER } from './sections/run.ts';
 
 /** Renders the report of one run as an HTML document. */
 export async function renderRunReport(

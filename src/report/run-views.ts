@@ -3,7 +3,7 @@
 
 import type { BrokenRule } from './view/broken-rule.ts';
 import type { RunDivergence } from './view/divergence.ts';
-import type { DivergenceContext } from './divergence-section.ts';
+import type { DivergenceContext } from './sections/divergence.ts';
 import { buildRunView } from './view/build.ts';
 import type { EventView, RunView } from './view/run-view.ts';
 import type { StepLog } from './view/step-log.ts';

@@ -3,7 +3,7 @@
 
 import timers from 'node:timers';
 import { formatDuration } from '../base/numbers.ts';
-import { Deadline } from '../lab/campaign/deadline.ts';
+import { Deadline } from '../lab/campaign/execution/deadline.ts';
 import type { Attention } from '../lab/run/watch.ts';
 
 /** The longest time without output. */

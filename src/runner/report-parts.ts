@@ -10,7 +10,7 @@ import { guaranteesFor } from '../lab/replay/execute.ts';
 import { formatReplayCommand, formatSystemFlag } from './replay-command.ts';
 import { VERSION } from './version.ts';
 import { replayDetails, withPlugin } from '../builtin/reports.ts';
-import type { ReportedFinding } from '../report/campaign-summary.ts';
+import type { ReportedFinding } from '../report/campaign/summary.ts';
 import type { Workspace } from './workspace.ts';
 import { warnOfOmission } from './workspace.ts';
 

@@ -2,10 +2,10 @@
 // the campaign report are based on these counts.
 
 import * as z from 'zod';
-import type { CaseStatistics } from '../lab/campaign/batch.ts';
-import { STATE_COUNT_MAX } from '../lab/campaign/discovery.ts';
-import { NO_MIX } from '../lab/campaign/mix.ts';
-import { EMPTY_SERVICE_STATS } from '../lab/campaign/service-stats.ts';
+import type { CaseStatistics } from '../lab/campaign/execution/batch.ts';
+import { STATE_COUNT_MAX } from '../lab/campaign/statistics/discovery.ts';
+import { NO_MIX } from '../lab/campaign/statistics/mix.ts';
+import { EMPTY_SERVICE_STATS } from '../lab/campaign/statistics/service-stats.ts';
 import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 

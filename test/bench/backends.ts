@@ -10,7 +10,7 @@ import { fingerprintOf } from '../../src/runner/queue/fingerprint.ts';
 import { redisBackend } from '../../src/runner/queue/redis-backend.ts';
 import { VERSION } from '../../src/runner/version.ts';
 import { workerPool } from '../../src/runner/workers/worker-pool.ts';
-import type { Backend } from '../../src/lab/campaign/backend.ts';
+import type { Backend } from '../../src/lab/campaign/execution/backend.ts';
 import type { CampaignResult } from '../../src/lab/campaign/campaign.ts';
 import { runCampaign } from '../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { isCaught } from '../../src/cli/mutants/demo.ts';
+import { isCaught } from '../../src/cli/demo/demo.ts';
 import type { FinishedCampaign } from '../../src/runner/campaign/campaign.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 

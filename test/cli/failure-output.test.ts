@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { summarizeScenario } from '../../src/cli/output/format.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { FIRST_PROBE_PROCESS } from '../../src/lab/scenario/size.ts';
-import { runSection } from '../../src/report/run-section.ts';
+import { runSection } from '../../src/report/sections/run.ts';
 import { describeAnomaly } from '../../src/report/verdict.ts';
 import { narrateRun, summarizeVerdict, withPlugin } from '../../src/builtin/reports.ts';
 import { simulateRecord, STALE_READ } from '../report/records.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { findingReport } from '../../src/runner/report-parts.ts';
 import { codeOf } from '../../src/kvpaxos/report/replay.ts';
-import { guaranteeRows } from '../../src/report/guarantees-section.ts';
+import { guaranteeRows } from '../../src/report/sections/guarantees.ts';
 import { renderRunReport } from '../../src/builtin/reports.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';

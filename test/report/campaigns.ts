@@ -3,9 +3,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import type { StateSeen } from '../../src/lab/campaign/discovery.ts';
+import type { StateSeen } from '../../src/lab/campaign/statistics/discovery.ts';
 import { runCampaign } from '../../src/lab/campaign/campaign.ts';
-import { summarizeCounts } from '../../src/lab/campaign/summary.ts';
+import { summarizeCounts } from '../../src/lab/campaign/statistics/summary.ts';
 import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
 import type { CampaignSummary, FindingReport } from '../../src/report/report.ts';

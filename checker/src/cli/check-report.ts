@@ -20,7 +20,7 @@ import type {
   Source,
   VerdictDoubt,
 } from '../formats/index.ts';
-import { headOf, positionIn } from '../formats/streamed-source.ts';
+import { headOf, positionIn } from '../formats/syntax/streamed-source.ts';
 import { evidenceOfOperations, UNKNOWN } from '../index.ts';
 import type {
   CheckOptions,
@@ -33,7 +33,7 @@ import type {
 import { isRaceFile } from '../page/index.ts';
 import type { Limits } from './arguments.ts';
 import { checkEventualFile, readEventualSources } from './eventual.ts';
-import { suggestEventual } from '../formats/hints.ts';
+import { suggestEventual } from '../formats/verdict/hints.ts';
 import { renderCheckReport } from './html.ts';
 import { Refusal } from './errors.ts';
 

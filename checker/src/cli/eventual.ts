@@ -5,7 +5,7 @@ import type { HistoryFile, Note, ReadOptions, Source } from '../formats/index.ts
 import { checkEventualCounter, checkEventualSet } from '../index.ts';
 import type { EventualOptions, EventualResult, Operation, PendingOperation } from '../index.ts';
 import { Refusal } from './errors.ts';
-import { groupByKey } from '../formats/invariants.ts';
+import { groupByKey } from '../formats/verdict/invariants.ts';
 
 const ASSUMPTION =
   "assumption: no read is marked :final?, so a client's last operation is a final read if it is a read that started after all adds";

@@ -1,6 +1,6 @@
 /** Reads and checks one history of transactions, in whichever thread. */
 
-import { checkTransactionText } from '../formats/check-stream.ts';
+import { checkTransactionText } from '../formats/verdict/check-stream.ts';
 import { HistoryError } from '../index.ts';
 import { Refusal } from './errors.ts';
 import type { LoadedFile, LoadedHistory } from './load.ts';

@@ -6,7 +6,7 @@
 import { statSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { Source } from '../formats/index.ts';
-import { openSource } from '../formats/streamed-source.ts';
+import { openSource } from '../formats/syntax/streamed-source.ts';
 import type { Content } from '../text/content.ts';
 import { openContent, textChunks } from '../text/content.ts';
 import { TextError } from '../text/index.ts';

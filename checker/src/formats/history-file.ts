@@ -36,7 +36,7 @@ import type {
   StackOutput,
   SwapRegisterInput,
 } from '../index.ts';
-import type { PlainValue } from './edn.ts';
+import type { PlainValue } from './syntax/edn.ts';
 
 /** The names of the supported input formats. */
 export const FORMATS = [

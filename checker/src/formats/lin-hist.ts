@@ -5,24 +5,24 @@
  */
 
 import { digitsOf, selectJsonParser } from '../text/json-token.ts';
-import { buildHistory } from './build.ts';
-import type { ParsedOperation } from './build.ts';
-import { numberClients } from './clients.ts';
-import { newClock } from './clock.ts';
-import type { Clock } from './clock.ts';
-import { describeValue, isScalar } from './payload.ts';
-import type { PlainValue } from './edn.ts';
+import { buildHistory } from './operations/build.ts';
+import type { ParsedOperation } from './operations/build.ts';
+import { numberClients } from './jepsen/clients.ts';
+import { newClock } from './operations/clock.ts';
+import type { Clock } from './operations/clock.ts';
+import { describeValue, isScalar } from './operations/payload.ts';
+import type { PlainValue } from './syntax/edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
 import { MODEL_NAMES, newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
-import { parseJson } from './json-offsets.ts';
-import { newOutcomeLookup } from './outcome-option.ts';
-import type { OutcomeLookup } from './outcome-option.ts';
-import { renameOperation } from './rename.ts';
-import { windowOf } from './streamed-source.ts';
-import type { TextWindow } from './text-window.ts';
-import { WRITE_OPERATIONS } from './written-values.ts';
+import { parseJson } from './syntax/json-offsets.ts';
+import { newOutcomeLookup } from './outcomes/option.ts';
+import type { OutcomeLookup } from './outcomes/option.ts';
+import { renameOperation } from './operations/rename.ts';
+import { windowOf } from './syntax/streamed-source.ts';
+import type { TextWindow } from './syntax/text-window.ts';
+import { WRITE_OPERATIONS } from './operations/written-values.ts';
 
 const ROW = '[process, operation, key, input, output, call, return]';
 export const EXPECTED_HEADER = 'a header line such as {"format":"lin-hist/1","model":"kv"}';

@@ -5,23 +5,23 @@
 
 import { HistoryError, pairEvents } from '../index.ts';
 import type { HistoryEvent, PairedOperation } from '../index.ts';
-import { buildHistory } from './build.ts';
-import type { ParsedOperation } from './build.ts';
+import { buildHistory } from './operations/build.ts';
+import type { ParsedOperation } from './operations/build.ts';
 import { digitsOf } from '../text/json-token.ts';
-import { describeValue } from './payload.ts';
-import type { PlainValue } from './edn.ts';
+import { describeValue } from './operations/payload.ts';
+import type { PlainValue } from './syntax/edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, Tally } from './history-file.ts';
-import { offsetOf } from './json-offsets.ts';
-import type { Located } from './json-stream.ts';
-import { jsonToEdn } from './jepsen-json.ts';
-import { BLANK, readItem, streamArray, streamKeys, unexpectedText } from './json-stream.ts';
-import type { ReaderOptions } from './outcomes.ts';
-import { EVENT_KINDS } from './pairing.ts';
-import { windowOf } from './streamed-source.ts';
-import type { TextWindow } from './text-window.ts';
+import { offsetOf } from './syntax/json-offsets.ts';
+import type { Located } from './syntax/json-stream.ts';
+import { jsonToEdn } from './jepsen/json.ts';
+import { BLANK, readItem, streamArray, streamKeys, unexpectedText } from './syntax/json-stream.ts';
+import type { ReaderOptions } from './outcomes/outcomes.ts';
+import { EVENT_KINDS } from './jepsen/pairing.ts';
+import { windowOf } from './syntax/streamed-source.ts';
+import type { TextWindow } from './syntax/text-window.ts';
 
 export const LINLAB_FORMAT = 'linlab/history@1';
 const REGISTER_FIELDS: readonly string[] = ['kind', 'value', 'from', 'to'];

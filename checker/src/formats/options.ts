@@ -1,7 +1,7 @@
 /** Validates read options and warns about options that have no effect on a given history. */
 
-import { decoders } from './decoders.ts';
-import { READ_OPERATIONS, TAKE_OPERATIONS } from './infer.ts';
+import { decoders } from './operations/decoders.ts';
+import { READ_OPERATIONS, TAKE_OPERATIONS } from './jepsen/infer.ts';
 import { FORMATS, MODEL_NAMES, NIL_MODELS, ORDERS } from './history-file.ts';
 import type { FormatName, HistoryFile, ReadOptions } from './history-file.ts';
 

@@ -1,25 +1,25 @@
 /** Detects the format of a history and dispatches to the matching parser. */
 
-import { readEtcdLog, ETCD_LOG_MARKER } from './etcd-log.ts';
-import { readEtcdReport } from './etcd-report.ts';
+import { readEtcdLog, ETCD_LOG_MARKER } from './etcd/log.ts';
+import { readEtcdReport } from './etcd/report.ts';
 import { errorAt, isStreamed, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { FORMATS } from './history-file.ts';
 import type { FormatName, HistoryFile, ReadOptions } from './history-file.ts';
-import { looksLikeJepsenJson, readJepsenJson } from './jepsen-json.ts';
-import { looksLikeJepsenText, readJepsenLines } from './jepsen-lines.ts';
-import { hasKeys, readJepsen } from './jepsen.ts';
-import { endOfValue } from './json-offsets.ts';
+import { looksLikeJepsenJson, readJepsenJson } from './jepsen/json.ts';
+import { looksLikeJepsenText, readJepsenLines } from './jepsen/lines.ts';
+import { hasKeys, readJepsen } from './jepsen/edn.ts';
+import { endOfValue } from './syntax/json-offsets.ts';
 import { readLinlab } from './linlab.ts';
 import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
 import { unusedOptionWarnings, validateOptions } from './options.ts';
-import type { ReaderOptions } from './outcomes.ts';
-import { resolvePlaceholders } from './placeholders.ts';
-import { possibleKeyWarnings } from './possible-keys.ts';
-import { checkSums } from './sums.ts';
-import { looksLikeCsv, looksLikeJsonRows } from './table-rows.ts';
-import { readTable } from './table.ts';
-import { headOf } from './streamed-source.ts';
+import type { ReaderOptions } from './outcomes/outcomes.ts';
+import { resolvePlaceholders } from './outcomes/placeholders.ts';
+import { possibleKeyWarnings } from './verdict/possible-keys.ts';
+import { checkSums } from './operations/sums.ts';
+import { looksLikeCsv, looksLikeJsonRows } from './table/rows.ts';
+import { readTable } from './table/table.ts';
+import { headOf } from './syntax/streamed-source.ts';
 
 /** The number of leading characters examined to detect the format. */
 const DETECTION_LENGTH = 1 << 16;

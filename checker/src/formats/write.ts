@@ -8,7 +8,11 @@ import { stringifyExactly } from '../text/json-token.ts';
 import { FormatError } from './format-error.ts';
 import type { HistoryFile, ModelName } from './history-file.ts';
 import { LINLAB_FORMAT } from './linlab.ts';
-import { encodeEdnFields, encodeOperation, VALUE_RETURNING_OPERATIONS } from './encoders.ts';
+import {
+  encodeEdnFields,
+  encodeOperation,
+  VALUE_RETURNING_OPERATIONS,
+} from './operations/encoders.ts';
 
 /** The names of the supported output formats. */
 export const OUTPUT_FORMATS = ['lin-hist', 'jepsen-edn', 'linlab'] as const;

@@ -2,7 +2,7 @@
 
 export { SocketClient } from './client.ts';
 export { postgres } from './postgres.ts';
-export { encodeMessage, encodeStatements } from './postgres-monitor.ts';
+export { encodeMessage, encodeStatements } from './postgres-inspector.ts';
 export { UnsupportedError } from './protocol.ts';
 export type { Monitor, Protocol, Received, Request, Response } from './protocol.ts';
 export { Reader } from './reader.ts';

@@ -11,7 +11,7 @@ import {
   hasHeader,
   hasMoreToCome,
 } from './mongodb-messages.ts';
-import { createMongoMonitor } from './mongodb-monitor.ts';
+import { createMongoMonitor } from './mongodb-inspector.ts';
 import type { Codec, Collections, Protocol, Response, Row, Summary } from './protocol.ts';
 import { HANDSHAKE } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';

@@ -6,7 +6,7 @@ import {
   encodePacket,
   encodeQuery,
   quoteName,
-} from './mysql-monitor.ts';
+} from './mysql-inspector.ts';
 import { readBinaryValues, readLength, readText } from './mysql-values.ts';
 import type { Cell, Codec, Protocol, Query, Request, Response, Session } from './protocol.ts';
 import { HANDSHAKE, UNUSED_NAME, UnsupportedError, decodePart } from './protocol.ts';

@@ -3,7 +3,7 @@
  * its locks and its writes are invisible, as they do when two statements overlap in the server.
  */
 
-import { encodeStatements } from './postgres-monitor.ts';
+import { encodeStatements } from './postgres-inspector.ts';
 import type { Query, Received, Response } from './protocol.ts';
 
 /** The database's own code, which can make any statement read before it writes. */

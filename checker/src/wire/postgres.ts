@@ -8,7 +8,7 @@ import {
   createPostgresMonitor,
   encodeMessage,
   encodeStatements,
-} from './postgres-monitor.ts';
+} from './postgres-inspector.ts';
 import type {
   Cell,
   Codec,

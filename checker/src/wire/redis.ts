@@ -5,7 +5,7 @@ import { HANDSHAKE, UNUSED_NAME, UnsupportedError } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import type { RedisRequest } from './redis-commands.ts';
 import { encodeCommand, toUtf8 } from './redis-commands.ts';
-import { createRedisMonitor } from './redis-monitor.ts';
+import { createRedisMonitor } from './redis-inspector.ts';
 
 type Value = string | null | readonly Value[];
 

@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { searchLimits } from '../../src/cli/check-report.ts';
-import { checkInvariants } from '../../src/formats/invariants.ts';
+import { checkInvariants } from '../../src/formats/verdict/invariants.ts';
 import { startSpecializedSearch } from '../../src/check/running-search.ts';
 import { newBudget } from '../../src/check/budget.ts';
 import type { HistoryFile } from '../../src/formats/index.ts';

@@ -1,7 +1,7 @@
 /** Tests that the history readers report every assumption that they make about ambiguous input. */
 
 import { describe, expect, it } from 'vitest';
-import { collectHints } from '../../src/formats/hints.ts';
+import { collectHints } from '../../src/formats/verdict/hints.ts';
 import {
   checkable,
   detectFormat,

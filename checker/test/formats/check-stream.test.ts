@@ -1,7 +1,7 @@
 /** Tests that the result of a streamed history does not depend on its layout or its chunks. */
 
 import { expect, it } from 'vitest';
-import { checkTransactionText } from '../../src/formats/check-stream.ts';
+import { checkTransactionText } from '../../src/formats/verdict/check-stream.ts';
 import { decodeChunks } from '../../src/text/decode.ts';
 import { simulate, toEdn } from '../transactions/simulate.ts';
 

@@ -5,9 +5,9 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatEdn, ednToPlain, ednToScalar } from '../../src/formats/edn.ts';
-import type { Edn } from '../../src/formats/edn.ts';
-import { readForms } from '../../src/formats/edn-reader.ts';
+import { formatEdn, ednToPlain, ednToScalar } from '../../src/formats/syntax/edn.ts';
+import type { Edn } from '../../src/formats/syntax/edn.ts';
+import { readForms } from '../../src/formats/syntax/edn-reader.ts';
 import { FormatError } from '../../src/formats/index.ts';
 
 const read = (text: string): Edn[] => readForms({ name: 'x.edn', text });

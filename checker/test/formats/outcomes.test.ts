@@ -1,7 +1,7 @@
 /** Tests the reading of outcomes and clients, and the verdicts that are withdrawn. */
 
 import { describe, expect, it } from 'vitest';
-import { checkTransactionText } from '../../src/formats/check-stream.ts';
+import { checkTransactionText } from '../../src/formats/verdict/check-stream.ts';
 import { parseOutcomes, readHistory } from '../../src/formats/index.ts';
 import { call, rows, table, verdictOf } from './verdict.ts';
 

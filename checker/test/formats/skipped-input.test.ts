@@ -1,7 +1,7 @@
 /** Tests that every reader uses, refuses or counts each piece of its input. */
 
 import { describe, expect, it } from 'vitest';
-import { checkTransactionText } from '../../src/formats/check-stream.ts';
+import { checkTransactionText } from '../../src/formats/verdict/check-stream.ts';
 import type { Note } from '../../src/formats/index.ts';
 import { readHistory, readTransactions } from '../../src/formats/index.ts';
 import { checkTransactions } from '../../src/index.ts';

@@ -2,8 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { meaningOf } from '../../src/formats/spellings.ts';
-import { MESSAGES, OUTAGE_PREFIXES, PREFIXES, SPELLINGS } from '../../src/formats/vocabulary.ts';
+import { meaningOf } from '../../src/formats/outcomes/spellings.ts';
+import {
+  MESSAGES,
+  OUTAGE_PREFIXES,
+  PREFIXES,
+  SPELLINGS,
+} from '../../src/formats/outcomes/vocabulary.ts';
 
 it('the manual lists exactly the spellings of the vocabulary', () => {
   const page = readFileSync(new URL('../../docs/spellings.md', import.meta.url), 'utf8');

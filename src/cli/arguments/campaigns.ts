@@ -3,7 +3,7 @@
 
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import type { DemoFlags } from '../mutants/demo.ts';
+import type { DemoFlags } from '../demo/demo.ts';
 import type { MergeFlags } from '../commands/merge.ts';
 import type { RunFlags } from '../commands/run-options.ts';
 import type { ServeFlags } from '../commands/serve.ts';
@@ -51,7 +51,7 @@ function addDemo(program: Command, context: Context): void {
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab demo', 'linlab demo --host sim --time 10'))
     .action(async (flags: DemoFlags) => {
-      const { demoCommand } = await import('../mutants/demo.ts');
+      const { demoCommand } = await import('../demo/demo.ts');
       context.setExitCode(await demoCommand(context, flags));
     });
 }

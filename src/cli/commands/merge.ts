@@ -1,13 +1,13 @@
 // `linlab merge` combines the results of a campaign's shards into a single campaign.
 
 import { basename, join } from 'node:path';
-import type { BrokenCase, CaseStatistics } from '../../lab/campaign/batch.ts';
-import { sumAll } from '../../lab/campaign/batch.ts';
+import type { BrokenCase, CaseStatistics } from '../../lab/campaign/execution/batch.ts';
+import { sumAll } from '../../lab/campaign/execution/batch.ts';
 import type { CampaignResult, StopReason, Shard } from '../../lab/campaign/campaign.ts';
-import { NO_COVERAGE } from '../../lab/campaign/coverage.ts';
-import type { Finding, OtherFailure } from '../../lab/campaign/finding.ts';
-import type { UnknownCase } from '../../lab/campaign/unknown.ts';
-import { firstUnknowns } from '../../lab/campaign/unknown.ts';
+import { NO_COVERAGE } from '../../lab/campaign/statistics/coverage.ts';
+import type { Finding, OtherFailure } from '../../lab/campaign/findings/finding.ts';
+import type { UnknownCase } from '../../lab/campaign/findings/unknown.ts';
+import { firstUnknowns } from '../../lab/campaign/findings/unknown.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
@@ -42,7 +42,7 @@ import { loadOtherFailure } from '../../runner/campaign/other-failures.ts';
 import { loadUnknownCase } from '../../runner/campaign/unknown-cases.ts';
 import { assessEvidence } from '../../lab/campaign/inconclusive.ts';
 import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
-import { isReported, signaturesOf } from '../../lab/campaign/finding.ts';
+import { isReported, signaturesOf } from '../../lab/campaign/findings/finding.ts';
 
 export interface MergeFlags {
   readonly out: string;

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
-import { describeErrors } from '../../lab/campaign/error-log.ts';
-import type { Finding, OtherFailure } from '../../lab/campaign/finding-types.ts';
+import { describeErrors } from '../../lab/campaign/findings/error-log.ts';
+import type { Finding, OtherFailure } from '../../lab/campaign/findings/finding-types.ts';
 import { examineSavedFailure } from '../../lab/replay/examine.ts';
 import { isSavedFailure } from '../../lab/replay/search.ts';
 import { describeRate } from '../../lab/run/rate.ts';

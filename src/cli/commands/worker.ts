@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { pluralize, formatDecimal } from '../../base/numbers.ts';
-import type { BatchResult } from '../../lab/campaign/batch.ts';
+import type { BatchResult } from '../../lab/campaign/execution/batch.ts';
 import type { Context } from '../io/context.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import type { Io } from '../io/io.ts';

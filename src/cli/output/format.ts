@@ -1,11 +1,11 @@
 // Formats scenarios, findings and campaign statistics for command output.
 
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
-import type { Coverage } from '../../lab/campaign/coverage.ts';
-import { newCoverageByStrategy } from '../../lab/campaign/coverage-attribution.ts';
+import type { Coverage } from '../../lab/campaign/statistics/coverage.ts';
+import { newCoverageByStrategy } from '../../lab/campaign/statistics/coverage-attribution.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
-import type { Finding } from '../../lab/campaign/finding.ts';
-import { EMPTY_GUARANTEE_COUNTS } from '../../lab/campaign/batch.ts';
+import type { Finding } from '../../lab/campaign/findings/finding.ts';
+import { EMPTY_GUARANTEE_COUNTS } from '../../lab/campaign/execution/batch.ts';
 import { NOVELTY } from '../../lab/generate/strategies.ts';
 import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
 import { describeRate } from '../../lab/run/rate.ts';
@@ -16,7 +16,7 @@ import { summarizeOverrides } from '../../lab/narrative/scenario-size.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { Colors } from '../io/io.ts';
 import { formatDecimal, formatPercent, formatShare, pluralize } from '../../base/numbers.ts';
-import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
+import { isTooSlowToConfirm } from '../../lab/campaign/findings/confirm-live.ts';
 import type { Doubt } from '../../lab/run/doubts.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { describeStoppedStage, subjectOf } from '../../report/campaign/stages.ts';

@@ -1,7 +1,7 @@
 // Prints a campaign's result as text.
 
 import { formatDecimal, formatDuration, pluralize } from '../../base/numbers.ts';
-import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
+import { describeExits, describeUncovered } from '../../lab/campaign/statistics/reach.ts';
 import {
   corpusResultsWith,
   campaignVerdict,
@@ -24,7 +24,7 @@ import {
 } from '../../report/campaign/stages.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { wrapText } from '../../base/wrap-text.ts';
-import type { Finding } from '../../lab/campaign/finding.ts';
+import type { Finding } from '../../lab/campaign/findings/finding.ts';
 import type { Verdict } from '../../lab/run/check-run.ts';
 import { terminalWidth } from '../../runner/workspace.ts';
 import { printFinding } from './print-run.ts';
@@ -49,9 +49,9 @@ import {
   verdictCounts,
 } from './format.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
-import { describeEvidence } from '../../lab/campaign/evidence.ts';
+import { describeEvidence } from '../../lab/campaign/statistics/evidence.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
-import { isTooSlowToConfirm } from '../../lab/campaign/confirm-live.ts';
+import { isTooSlowToConfirm } from '../../lab/campaign/findings/confirm-live.ts';
 import { withoutOrigin } from '../../lab/run/signature.ts';
 import { doubtSentence, markOf } from '../../report/verdict.ts';
 

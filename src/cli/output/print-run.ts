@@ -2,8 +2,8 @@
 
 import { pluralize } from '../../base/numbers.ts';
 import { screenOf } from '../../builtin/reports.ts';
-import { describeErrors } from '../../lab/campaign/error-log.ts';
-import type { Finding } from '../../lab/campaign/finding.ts';
+import { describeErrors } from '../../lab/campaign/findings/error-log.ts';
+import type { Finding } from '../../lab/campaign/findings/finding.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { ScreenOptions } from '../../report/outputs/screen.ts';
 import { terminalWidth } from '../../runner/workspace.ts';

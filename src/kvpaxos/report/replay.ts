@@ -9,7 +9,7 @@ import { MESSAGE_STORM } from '../../lab/run/storm.ts';
 import { runRecord } from '../../lab/run/record.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { linearizabilityStatesMax, weakGuaranteeStatesMax } from '../../report/analysis-limits.ts';
-import type { RunReportOptions } from '../../report/run-section.ts';
+import type { RunReportOptions } from '../../report/sections/run.ts';
 import type { ReplicaStateSource } from '../../report/run-views.ts';
 import { REPLAY_MISMATCH_NOTE } from '../../report/run-views.ts';
 import { PROTOCOL_VERSION } from '../protocol/version.ts';

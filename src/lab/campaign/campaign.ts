@@ -11,57 +11,57 @@ import { defaultPlan, generateCase, newGenerator, scenarioFrom } from '../genera
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { plannerFor } from '../plan/prepare.ts';
 import { capabilitiesOf, guaranteesField, HostError } from '../run/system.ts';
-import type { Backend, WatchedBackend } from './backend.ts';
-import { localBackend } from './backend.ts';
-import type { BatchQueue, PendingBatch } from './batch-queue.ts';
+import type { Backend, WatchedBackend } from './execution/backend.ts';
+import { localBackend } from './execution/backend.ts';
+import type { BatchQueue, PendingBatch } from './execution/batch-queue.ts';
 import {
   shouldStopCampaign,
   newBatchQueue,
   truncateAtPlateau,
   withdrawAtEnd,
-} from './batch-queue.ts';
-import type { BatchResult } from './batch.ts';
-import type { BatchWatch } from './execute-batch.ts';
-import { mergeSum, sumOfBrokenCase } from './batch.ts';
-import { Deadline, deadlineSecondsOf } from './deadline.ts';
-import { addEvidence, emptyEvidence } from './evidence.ts';
-import type { ExaminerContext } from './examiner.ts';
-import { Examiner, hasEnoughFindings, isUnfinishedCase } from './examiner.ts';
-import type { Explorer } from './explorer.ts';
+} from './execution/batch-queue.ts';
+import type { BatchResult } from './execution/batch.ts';
+import type { BatchWatch } from './execution/execute-batch.ts';
+import { mergeSum, sumOfBrokenCase } from './execution/batch.ts';
+import { Deadline, deadlineSecondsOf } from './execution/deadline.ts';
+import { addEvidence, emptyEvidence } from './statistics/evidence.ts';
+import type { ExaminerContext } from './findings/examiner.ts';
+import { Examiner, hasEnoughFindings, isUnfinishedCase } from './findings/examiner.ts';
+import type { Explorer } from './execution/novelty.ts';
 import {
   isCoverageGuided,
   newExplorer,
   findNewCoverage,
   INITIAL_EXPLORER_STATE,
-} from './explorer.ts';
-import { isReported } from './finding.ts';
-import type { StartedHosts } from './hosts.ts';
-import { startHosts } from './hosts.ts';
+} from './execution/novelty.ts';
+import { isReported } from './findings/finding.ts';
+import type { StartedHosts } from './execution/hosts.ts';
+import { startHosts } from './execution/hosts.ts';
 import { assessEvidence, withUnfinishedCases } from './inconclusive.ts';
-import { planEvidence, PlannedBackend } from './planned-backend.ts';
+import { planEvidence, PlannedBackend } from './execution/planned-backend.ts';
 import {
   newCoverageProbability,
   hasPlateaued,
   lastNewCoverageCase,
   findPlateauEnd,
-} from './plateau.ts';
+} from './statistics/plateau.ts';
 import { ProgressReporter } from './reporter.ts';
 import type { CampaignRequest, CampaignResult, InternalRequest, StopReason } from './request.ts';
-import type { Tally } from './tally.ts';
+import type { Tally } from './statistics/tally.ts';
 import {
   newTally,
   ratePerSecond,
   checkpointOf,
   frozenCheckpointOf,
   withCurrentPlan,
-} from './tally.ts';
-import { withBatchDeadline, withRunDeadline } from './time-limits.ts';
-import { newHintFilter } from './wait-hint.ts';
+} from './statistics/tally.ts';
+import { withBatchDeadline, withRunDeadline } from './execution/time-limits.ts';
+import { newHintFilter } from './execution/wait-hint.ts';
 
-export type { Shard } from './batch-queue.ts';
+export type { Shard } from './execution/batch-queue.ts';
 export type { Progress } from './progress.ts';
 export type { CampaignRequest, CampaignResult, StageOptions, StopReason } from './request.ts';
-export type { CampaignState } from './tally.ts';
+export type { CampaignState } from './statistics/tally.ts';
 
 /** The interval between yields to the event loop, long enough to make their cost negligible. */
 const YIELD_INTERVAL_MS = 40;

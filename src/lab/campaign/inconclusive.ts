@@ -2,8 +2,8 @@
 // not, the campaign is inconclusive.
 
 import { CRASH_KINDS } from '../faults/fault.ts';
-import type { CaseStatistics } from './batch.ts';
-import type { Evidence } from './evidence.ts';
+import type { CaseStatistics } from './execution/batch.ts';
+import type { Evidence } from './statistics/evidence.ts';
 
 /** One reason why a campaign is inconclusive. */
 export interface EvidenceGap {

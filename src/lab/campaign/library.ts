@@ -5,7 +5,7 @@ import { DEFAULT_LIMITS } from '../generate/generate.ts';
 import { warnIgnoredOption, warnUnknownOptions, warnOfDoubts } from '../run/warnings.ts';
 import type { CampaignResult } from './campaign.ts';
 import { runCampaign } from './campaign.ts';
-import { describeErrors } from './error-log.ts';
+import { describeErrors } from './findings/error-log.ts';
 import { describeGaps } from './inconclusive.ts';
 import type { CampaignOptions } from './options.ts';
 import { withHandover } from '../run/handover.ts';

@@ -1,9 +1,9 @@
 // Builds the progress reports of a running campaign.
 
 import type { Verdict } from '../run/check-run.ts';
-import type { Counts } from './counts.ts';
-import type { Tally } from './tally.ts';
-import { cachedDiscovery, ratePerSecond } from './tally.ts';
+import type { Counts } from './statistics/counts.ts';
+import type { Tally } from './statistics/tally.ts';
+import { cachedDiscovery, ratePerSecond } from './statistics/tally.ts';
 
 /** A progress report of a running campaign. Times are in seconds since its start. */
 export interface Progress {

@@ -4,7 +4,7 @@ import timers from 'node:timers';
 import type { RunningSystem } from '../run/system.ts';
 import type { Progress } from './progress.ts';
 import { progressOf } from './progress.ts';
-import type { Tally } from './tally.ts';
+import type { Tally } from './statistics/tally.ts';
 
 /** Captured before virtual time replaces the timer functions. */
 const { setInterval: setRealInterval, clearInterval: clearRealInterval } = timers;

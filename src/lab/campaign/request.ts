@@ -4,15 +4,15 @@ import type { SearchLimits } from '../generate/generate.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
-import type { FailureListener, SuspicionListener } from './announce.ts';
-import type { Backend } from './backend.ts';
-import type { Shard } from './batch-queue.ts';
-import type { BatchResult, CaseStatistics } from './batch.ts';
-import type { Finding, OtherFailure } from './finding-types.ts';
+import type { FailureListener, SuspicionListener } from './findings/announce.ts';
+import type { Backend } from './execution/backend.ts';
+import type { Shard } from './execution/batch-queue.ts';
+import type { BatchResult, CaseStatistics } from './execution/batch.ts';
+import type { Finding, OtherFailure } from './findings/finding-types.ts';
 import type { Assessment } from './inconclusive.ts';
 import type { Progress } from './progress.ts';
-import type { CampaignState } from './tally.ts';
-import type { UnknownCase } from './unknown.ts';
+import type { CampaignState } from './statistics/tally.ts';
+import type { UnknownCase } from './findings/unknown.ts';
 
 /** The options of `runCampaign`. */
 export interface CampaignRequest extends FailureListener {

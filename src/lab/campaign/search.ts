@@ -6,18 +6,18 @@ import { generateCase, scenarioFrom } from '../generate/generate.ts';
 import { checkRun } from '../run/check-run.ts';
 import type { RunningSystem } from '../run/system.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { CheckedRun, MutableSum } from './batch.ts';
-import { EMPTY_SUM, newSum, mergeSum } from './batch.ts';
-import { coverageOf, coverageKeysOf } from './coverage.ts';
-import type { StateSeen } from './discovery.ts';
-import { recordStates } from './discovery.ts';
-import type { Explorer } from './explorer.ts';
+import type { CheckedRun, MutableSum } from './execution/batch.ts';
+import { EMPTY_SUM, newSum, mergeSum } from './execution/batch.ts';
+import { coverageOf, coverageKeysOf } from './statistics/coverage.ts';
+import type { StateSeen } from './statistics/discovery.ts';
+import { recordStates } from './statistics/discovery.ts';
+import type { Explorer } from './execution/novelty.ts';
 import {
   isCoverageGuided,
   newExplorer,
   findNewCoverage,
   INITIAL_EXPLORER_STATE,
-} from './explorer.ts';
+} from './execution/novelty.ts';
 
 export interface ExecutedCase extends CheckedRun {
   readonly index: number;

@@ -3,7 +3,7 @@
 import { joinWithAnd } from '../faults/describe.ts';
 import type { Verdict } from '../run/check-run.ts';
 import type { Assessment } from './inconclusive.ts';
-import { missingIn } from './reach.ts';
+import { missingIn } from './statistics/reach.ts';
 import { describePlanShare, describeTimeLeft, isPlanFinished } from '../plan/coverage.ts';
 import type { Doubt, Doubts } from '../run/doubts.ts';
 import { mergeDoubts } from '../run/doubts.ts';

@@ -1,11 +1,11 @@
 // Examines the failure of a saved scenario in the same way as a campaign examines a new one.
 
-import type { CheckedRun } from '../campaign/batch.ts';
-import { ErrorLog } from '../campaign/error-log.ts';
-import type { OtherFailure } from '../campaign/finding-types.ts';
-import type { Examination, ExaminationResult } from '../campaign/finding.ts';
-import { examineFailure } from '../campaign/finding.ts';
-import { startHosts } from '../campaign/hosts.ts';
+import type { CheckedRun } from '../campaign/execution/batch.ts';
+import { ErrorLog } from '../campaign/findings/error-log.ts';
+import type { OtherFailure } from '../campaign/findings/finding-types.ts';
+import type { Examination, ExaminationResult } from '../campaign/findings/finding.ts';
+import { examineFailure } from '../campaign/findings/finding.ts';
+import { startHosts } from '../campaign/execution/hosts.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import { failureRate } from '../run/rate.ts';
 import { withExpectation } from '../run/record.ts';

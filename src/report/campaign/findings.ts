@@ -1,7 +1,7 @@
 // Orders the findings of a campaign for display and describes how many failing cases each one
 // accounts for.
 
-import type { CampaignFinding } from '../campaign-summary.ts';
+import type { CampaignFinding } from './summary.ts';
 import { pluralize } from '../../base/numbers.ts';
 
 type SortableFinding = Pick<CampaignFinding, 'anomaly' | 'cases' | 'shrunk'>;

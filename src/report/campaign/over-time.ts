@@ -1,12 +1,12 @@
 // Shows throughput and latency by time since the start of a case, as a table and as two charts with
 // fault bands.
 
-import { quantilesOf } from '../../lab/campaign/histogram.ts';
-import { FAULT_FREE_KEY, TOTAL_TIME_KEY } from '../../lab/campaign/service-stats.ts';
-import type { CampaignSummary } from '../campaign-summary.ts';
+import { quantilesOf } from '../../lab/campaign/statistics/histogram.ts';
+import { FAULT_FREE_KEY, TOTAL_TIME_KEY } from '../../lab/campaign/statistics/service-stats.ts';
+import type { CampaignSummary } from './summary.ts';
 import type { TimeBucket } from '../charts/over-time.ts';
 import { overTimeChart } from '../charts/over-time.ts';
-import type { Cell, DataTable } from '../data-table.ts';
+import type { Cell, DataTable } from '../tables/data-table.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
 

@@ -2,8 +2,8 @@
 
 import type { PlanRow } from '../../lab/plan/coverage.ts';
 import { describePlanShare } from '../../lab/plan/coverage.ts';
-import type { CampaignSummary } from '../campaign-summary.ts';
-import { tableMarkup } from '../data-table.ts';
+import type { CampaignSummary } from './summary.ts';
+import { tableMarkup } from '../tables/data-table.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
 

@@ -1,12 +1,12 @@
 // Renders the evidence, the gaps and the further stages of a campaign.
 
-import { describeEvidence } from '../../lab/campaign/evidence.ts';
+import { describeEvidence } from '../../lab/campaign/statistics/evidence.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
-import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
-import type { CampaignSummary, StageSummary } from '../campaign-summary.ts';
+import { describeExits, describeUncovered } from '../../lab/campaign/statistics/reach.ts';
+import type { CampaignSummary, StageSummary } from './summary.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING, withCode } from '../markup.ts';
-import { commandBox } from '../run-section.ts';
+import { commandBox } from '../sections/run.ts';
 import { asSentence } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
 import { describeScope } from './scope.ts';

@@ -1,13 +1,13 @@
 // Renders the statistics sections of a campaign report: generated cases, availability and latency,
 // and coverage.
 
-import { discoveryCurveOf } from '../../lab/campaign/discovery.ts';
-import type { Discovery } from '../../lab/campaign/discovery.ts';
-import type { CampaignSummary } from '../campaign-summary.ts';
+import { discoveryCurveOf } from '../../lab/campaign/statistics/discovery.ts';
+import type { Discovery } from '../../lab/campaign/statistics/discovery.ts';
+import type { CampaignSummary } from './summary.ts';
 import { lengthBar, quantileBand, rangeBar, shareBar } from '../charts/bars.ts';
 import { curveChart } from '../charts/curve.ts';
-import type { Cell, DataTable, ChartColumn } from '../data-table.ts';
-import { tableMarkup } from '../data-table.ts';
+import type { Cell, DataTable, ChartColumn } from '../tables/data-table.ts';
+import { tableMarkup } from '../tables/data-table.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
 import { formatDecimal, formatProbability, pluralize } from '../../base/numbers.ts';

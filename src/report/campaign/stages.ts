@@ -2,10 +2,10 @@
 
 import { pluralize } from '../../base/numbers.ts';
 import { joinWithAnd } from '../../lab/faults/describe.ts';
-import { describeEvidence } from '../../lab/campaign/evidence.ts';
+import { describeEvidence } from '../../lab/campaign/statistics/evidence.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { campaignVerdict, describePartialPass } from '../../lab/campaign/verdict.ts';
-import type { CampaignFinding, CampaignTotals, StageSummary } from '../campaign-summary.ts';
+import type { CampaignFinding, CampaignTotals, StageSummary } from './summary.ts';
 
 const stageName = ({ system, host }: Pick<CampaignTotals, 'system' | 'host'>): string =>
   `${system} on ${host}`;

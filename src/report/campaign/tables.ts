@@ -1,13 +1,13 @@
 // Builds the tables of a campaign: verdicts, findings, generated cases, latency and coverage. The
 // report renders them and `linlab tables` exports them.
 
-import type { Counts } from '../../lab/campaign/counts.ts';
-import { discoveryCurveOf } from '../../lab/campaign/discovery.ts';
+import type { Counts } from '../../lab/campaign/statistics/counts.ts';
+import { discoveryCurveOf } from '../../lab/campaign/statistics/discovery.ts';
 import { overallResult } from '../../lab/campaign/verdict.ts';
-import type { CampaignSummary } from '../campaign-summary.ts';
+import type { CampaignSummary } from './summary.ts';
 import { timeTable } from './over-time.ts';
-import { describeStatus } from '../corpus-section.ts';
-import type { Cell, DataTable } from '../data-table.ts';
+import { describeStatus } from '../sections/corpus.ts';
+import type { Cell, DataTable } from '../tables/data-table.ts';
 import { SERVER_FAULTS } from '../../lab/faults/server-faults.ts';
 import { KV_KINDS } from '../../lab/narrative/key-value.ts';
 

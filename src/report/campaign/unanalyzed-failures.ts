@@ -1,6 +1,6 @@
 // Lists the failures that a campaign detected but did not shrink or analyze.
 
-import type { CampaignSummary } from '../campaign-summary.ts';
+import type { CampaignSummary } from './summary.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';

@@ -1,10 +1,10 @@
 // Lists the cases that the checker could not decide, each with the reason and a command that
 // repeats it. The command has a larger budget if one ran out.
 
-import type { CampaignSummary } from '../campaign-summary.ts';
+import type { CampaignSummary } from './summary.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
-import { commandBox, nodeFileLinks } from '../run-section.ts';
+import { commandBox, nodeFileLinks } from '../sections/run.ts';
 import { asSentence } from '../verdict.ts';
 import { pluralize } from '../../base/numbers.ts';
 

@@ -1,8 +1,8 @@
 // Renders throughput and latency against elapsed time within a case, with one band per fault kind.
 // A band is darker where the fault was active for a larger fraction of the time.
 
-import type { Quantiles } from '../../lab/campaign/histogram.ts';
-import { TIME_BUCKET_MS } from '../../lab/campaign/service-stats.ts';
+import type { Quantiles } from '../../lab/campaign/statistics/histogram.ts';
+import { TIME_BUCKET_MS } from '../../lab/campaign/statistics/service-stats.ts';
 import type { Markup } from '../markup.ts';
 import { html } from '../markup.ts';
 import { formatDecimal } from '../../base/numbers.ts';

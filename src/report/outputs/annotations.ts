@@ -6,7 +6,7 @@ import {
   describePartialPass,
   doubtsOf,
 } from '../../lab/campaign/verdict.ts';
-import type { CampaignSummary, ReportedFinding } from '../campaign-summary.ts';
+import type { CampaignSummary, ReportedFinding } from '../campaign/summary.ts';
 import { escapeInvisible } from '../view/format.ts';
 import {
   explainFinding,

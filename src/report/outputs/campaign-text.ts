@@ -7,10 +7,10 @@ import type {
   CampaignSummary,
   CampaignTotals,
   ReportedFinding,
-} from '../campaign-summary.ts';
+} from '../campaign/summary.ts';
 import { sortFindings } from '../campaign/findings.ts';
 import { describeStoppedStage, subjectOf } from '../campaign/stages.ts';
-import { describeCorpusResults } from '../campaign-section.ts';
+import { describeCorpusResults } from '../sections/campaign.ts';
 import { formatSummarySentence, markOf } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
 import { describePartialPass, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';

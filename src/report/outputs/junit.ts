@@ -8,9 +8,9 @@ import {
   overallResult,
   doubtsOf,
 } from '../../lab/campaign/verdict.ts';
-import type { CampaignSummary, CampaignTotals, ReportedFinding } from '../campaign-summary.ts';
+import type { CampaignSummary, CampaignTotals, ReportedFinding } from '../campaign/summary.ts';
 import { countPassedCases, sourceOf } from '../campaign/stages.ts';
-import type { CorpusSummary } from '../corpus-section.ts';
+import type { CorpusSummary } from '../sections/corpus.ts';
 import { xmlText } from '../svg/serialize-shape.ts';
 import type { FindingWithReport } from './campaign-text.ts';
 import {

@@ -1,14 +1,14 @@
 // Formats a campaign as Markdown for a pull request or a CI job summary.
 
 import { printable } from 'linlab/porcupine';
-import { describeExits, describeUncovered } from '../../lab/campaign/reach.ts';
+import { describeExits, describeUncovered } from '../../lab/campaign/statistics/reach.ts';
 import { corpusResultsWith, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { formatFindingSize } from '../campaign/findings.ts';
 import { describeScope } from '../campaign/scope.ts';
 import { describeStage, stageNotes } from '../campaign/stages.ts';
 import { formatScreen } from './screen.ts';
-import type { CampaignSummary, ReportedFinding, StageSummary } from '../campaign-summary.ts';
+import type { CampaignSummary, ReportedFinding, StageSummary } from '../campaign/summary.ts';
 import { escapeText } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';
 import type { FindingWithReport } from './campaign-text.ts';
@@ -18,8 +18,8 @@ import {
   pairFindingsWithReports,
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
-import { describeErrors } from '../../lab/campaign/error-log.ts';
-import { describeEvidence } from '../../lab/campaign/evidence.ts';
+import { describeErrors } from '../../lab/campaign/findings/error-log.ts';
+import { describeEvidence } from '../../lab/campaign/statistics/evidence.ts';
 import { doubtSentence, markOf } from '../verdict.ts';
 
 /**

@@ -2,8 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import type { SuspicionListener } from '../../lab/campaign/announce.ts';
-import type { Backend } from '../../lab/campaign/backend.ts';
+import type { SuspicionListener } from '../../lab/campaign/findings/announce.ts';
+import type { Backend } from '../../lab/campaign/execution/backend.ts';
 import type {
   CampaignRequest,
   CampaignResult,
@@ -11,8 +11,8 @@ import type {
   StopReason,
 } from '../../lab/campaign/campaign.ts';
 import { runCampaign } from '../../lab/campaign/campaign.ts';
-import type { Example } from '../../lab/campaign/example.ts';
-import { betterExample } from '../../lab/campaign/example.ts';
+import type { Example } from '../../lab/campaign/statistics/example.ts';
+import { betterExample } from '../../lab/campaign/statistics/example.ts';
 import type { ChosenFaults } from '../../lab/campaign/options.ts';
 import type { SearchLimits } from '../../lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';

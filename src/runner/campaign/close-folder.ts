@@ -3,7 +3,7 @@
 
 import { join, resolve } from 'node:path';
 import { formatScenario } from '../../builtin/formats.ts';
-import type { OtherFailure } from '../../lab/campaign/finding.ts';
+import type { OtherFailure } from '../../lab/campaign/findings/finding.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import type { CampaignCounters } from '../../schemas/counts.ts';
 import { formatCounts } from '../../schemas/counts.ts';

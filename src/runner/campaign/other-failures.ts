@@ -2,7 +2,7 @@
 // `others/01-stale-read.json`.
 
 import { basename, join, resolve } from 'node:path';
-import type { OtherFailure } from '../../lab/campaign/finding.ts';
+import type { OtherFailure } from '../../lab/campaign/findings/finding.ts';
 import { formatScenario, parseScenario } from '../../builtin/formats.ts';
 import type { OtherFailureOutput } from '../../schemas/output.ts';
 import { numberedName, readText, displayPath } from '../files.ts';

@@ -4,8 +4,8 @@
 import { rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { CampaignRequest, CampaignState } from '../../lab/campaign/campaign.ts';
-import type { Finding } from '../../lab/campaign/finding.ts';
-import { withSkipReason } from '../../lab/campaign/confirm-live.ts';
+import type { Finding } from '../../lab/campaign/findings/finding.ts';
+import { withSkipReason } from '../../lab/campaign/findings/confirm-live.ts';
 import { parseScenario, parseProgress, parseRun } from '../../builtin/formats.ts';
 import type { FindingOutput } from '../../schemas/output.ts';
 import type { ProgressFile } from '../../schemas/progress.ts';

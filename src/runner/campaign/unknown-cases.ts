@@ -3,7 +3,7 @@
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
-import type { UnknownCase } from '../../lab/campaign/unknown.ts';
+import type { UnknownCase } from '../../lab/campaign/findings/unknown.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { formatScenario, parseScenario, parseRun } from '../../builtin/formats.ts';
 import type { UndecidedCaseOutput } from '../../schemas/output.ts';

@@ -2,7 +2,7 @@
 // parent process runs no cases, so it can renew its job locks on time however long a case takes.
 
 import type { Job, Worker } from 'bullmq';
-import type { BatchResult } from '../../lab/campaign/batch.ts';
+import type { BatchResult } from '../../lab/campaign/execution/batch.ts';
 import { CliError } from '../errors.ts';
 import { loadSystem } from '../load/load-system.ts';
 import { VERSION } from '../version.ts';

@@ -2,9 +2,9 @@
 
 import { isKvpaxosSystem } from '../../builtin/systems.ts';
 import { tuneV8 } from '../../platform/tune-v8.ts';
-import type { BatchResult, CheckedRun } from '../../lab/campaign/batch.ts';
-import type { BatchWatch, EarlyCase } from '../../lab/campaign/execute-batch.ts';
-import { executeBatch } from '../../lab/campaign/execute-batch.ts';
+import type { BatchResult, CheckedRun } from '../../lab/campaign/execution/batch.ts';
+import type { BatchWatch, EarlyCase } from '../../lab/campaign/execution/execute-batch.ts';
+import { executeBatch } from '../../lab/campaign/execution/execute-batch.ts';
 import type { Plan, SearchLimits, Generator } from '../../lab/generate/generate.ts';
 import { newGenerator } from '../../lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../lab/generate/settings.ts';

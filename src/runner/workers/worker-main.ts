@@ -2,7 +2,7 @@
 
 import { printable } from 'linlab/porcupine/text';
 import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';
-import type { BatchWatch } from '../../lab/campaign/execute-batch.ts';
+import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
 import { executeTask, toSerializable } from './case-worker.ts';
 import { recordUncaughtError } from '../load/uncaught.ts';
 import { takeCoverage } from 'node:v8';

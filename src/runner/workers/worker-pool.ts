@@ -2,9 +2,9 @@
 // dies. The pool forks processes directly, because tinypool 2.2 does not recover when a worker is
 // killed while starting or idle.
 
-import type { WatchedBackend } from '../../lab/campaign/backend.ts';
-import type { BatchResult } from '../../lab/campaign/batch.ts';
-import type { BatchWatch } from '../../lab/campaign/execute-batch.ts';
+import type { WatchedBackend } from '../../lab/campaign/execution/backend.ts';
+import type { BatchResult } from '../../lab/campaign/execution/batch.ts';
+import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { ownProgram } from './own-program.ts';
 import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';

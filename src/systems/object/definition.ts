@@ -4,7 +4,7 @@ import type { Slow } from 'linlab/porcupine/race';
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { OperationGenerators, Definition, OperationOf } from '../definition.ts';
-import type { Condition, StateChecks } from '../shared/monitor.ts';
+import type { Condition, StateChecks } from '../shared/state-checks.ts';
 
 /** The helpers passed to the `open` function of an object definition. */
 export interface Tools {

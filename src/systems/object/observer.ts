@@ -7,7 +7,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { ClientDriver } from '../shared/clients.ts';
 import type { NamedState } from '../shared/state-table.ts';
-import { Monitor } from '../shared/monitor.ts';
+import { Monitor } from '../shared/state-checks.ts';
 import { finalReadsFor, operationsIn, progressWritesFor, runProbes } from '../shared/probes.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import type { AnyObject } from './definition.ts';

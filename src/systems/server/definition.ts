@@ -1,7 +1,7 @@
 // The definition of a system that runs as server processes, one per node.
 
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
-import type { Condition } from '../shared/monitor.ts';
+import type { Condition } from '../shared/state-checks.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import type { ServerFaultKind } from '../../lab/faults/traits.ts';
 import { kindsWith } from '../../lab/faults/traits.ts';

@@ -3,7 +3,7 @@
 import type { LeaderChange } from '../../lab/run/observations.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { RunClock } from '../shared/clients.ts';
-import { Monitor } from '../shared/monitor.ts';
+import { Monitor } from '../shared/state-checks.ts';
 import type { NamedState } from '../shared/state-table.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import type { Cluster } from './cluster.ts';

@@ -2,9 +2,9 @@
 // completes manually.
 
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Backend } from '../../../src/lab/campaign/backend.ts';
-import type { BatchResult } from '../../../src/lab/campaign/batch.ts';
-import { EMPTY_SUM } from '../../../src/lab/campaign/batch.ts';
+import type { Backend } from '../../../src/lab/campaign/execution/backend.ts';
+import type { BatchResult } from '../../../src/lab/campaign/execution/batch.ts';
+import { EMPTY_SUM } from '../../../src/lab/campaign/execution/batch.ts';
 import type { CampaignRequest, CampaignResult } from '../../../src/lab/campaign/campaign.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';

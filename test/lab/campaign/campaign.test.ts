@@ -4,7 +4,7 @@
 // @module-tag slow
 
 import { describe, expect, test } from 'vitest';
-import { localBackend } from '../../../src/lab/campaign/backend.ts';
+import { localBackend } from '../../../src/lab/campaign/execution/backend.ts';
 import type {
   CampaignRequest,
   CampaignResult,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { confirmLive, withSkipReason } from '../../../src/lab/campaign/confirm-live.ts';
-import type { Finding } from '../../../src/lab/campaign/finding-types.ts';
+import { confirmLive, withSkipReason } from '../../../src/lab/campaign/findings/confirm-live.ts';
+import type { Finding } from '../../../src/lab/campaign/findings/finding-types.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
 import type { WatchOptions } from '../../../src/lab/run/watch.ts';

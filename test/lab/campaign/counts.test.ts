@@ -4,20 +4,23 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FaultPeriod, RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
-import type { CaseStatistics } from '../../../src/lab/campaign/batch.ts';
-import { EMPTY_SUM, newSum, sumAll } from '../../../src/lab/campaign/batch.ts';
-import type { StateSeen } from '../../../src/lab/campaign/discovery.ts';
+import type { CaseStatistics } from '../../../src/lab/campaign/execution/batch.ts';
+import { EMPTY_SUM, newSum, sumAll } from '../../../src/lab/campaign/execution/batch.ts';
+import type { StateSeen } from '../../../src/lab/campaign/statistics/discovery.ts';
 import {
   discoveryCurveOf,
   estimateDiscovery,
   coveragePointsSeen,
   recordStates,
-} from '../../../src/lab/campaign/discovery.ts';
-import { bucketOf, quantile, quantilesOf } from '../../../src/lab/campaign/histogram.ts';
-import { recordMix } from '../../../src/lab/campaign/mix.ts';
-import type { ServiceStats } from '../../../src/lab/campaign/service-stats.ts';
-import { newServiceStats, recordServiceStats } from '../../../src/lab/campaign/service-stats.ts';
-import { summarizeCounts } from '../../../src/lab/campaign/summary.ts';
+} from '../../../src/lab/campaign/statistics/discovery.ts';
+import { bucketOf, quantile, quantilesOf } from '../../../src/lab/campaign/statistics/histogram.ts';
+import { recordMix } from '../../../src/lab/campaign/statistics/mix.ts';
+import type { ServiceStats } from '../../../src/lab/campaign/statistics/service-stats.ts';
+import {
+  newServiceStats,
+  recordServiceStats,
+} from '../../../src/lab/campaign/statistics/service-stats.ts';
+import { summarizeCounts } from '../../../src/lab/campaign/statistics/summary.ts';
 import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate.ts';
 import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';

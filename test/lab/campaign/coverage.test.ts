@@ -1,15 +1,19 @@
 // Tests how a campaign measures coverage, and when it reports that coverage is too low for a pass.
 
 import { describe, expect, it } from 'vitest';
-import type { Coverage } from '../../../src/lab/campaign/coverage.ts';
-import { addCoverage, coverageOf, NO_COVERAGE } from '../../../src/lab/campaign/coverage.ts';
+import type { Coverage } from '../../../src/lab/campaign/statistics/coverage.ts';
+import {
+  addCoverage,
+  coverageOf,
+  NO_COVERAGE,
+} from '../../../src/lab/campaign/statistics/coverage.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
-import { EMPTY_SUM } from '../../../src/lab/campaign/batch.ts';
+import { EMPTY_SUM } from '../../../src/lab/campaign/execution/batch.ts';
 import { assessEvidence } from '../../../src/lab/campaign/inconclusive.ts';
 
 const SUFFICIENT_COVERAGE: Coverage = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { deadlineSecondsOf } from '../../../src/lab/campaign/deadline.ts';
+import { deadlineSecondsOf } from '../../../src/lab/campaign/execution/deadline.ts';
 
 const plain = {};
 const withRules = { eventual: { hasRules: true, settleMs: 120_000 } };

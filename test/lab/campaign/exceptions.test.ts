@@ -8,7 +8,7 @@ import { runCampaign, testSystem } from 'linlab';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { clientChecksFor } from '../../../src/kvpaxos/testing/model-override.ts';
 import { kvpaxos } from '../../../src/kvpaxos/testing/system.ts';
-import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
+import { ErrorLog } from '../../../src/lab/campaign/findings/error-log.ts';
 import { campaignVerdict } from '../../../src/lab/campaign/verdict.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';

@@ -3,14 +3,14 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { FirstSeen } from '../../../src/lab/campaign/plateau.ts';
-import { EMPTY_SUM } from '../../../src/lab/campaign/batch.ts';
+import type { FirstSeen } from '../../../src/lab/campaign/statistics/plateau.ts';
+import { EMPTY_SUM } from '../../../src/lab/campaign/execution/batch.ts';
 import {
   mergeFirstSeen,
   hasPlateaued,
   lastNewCoverageCase,
   findPlateauEnd,
-} from '../../../src/lab/campaign/plateau.ts';
+} from '../../../src/lab/campaign/statistics/plateau.ts';
 
 describe('findPlateauEnd', () => {
   test.each([

@@ -2,16 +2,16 @@
 
 import { kvModel } from 'linlab/porcupine';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
-import type { Failure } from '../../../src/lab/campaign/repetition.ts';
-import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
+import { ErrorLog } from '../../../src/lab/campaign/findings/error-log.ts';
+import type { Failure } from '../../../src/lab/campaign/findings/repetition.ts';
+import { reduceFailure } from '../../../src/lab/campaign/findings/reduction.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { crashAt, readAfter, scriptedOutcome } from '../shrink/scripted-system.ts';
 import { clientStep, scenario } from '../../systems/server/store.ts';
-import { examineFailure } from '../../../src/lab/campaign/finding.ts';
-import type { Finding } from '../../../src/lab/campaign/finding.ts';
+import { examineFailure } from '../../../src/lab/campaign/findings/finding.ts';
+import type { Finding } from '../../../src/lab/campaign/findings/finding.ts';
 
 const GET = { kind: 'get', key: 'x' };
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
-import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
+import { ErrorLog } from '../../../src/lab/campaign/findings/error-log.ts';
+import { reduceFailure } from '../../../src/lab/campaign/findings/reduction.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';

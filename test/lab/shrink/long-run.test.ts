@@ -3,9 +3,9 @@
 import { kvModel } from 'linlab/porcupine';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
-import { ErrorLog } from '../../../src/lab/campaign/error-log.ts';
-import type { Failure } from '../../../src/lab/campaign/repetition.ts';
-import { reduceFailure } from '../../../src/lab/campaign/reduction.ts';
+import { ErrorLog } from '../../../src/lab/campaign/findings/error-log.ts';
+import type { Failure } from '../../../src/lab/campaign/findings/repetition.ts';
+import { reduceFailure } from '../../../src/lab/campaign/findings/reduction.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { checkRun, checkVerdict } from '../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
-import type { Finding } from '../../../src/lab/campaign/finding-types.ts';
+import type { Finding } from '../../../src/lab/campaign/findings/finding-types.ts';
 import { partsOf } from '../../../src/lab/shrink/parts.ts';
 import { describeAnomaly } from '../../../src/report/report.ts';
 import { formatBody } from '../../../src/systems/maelstrom/message.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { CustomFault } from '../../../src/index.ts';
 import { runCampaign, testSystem } from '../../../src/index.ts';
-import { describeExits, reachOf } from '../../../src/lab/campaign/reach.ts';
+import { describeExits, reachOf } from '../../../src/lab/campaign/statistics/reach.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { narrateRun } from '../../../src/builtin/reports.ts';
 import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';

@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { MongoCollection } from '../../../src/race/services/data/mongodb-collection.ts';
 import { findTables } from '../../../src/race/services/data/postgres-table.ts';
-import type { MongoMonitor } from '../../../src/wire/mongodb-monitor.ts';
+import type { MongoMonitor } from '../../../src/wire/mongodb-inspector.ts';
 import { mongodb } from '../../../src/wire/mongodb.ts';
 import { postgres } from '../../../src/wire/postgres.ts';
 import type { Counter } from './counters.ts';

@@ -6,7 +6,7 @@ import { formatBytes, formatDecimal, formatDuration, pluralize } from '../../../
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
 import { explainAnomaly } from '../../../report/verdict.ts';
-import { factList } from '../../../report/run-section.ts';
+import { factList } from '../../../report/sections/run.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { IndexedFinding } from '../../../report/report.ts';
 import {

@@ -5,7 +5,7 @@ import { pageScript } from '../../../report/bundle.ts';
 import { hashSource } from '../../../report/document.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { escapeText, html, NOTHING } from '../../../report/markup.ts';
-import { PAGE_STYLE } from '../../../report/style.ts';
+import { PAGE_STYLE } from '../../../report/styles/sheet.ts';
 import { SERVE_STYLE } from './style.ts';
 
 const STYLE = PAGE_STYLE + SERVE_STYLE;

@@ -5,7 +5,7 @@ import { inspect, types } from 'node:util';
 import { pairEvents } from 'linlab/porcupine';
 import type { ClientEvent } from '../../shared/clients.ts';
 import { toJsonValue } from '../../shared/clients.ts';
-import { assertionMessage, isPassingResult, toOneLine } from '../../shared/monitor.ts';
+import { assertionMessage, isPassingResult, toOneLine } from '../../shared/state-checks.ts';
 import { wasSkipped } from '../../shared/results.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connections } from '../connections.ts';

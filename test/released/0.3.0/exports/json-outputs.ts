@@ -1,7 +1,7 @@
 // The outputs of `linlab demo` and `linlab doctor` depend on the machine and have no schema, so
 // their types are checked instead.
 
-import type { DemoOutput } from '../../../../src/cli/mutants/demo.ts';
+import type { DemoOutput } from '../../../../src/cli/demo/demo.ts';
 import type { DoctorOutput } from '../../../../src/cli/commands/doctor.ts';
 import type { Output } from '../../compatible.ts';
 import type { CampaignOutput } from '../declarations/linlab.d.ts';

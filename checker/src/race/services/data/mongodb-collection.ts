@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { readDocument, splitDocuments } from '../../../wire/bson.ts';
-import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
+import type { MongoMonitor } from '../../../wire/mongodb-inspector.ts';
 import { Fields } from '../../../wire/reader.ts';
 import type { Row } from '../../engine/changes.ts';
 import type { Block, Snapshot } from './snapshot.ts';

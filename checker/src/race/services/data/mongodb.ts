@@ -1,6 +1,6 @@
 /** Asks MongoDB which commands write. It has no triggers, so a command's fields name all its targets. */
 
-import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
+import type { MongoMonitor } from '../../../wire/mongodb-inspector.ts';
 import type { Collections } from '../../../wire/protocol.ts';
 import type { Effects } from '../effects.ts';
 import { NO_EFFECTS } from '../effects.ts';

@@ -1,6 +1,6 @@
 /** Reads a MySQL table. */
 
-import { quoteName } from '../../../wire/mysql-monitor.ts';
+import { quoteName } from '../../../wire/mysql-inspector.ts';
 import type { Layout } from './sql-table.ts';
 import { Table } from './sql-table.ts';
 import type { Cells, Select, Statement } from './sql.ts';

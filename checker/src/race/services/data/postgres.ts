@@ -3,7 +3,7 @@
  * triggers, functions and cascades, so the writes of other programs never appear.
  */
 
-import { encodeStatements } from '../../../wire/postgres-monitor.ts';
+import { encodeStatements } from '../../../wire/postgres-inspector.ts';
 import type { Sql } from '../../../wire/protocol.ts';
 import {
   IS_RESTRICTED,

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Commands } from '../../../wire/protocol.ts';
-import type { CommandInfo, RedisMonitor } from '../../../wire/redis-monitor.ts';
+import type { CommandInfo, RedisMonitor } from '../../../wire/redis-inspector.ts';
 import type { Row } from '../../engine/changes.ts';
 import { outsideSimulation } from '../../engine/world.ts';
 import { QUEUE_KEY } from '../../libraries/bullmq.ts';

@@ -1,8 +1,8 @@
 /** Reads the tables, Redis keys and files that a run writes, before and after its calls. */
 
-import type { MongoMonitor } from '../../../wire/mongodb-monitor.ts';
+import type { MongoMonitor } from '../../../wire/mongodb-inspector.ts';
 import type { Content } from '../../../wire/protocol.ts';
-import type { RedisMonitor } from '../../../wire/redis-monitor.ts';
+import type { RedisMonitor } from '../../../wire/redis-inspector.ts';
 import type { Change } from '../../engine/changes.ts';
 import { sleepRealTime } from '../../engine/event-loop.ts';
 import type { Effects } from '../effects.ts';

@@ -1,0 +1,169 @@
+// Tracks a running campaign's accumulated results and elapsed time.
+
+import type { MutableSum, CaseStatistics } from '../execution/batch.ts';
+import { EMPTY_SUM, newSum, mergeSum } from '../execution/batch.ts';
+import type { Counts } from './counts.ts';
+import type { Discovery } from './discovery.ts';
+import { estimateDiscovery } from './discovery.ts';
+import type { Explorer, ExplorerState } from '../execution/novelty.ts';
+import type { Finding, OtherFailure } from '../findings/finding.ts';
+import { newCoverageByStrategy } from './coverage-attribution.ts';
+import type { UnknownCase } from '../findings/unknown.ts';
+import type { Observation } from '../../plan/observation.ts';
+import type { Planner } from '../../plan/planner.ts';
+
+/** A checkpoint from which a campaign can resume. It covers exactly the first `sum.cases` cases. */
+export interface CampaignState {
+  readonly sum: CaseStatistics;
+  /** The time spent running cases, in milliseconds. */
+  readonly runningMs: number;
+  readonly findings: readonly Finding[];
+  /** Additional failures that were not shrunk or confirmed. */
+  readonly others: readonly OtherFailure[];
+  /** The first cases for which the checker reached no verdict. */
+  readonly unknowns: readonly UnknownCase[];
+  /** The state of coverage-guided case generation, or null if the campaign does not use it. */
+  readonly knowledge: ExplorerState | null;
+  /** For simulated servers: the observation of each probe of the plan, by case number. Default: none. */
+  readonly observations?: Readonly<Record<string, Observation>> | undefined;
+  /** For servers: the number of the plan's first case. By default, the plan starts again. */
+  readonly planStart?: number | undefined;
+  /** For servers: identifies the order of the plan's cases. By default, the plan starts again. */
+  readonly planVersion?: number | undefined;
+}
+
+/** Raise this when the order of the planned cases changes, because observations are saved by case number. */
+const PLAN_VERSION = 3;
+
+/**
+ * A checkpoint may come from another plan. Its results stay, and the current plan starts at the next
+ * case. `shards` is the number of shards.
+ */
+export function withCurrentPlan(
+  before: CampaignState | null,
+  shards: number,
+): CampaignState | null {
+  if (before === null || before.planVersion === PLAN_VERSION) return before;
+  const { sum } = before;
+  return {
+    ...before,
+    sum: sum.evidence?.plan ? { ...sum, evidence: { ...sum.evidence, plan: undefined } } : sum,
+    observations: {},
+    planStart: sum.cases * shards,
+  };
+}
+
+/** The mutable state of a running campaign. */
+export interface Tally {
+  sum: MutableSum;
+  /** Null if the campaign is not coverage-guided. */
+  readonly explorer: Explorer | null;
+  /** Null unless the campaign injects faults into servers. */
+  readonly planner: Planner | null;
+  readonly observations: Record<string, Observation>;
+  readonly findings: Map<string, Finding>;
+  /** Failures that were not shrunk or confirmed, by signature. */
+  readonly others: Map<string, OtherFailure>;
+  /** Undecided cases, by case index. */
+  readonly unknowns: Map<number, UnknownCase>;
+  /** The cases that the deadline or an interrupt has ended. They are also in `unknowns`. */
+  readonly unfinished: number[];
+  /** The state before the first unfinished case. Once it is set, later checkpoints repeat its cases. */
+  finalState?: CampaignState;
+  readonly startedAt: number;
+  /** The time spent running cases before the campaign was resumed. */
+  readonly earlierMs: number;
+  /**
+   * The time spent shrinking and confirming failures, which is excluded from the cases-per-second
+   * rate.
+   */
+  examiningMs: number;
+  /** The time added to the limit because the opening cases took long. */
+  extraSeconds: number;
+  lastCaseAt: number;
+  /** The cached discovery statistics and the time at which they were computed. */
+  discoveryCache: { readonly atMs: number; readonly seen: DiscoveryStats } | null;
+}
+
+export function newTally(
+  before: CampaignState | null,
+  explorer: Explorer | null,
+  planner: Planner | null = null,
+): Tally {
+  const now = performance.now();
+  return {
+    sum: mergeSum(newSum(), before?.sum ?? EMPTY_SUM),
+    explorer,
+    planner,
+    observations: { ...before?.observations },
+    findings: new Map(before?.findings.map((finding) => [finding.signature, finding])),
+    others: new Map(before?.others.map((other) => [other.signature, other])),
+    unknowns: new Map(before?.unknowns.map((unknown) => [unknown.case, unknown])),
+    unfinished: [],
+    startedAt: now,
+    earlierMs: before?.runningMs ?? 0,
+    examiningMs: 0,
+    extraSeconds: 0,
+    lastCaseAt: now,
+    discoveryCache: null,
+  };
+}
+
+function runningMs(tally: Tally): number {
+  return tally.earlierMs + tally.lastCaseAt - tally.startedAt - tally.examiningMs;
+}
+
+export function ratePerSecond(tally: Tally): number {
+  const ms = runningMs(tally);
+  return ms > 0 ? (tally.sum.cases * 1000) / ms : 0;
+}
+
+export function checkpointOf(tally: Tally): CampaignState {
+  const { sum, explorer } = tally;
+  const knowledge = explorer?.state() ?? null;
+  const findings = [...tally.findings.values()];
+  const unknowns = [...tally.unknowns.values()];
+  const others = [...tally.others.values()];
+  if (tally.finalState) return { ...tally.finalState, findings, others };
+  return {
+    sum,
+    runningMs: runningMs(tally),
+    findings,
+    others,
+    unknowns,
+    knowledge,
+    ...(tally.planner && {
+      observations: { ...tally.observations },
+      planStart: tally.planner.settings.start,
+      planVersion: PLAN_VERSION,
+    }),
+  };
+}
+
+/** Returns a checkpoint that further cases do not change. */
+export function frozenCheckpointOf(tally: Tally): CampaignState {
+  return { ...checkpointOf(tally), sum: structuredClone(tally.sum) };
+}
+
+/**
+ * Discovery statistics are cached for this long, to avoid scanning thousands of states for every
+ * progress report.
+ */
+const DISCOVERY_CACHE_MS = 500;
+
+interface DiscoveryStats {
+  readonly states: Discovery;
+  /** The number of coverage items that each strategy reached first. */
+  readonly newCoverage: Counts;
+}
+
+export function cachedDiscovery(tally: Tally): DiscoveryStats {
+  const now = performance.now();
+  const { discoveryCache, sum } = tally;
+  if (discoveryCache !== null && now - discoveryCache.atMs < DISCOVERY_CACHE_MS)
+    return discoveryCache.seen;
+  const states = estimateDiscovery(Object.values(sum.states), sum.cases);
+  const seen = { states, newCoverage: newCoverageByStrategy(sum) };
+  tally.discoveryCache = { atMs: now, seen };
+  return seen;
+}
