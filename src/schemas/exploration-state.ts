@@ -1,7 +1,7 @@
 // The schema of a campaign's coverage-guided exploration state, as stored in its progress file.
 
 import * as z from 'zod';
-import type { ExplorerState } from '../lab/campaign/execution/novelty.ts';
+import type { NoveltyState } from '../lab/campaign/execution/novelty.ts';
 import { FAULT_MAX, KNOBS_MAX, OPERATION_MAX } from '../lab/generate/draft.ts';
 import type { ClusterKnobs } from '../lab/generate/draft.ts';
 import { SEED_MAX, WEIGHT_MAX } from '../lab/generate/draft.ts';
@@ -73,4 +73,4 @@ export const explorationStateSchema = z
   })
   .describe('Exploration state that determines how the next cases are generated.');
 
-assertSameType<z.output<typeof explorationStateSchema>, ExplorerState>(true);
+assertSameType<z.output<typeof explorationStateSchema>, NoveltyState>(true);

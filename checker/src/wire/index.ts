@@ -4,7 +4,7 @@ export { SocketClient } from './client.ts';
 export { postgres } from './postgres.ts';
 export { encodeMessage, encodeStatements } from './postgres-inspector.ts';
 export { UnsupportedError } from './protocol.ts';
-export type { Monitor, Protocol, Received, Request, Response } from './protocol.ts';
+export type { LockInspector, Protocol, Received, Request, Response } from './protocol.ts';
 export { Reader } from './reader.ts';
 export { redis } from './redis.ts';
 export { encodeCommand } from './redis-commands.ts';

@@ -5,12 +5,12 @@ import type { Document, Opaque } from './bson.ts';
 import { readDocument, toNumber } from './bson.ts';
 import type { MongoRequest } from './mongodb-messages.ts';
 import { batchOf, decodeMessage, encodeMessage } from './mongodb-messages.ts';
-import type { Client, Monitor, Response, Transactions } from './protocol.ts';
+import type { Client, LockInspector, Response, Transactions } from './protocol.ts';
 import { checked, credentialsOf, decodePart } from './protocol.ts';
 import { Fields } from './reader.ts';
 import { authenticateWithScram } from './scram.ts';
 
-export interface MongoMonitor extends Monitor<MongoRequest> {
+export interface MongoInspector extends LockInspector<MongoRequest> {
   /** Returns the commands that change a database, in lower case. */
   listWriteCommands(): Promise<Set<string>>;
   /** Yields the first `limit` documents of a collection, as encoded arrays. */
@@ -114,7 +114,7 @@ async function* scan(
   }
 }
 
-export async function createMongoMonitor(client: Client, url: URL): Promise<MongoMonitor> {
+export async function createMongoInspector(client: Client, url: URL): Promise<MongoInspector> {
   if ((url.searchParams.get('tls') ?? url.searchParams.get('ssl')) === 'true')
     await client.startTls();
   const run: Run = async (command, $db = 'admin', rawNames) =>

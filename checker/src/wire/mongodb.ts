@@ -11,7 +11,7 @@ import {
   hasHeader,
   hasMoreToCome,
 } from './mongodb-messages.ts';
-import { createMongoMonitor } from './mongodb-inspector.ts';
+import { createMongoInspector } from './mongodb-inspector.ts';
 import type { Codec, Collections, Protocol, Response, Row, Summary } from './protocol.ts';
 import { HANDSHAKE } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
@@ -183,5 +183,5 @@ export const mongodb: Protocol = {
   hasClock: true,
   startsRequest: hasHeader,
   createCodec: () => codec,
-  createMonitor: createMongoMonitor,
+  createInspector: createMongoInspector,
 };

@@ -1,7 +1,7 @@
 /** Logs in to MySQL or MariaDB and asks it which sessions wait for a lock. */
 
 import { createHash, publicEncrypt } from 'node:crypto';
-import type { Client, Monitor } from './protocol.ts';
+import type { Client, LockInspector } from './protocol.ts';
 import { checked, credentialsOf } from './protocol.ts';
 import { Fields } from './reader.ts';
 
@@ -107,7 +107,7 @@ async function findRowLockWaits(client: Client, isMariadb: boolean): Promise<num
   return transactions.map((text) => Number(/^LOCK WAIT [^]*? thread id (\d+)/m.exec(text)?.[1]));
 }
 
-export async function createMysqlMonitor(client: Client, url: URL): Promise<Monitor> {
+export async function createMysqlInspector(client: Client, url: URL): Promise<LockInspector> {
   await logIn(client, url);
   const query = checked(client.query);
   const isMariadb = (await client.greeting).bytes.includes('MariaDB');

@@ -2,7 +2,7 @@
 
 import {
   COMMAND,
-  createMysqlMonitor,
+  createMysqlInspector,
   encodePacket,
   encodeQuery,
   quoteName,
@@ -285,5 +285,5 @@ export const mysql: Protocol = {
     return true;
   },
   createCodec: (url) => new MysqlCodec(url),
-  createMonitor: createMysqlMonitor,
+  createInspector: createMysqlInspector,
 };

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { withinTime } from './wait.ts';
-import type { Cell, Client, Monitor, Query, SessionStates } from './protocol.ts';
+import type { Cell, Client, LockInspector, Query, SessionStates } from './protocol.ts';
 import { UNUSED_NAME, checked, credentialsOf, decodePart } from './protocol.ts';
 import { authenticateWithScram } from './scram.ts';
 
@@ -87,7 +87,7 @@ const toStates = (rows: readonly (readonly Cell[])[]): SessionStates =>
     ]),
   );
 
-export async function createPostgresMonitor(client: Client, url: URL): Promise<Monitor> {
+export async function createPostgresInspector(client: Client, url: URL): Promise<LockInspector> {
   let welcome: Buffer = Buffer.alloc(0);
   const recorded: Query = async (bytes) => {
     const response = await client.query(bytes);
@@ -95,7 +95,7 @@ export async function createPostgresMonitor(client: Client, url: URL): Promise<M
     return response;
   };
   await logIn({ ...client, query: recorded }, url);
-  const select = async (sql: string): ReturnType<Monitor['read']> =>
+  const select = async (sql: string): ReturnType<LockInspector['read']> =>
     (await checked(client.query)(encodeQuery(sql))).rows ?? [];
   // A pooler invents the process ID in BackendKeyData, because its clients have no fixed session.
   const pid = Number((await select('select pg_backend_pid()'))[0]?.[0]);

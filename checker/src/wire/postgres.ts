@@ -5,7 +5,7 @@ import { benefitsFromOverlap, commit, hasType, splitMessages } from './postgres-
 import {
   CLOSE_STATEMENT,
   SYNC,
-  createPostgresMonitor,
+  createPostgresInspector,
   encodeMessage,
   encodeStatements,
 } from './postgres-inspector.ts';
@@ -370,5 +370,5 @@ export const postgres: Protocol = {
     bytes.length >= 5 &&
     bytes.readUInt32BE(1) < bytes.length,
   createCodec: () => new PostgresCodec(),
-  createMonitor: createPostgresMonitor,
+  createInspector: createPostgresInspector,
 };

@@ -211,18 +211,18 @@ export interface Transactions<R extends Request = Request> {
   abort(isSelected: (owner: Sender) => boolean): Promise<void>;
 }
 
-/** The reason why a monitor cannot see every wait. */
-export interface MonitorLimit {
+/** The reason why an inspector cannot see every wait. */
+export interface InspectorLimit {
   readonly code: 'pooler' | 'hidden-lock-waits' | 'real-blocking-timeouts';
   /** The missing privilege. */
   readonly detail?: string;
 }
 
 /** Observes the application's sessions through a connection of its own. */
-export interface Monitor<R extends Request = Request> {
+export interface LockInspector<R extends Request = Request> {
   /** False if a connection pooler or missing permissions hide which session serves a connection. */
   readonly hasSessions: boolean;
-  readonly limit?: MonitorLimit | undefined;
+  readonly limit?: InspectorLimit | undefined;
   readonly expiry?: Expiry<R>;
   readonly transactions?: Transactions<R>;
   listSessions?(): Promise<readonly ListedSession[]>;
@@ -275,7 +275,7 @@ export interface Protocol {
   startsRequest(bytes: Buffer): boolean;
   createCodec(url: URL): Codec;
   /** Logs in with the credentials of `url`. */
-  createMonitor?(client: Client, url: URL): Promise<Monitor>;
+  createInspector?(client: Client, url: URL): Promise<LockInspector>;
 }
 
 /** Its message names a protocol feature that the scheduler cannot follow. */

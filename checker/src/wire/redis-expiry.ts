@@ -60,7 +60,7 @@ export class RedisExpiry implements Expiry<RedisRequest> {
   readonly #watched = new Set<string>();
   #lastTask: Promise<string[]> = Promise.resolve([]);
 
-  /** `command` uses the monitor's connection. */
+  /** `command` uses the inspector's connection. */
   constructor(command: Command) {
     this.#command = command;
   }

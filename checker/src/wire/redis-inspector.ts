@@ -1,6 +1,6 @@
 /** Logs in to Redis and finds blocked clients. */
 
-import type { Client, Monitor, Response } from './protocol.ts';
+import type { Client, LockInspector, Response } from './protocol.ts';
 import { checked, credentialsOf } from './protocol.ts';
 import type { RedisRequest } from './redis-commands.ts';
 import { encodeCommand } from './redis-commands.ts';
@@ -23,7 +23,7 @@ interface ExecutedCommand {
   readonly words: readonly string[];
 }
 
-export interface RedisMonitor extends Monitor<RedisRequest> {
+export interface RedisInspector extends LockInspector<RedisRequest> {
   /** A subcommand has a name such as "xgroup|create". */
   listCommands(): Promise<Map<string, CommandInfo>>;
   /** Returns the fields and values of each of the first `count` entries. */
@@ -71,7 +71,7 @@ async function logIn({ query }: Client, url: URL): Promise<void> {
     await (password === '' ? query : checked(query))(encodeCommand('auth', ...login));
 }
 
-export async function createRedisMonitor(client: Client, url: URL): Promise<RedisMonitor> {
+export async function createRedisInspector(client: Client, url: URL): Promise<RedisInspector> {
   const secure = async (target: Client): Promise<Client> => {
     if (url.protocol === 'rediss:') await target.startTls();
     return target;

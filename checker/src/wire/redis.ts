@@ -5,7 +5,7 @@ import { HANDSHAKE, UNUSED_NAME, UnsupportedError } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import type { RedisRequest } from './redis-commands.ts';
 import { encodeCommand, toUtf8 } from './redis-commands.ts';
-import { createRedisMonitor } from './redis-inspector.ts';
+import { createRedisInspector } from './redis-inspector.ts';
 
 type Value = string | null | readonly Value[];
 
@@ -214,5 +214,5 @@ export const redis: Protocol = {
   notification: /^[*>][2-4]\r\n\$\d+\r\n([ps]?message|invalidate)\r\n/,
   startsRequest: (bytes) => /^[*a-z]/i.test(bytes.toString('latin1', 0, 1)),
   createCodec: (url) => new RedisCodec(url),
-  createMonitor: createRedisMonitor,
+  createInspector: createRedisInspector,
 };

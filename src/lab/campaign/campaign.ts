@@ -27,12 +27,12 @@ import { Deadline, deadlineSecondsOf } from './execution/deadline.ts';
 import { addEvidence, emptyEvidence } from './statistics/evidence.ts';
 import type { ExaminerContext } from './findings/examiner.ts';
 import { Examiner, hasEnoughFindings, isUnfinishedCase } from './findings/examiner.ts';
-import type { Explorer } from './execution/novelty.ts';
+import type { NoveltySearch } from './execution/novelty.ts';
 import {
   isCoverageGuided,
-  newExplorer,
+  newNoveltySearch,
   findNewCoverage,
-  INITIAL_EXPLORER_STATE,
+  INITIAL_NOVELTY_STATE,
 } from './execution/novelty.ts';
 import { isReported } from './findings/finding.ts';
 import type { StartedHosts } from './execution/hosts.ts';
@@ -102,9 +102,9 @@ function recordBatch(
     tally.sum.tellers[index] = arm;
   }
   // The last batch may have stopped early.
-  tally.explorer?.recordBatch(cases.slice(0, sum.cases), plans ?? [], newCoverage);
+  tally.novelty?.recordBatch(cases.slice(0, sum.cases), plans ?? [], newCoverage);
   tally.sum = mergeSum(tally.sum, sum);
-  tally.explorer?.advanceEpoch(tally.sum);
+  tally.novelty?.advanceEpoch(tally.sum);
 }
 
 /** The opening cases take as long as the user has asked, so the deadline follows them. */
@@ -167,9 +167,12 @@ async function runCases(context: CampaignContext): Promise<void> {
 /** The batch size in the simulator. This many simulated cases take about one yield interval. */
 const SIMULATED_BATCH_SIZE = 8;
 
-function explorerFor({ seed, before }: CampaignRequest, generator: Generator): Explorer | null {
+function noveltySearchFor(
+  { seed, before }: CampaignRequest,
+  generator: Generator,
+): NoveltySearch | null {
   if (!isCoverageGuided(generator)) return null;
-  return newExplorer(generator, seed, before?.knowledge ?? INITIAL_EXPLORER_STATE);
+  return newNoveltySearch(generator, seed, before?.knowledge ?? INITIAL_NOVELTY_STATE);
 }
 
 function backendFor(context: ExaminerContext, { announcer }: Examiner): Backend {
@@ -208,7 +211,7 @@ async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tall
   if (hasOpened(request, before?.sum.cases ?? 0))
     deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
   const planner = await plannerFor(request, generator, hosts.running, before?.planStart ?? 0);
-  const tally = (reporter.tally = newTally(before, explorerFor(request, generator), planner));
+  const tally = (reporter.tally = newTally(before, noveltySearchFor(request, generator), planner));
   const context = { ...started, tally };
   const examiner = new Examiner(context);
   const backend = backendFor(context, examiner);

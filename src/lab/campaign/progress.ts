@@ -39,8 +39,8 @@ export interface StrategyProgress {
   readonly paid: number;
 }
 
-function strategyProgressOf({ explorer }: Tally, newCoverage: Counts): Progress['strategies'] {
-  const shares = [...(explorer?.shares() ?? [])];
+function strategyProgressOf({ novelty }: Tally, newCoverage: Counts): Progress['strategies'] {
+  const shares = [...(novelty?.shares() ?? [])];
   return Object.fromEntries(
     shares.map(
       ([strategy, share]) => [strategy, { share, paid: newCoverage[strategy] ?? 0 }] as const,

@@ -11,12 +11,12 @@ import { EMPTY_SUM, newSum, mergeSum } from './execution/batch.ts';
 import { coverageOf, coverageKeysOf } from './statistics/coverage.ts';
 import type { StateSeen } from './statistics/discovery.ts';
 import { recordStates } from './statistics/discovery.ts';
-import type { Explorer } from './execution/novelty.ts';
+import type { NoveltySearch } from './execution/novelty.ts';
 import {
   isCoverageGuided,
-  newExplorer,
+  newNoveltySearch,
   findNewCoverage,
-  INITIAL_EXPLORER_STATE,
+  INITIAL_NOVELTY_STATE,
 } from './execution/novelty.ts';
 
 export interface ExecutedCase extends CheckedRun {
@@ -27,7 +27,7 @@ export interface ExecutedCase extends CheckedRun {
 
 /** Records a case's coverage so that it guides later cases, and returns the updated statistics. */
 function recordCoverage(
-  explorer: Explorer,
+  novelty: NoveltySearch,
   sum: MutableSum,
   { index, outcome, judgement }: ExecutedCase,
 ): MutableSum {
@@ -41,9 +41,9 @@ function recordCoverage(
   ];
   const firstSeen = Object.fromEntries(coverageKeys.map((name) => [name, index]));
   const caseSum = { ...EMPTY_SUM, cases: 1, states, coverage, firstSeen };
-  explorer.recordBatch([index], [explorer.plan(index)], findNewCoverage(sum, caseSum));
+  novelty.recordBatch([index], [novelty.plan(index)], findNewCoverage(sum, caseSum));
   const updatedSum = mergeSum(sum, caseSum);
-  explorer.advanceEpoch(updatedSum);
+  novelty.advanceEpoch(updatedSum);
   return updatedSum;
 }
 
@@ -53,16 +53,16 @@ export async function* searchCases(
   generator: Generator,
   seed: number,
 ): AsyncGenerator<ExecutedCase, never> {
-  const explorer = isCoverageGuided(generator)
-    ? newExplorer(generator, seed, INITIAL_EXPLORER_STATE)
+  const novelty = isCoverageGuided(generator)
+    ? newNoveltySearch(generator, seed, INITIAL_NOVELTY_STATE)
     : null;
   let sum = newSum();
   for (let index = 0; ; index++) {
-    const drawn = generateCase(generator, seed, index, explorer?.plan(index));
+    const drawn = generateCase(generator, seed, index, novelty?.plan(index));
     const scenario = scenarioFrom(drawn, { seed, case: index });
     const outcome = await running.execute(scenario, { hash: false });
     const executedCase = { index, drawn, scenario, outcome, judgement: checkRun(outcome) };
-    if (explorer !== null) sum = recordCoverage(explorer, sum, executedCase);
+    if (novelty !== null) sum = recordCoverage(novelty, sum, executedCase);
     yield executedCase;
   }
 }

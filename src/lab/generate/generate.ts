@@ -37,6 +37,8 @@ export interface GeneratorSettings
    * Describes the workload of a system that declares its own operations. Not needed if `interpret`
    * is set. Default: the kvpaxos workload.
    */
+  readonly workload?: WorkloadSettings;
+  /** @deprecated Use `workload`. */
   readonly asked?: WorkloadSettings;
   /** Whether the cases run over real sockets in real time. Default: `false`. */
   readonly hasSockets?: boolean;
@@ -57,6 +59,15 @@ export interface Generator {
 
 export function newGenerator(settings: GeneratorSettings): Generator {
   return { settings, arbitrary: draftArbitrary(settings) };
+}
+
+/** Returns the workload of a generator, whether a program gave it by its current or its released names. */
+export function workloadOf(
+  settings: Pick<GeneratorSettings, 'workload' | 'asked'>,
+): WorkloadSettings | undefined {
+  const workload = settings.asked ?? settings.workload;
+  if (workload?.isRealTime === undefined) return workload;
+  return { ...workload, runsServers: workload.isRealTime };
 }
 
 /** Returns the seed that fast-check receives for one case of a campaign. */
@@ -120,16 +131,15 @@ export function strategiesOf({ settings }: Generator): readonly Strategy[] {
 }
 
 /** Returns the strategies that generate different cases for a system and host. */
-export function supportedStrategies({
-  interpret,
-  ignoresStrategy,
-  asked,
-  hasSockets,
-}: Pick<
-  GeneratorSettings,
-  'interpret' | 'ignoresStrategy' | 'asked' | 'hasSockets'
->): readonly Strategy[] {
-  if (interpret === undefined ? asked?.triggers === undefined : ignoresStrategy === true)
+export function supportedStrategies(
+  settings: Pick<
+    GeneratorSettings,
+    'interpret' | 'ignoresStrategy' | 'workload' | 'asked' | 'hasSockets'
+  >,
+): readonly Strategy[] {
+  const { interpret, ignoresStrategy, hasSockets } = settings;
+  const workload = workloadOf(settings);
+  if (interpret === undefined ? workload?.triggers === undefined : ignoresStrategy === true)
     return ['random-walk'];
   if (hasSockets !== true) return STRATEGIES;
   // A system's own generator uses protocol events, which only virtual-time hosts observe.
@@ -158,10 +168,11 @@ export function defaultPlan(generator: Generator, seed: number, index: number): 
   return { arm: strategy, strategy, draft: null, parent: null };
 }
 
-function interpreterOf({ asked, interpret }: GeneratorSettings): Interpret {
-  if (interpret !== undefined) return interpret;
-  assert(asked !== undefined, 'generator settings must include `interpret` or `asked`');
-  return (draft, context) => interpretWorkload(asked, draft, context);
+function interpreterOf(settings: GeneratorSettings): Interpret {
+  if (settings.interpret !== undefined) return settings.interpret;
+  const workload = workloadOf(settings);
+  assert(workload !== undefined, 'generator settings must include `interpret` or `workload`');
+  return (draft, context) => interpretWorkload(workload, draft, context);
 }
 
 /** Dense cases exceed the default size, but respect any other limits. */
@@ -190,7 +201,8 @@ export function generateCase(
   index: number,
   plan: Plan | null = null,
 ): GeneratedCase {
-  const { replicas, faults, hasSockets = false, asked, guarantees } = generator.settings;
+  const { replicas, faults, hasSockets = false, guarantees } = generator.settings;
+  const workload = workloadOf(generator.settings);
   const interpreter = interpreterOf(generator.settings);
   const mayBeDense = allowsDenseCases(generator.settings);
   const { arm, strategy, draft, assigned } = plan ?? defaultPlan(generator, seed, index);
@@ -205,7 +217,9 @@ export function generateCase(
         ...interpreter(candidate, { replicas, faults, strategy, index, mayBeDense }),
         ...(guarantees && { guarantees }),
       };
-      return hasSockets || asked?.isRealTime === true ? withConnectionModes(scenario) : scenario;
+      return hasSockets || workload?.runsServers === true
+        ? withConnectionModes(scenario)
+        : scenario;
     },
   };
 }

@@ -215,7 +215,7 @@ const DENSE_SHARE = 1 / 8;
 
 /** Returns the scenario with the clients of a dense case, or null if the case is not dense. */
 export function denseScenario(
-  { operations, failoverMs = 0, isRealTime = false }: WorkloadSettings,
+  { operations, failoverMs = 0, runsServers = false }: WorkloadSettings,
   draft: Draft,
   context: InterpretContext,
   scenario: Scenario,
@@ -227,7 +227,7 @@ export function denseScenario(
   // The remaining dense cases cover the other kinds of writes.
   const overwrites = (operations.overwritingKinds ?? []).length > 0 && dice.chance(0.75);
   const generators = { read, write: overwrites ? overwrite : write };
-  const options = { failoverMs, isRealTime, overwrites };
+  const options = { failoverMs, runsServers, overwrites };
   const dense = { ...scenario, clients: denseClients(generators, scenario, options, dice) };
   return countPlannedOperations(dense) <= DENSE_OPERATIONS.max ? dense : null;
 }
@@ -299,9 +299,9 @@ export function interpretWorkload(
   draft: Draft,
   context: InterpretContext,
 ): Scenario {
-  const { isRealTime = false, hasServerFaults = false, isLive = false } = workload;
+  const { runsServers = false, hasServerFaults = false, isLive = false } = workload;
   const pooled = withArgumentPool(workload, context);
-  const random = randomScenario(pooled, isRealTime ? withFastPace(draft) : draft, context);
+  const random = randomScenario(pooled, runsServers ? withFastPace(draft) : draft, context);
   const scenario = denseScenario(pooled, draft, context, random) ?? random;
   const stage = stageOf(workload, context.replicas, context.faults);
   return completeScenario(
@@ -311,17 +311,17 @@ export function interpretWorkload(
 }
 
 /** Real processes that spend most of a case without a quorum test little, so they get fewer faults. */
-const REAL_TIME_FAULTS_MAX = 3;
+const SERVER_FAULTS_MAX = 3;
 
 function generateFaults(
-  { failoverMs = 0, isRealTime = false }: WorkloadSettings,
+  { failoverMs = 0, runsServers = false }: WorkloadSettings,
   draft: Draft,
   context: InterpretContext,
 ): Fault[] {
   const { replicas } = context;
   const faultContext = faultContextOf(draft, context, replicas, COMMON_FAULTS);
   if (faultContext.kinds.length === 0) return [];
-  return draft.faults.slice(0, isRealTime ? REAL_TIME_FAULTS_MAX : Infinity).map((faultDraft) => {
+  return draft.faults.slice(0, runsServers ? SERVER_FAULTS_MAX : Infinity).map((faultDraft) => {
     const fault = {
       ...generateFault(faultDraft, faultContext),
       forMs: faultDuration(faultDraft, failoverMs),
@@ -386,7 +386,7 @@ function randomScenario(
   generated: Draft,
   context: InterpretContext,
 ): Scenario {
-  const { operations, triggers, isRealTime = false, failoverMs = 0 } = workload;
+  const { operations, triggers, runsServers = false, failoverMs = 0 } = workload;
   const { replicas } = context;
   // A system that declares no triggers gets a fixed mix of scripted and random cases.
   const fixedMix = generated.seed % 4 === 3 ? 'random-walk' : 'scenes';
@@ -396,11 +396,11 @@ function randomScenario(
   const timed = generateFaults(workload, draft, context);
   // Elections and many log lines occur only because of another fault.
   const events =
-    strategy === 'triggers' && isRealTime && draft.seed % 2 === 0
+    strategy === 'triggers' && runsServers && draft.seed % 2 === 0
       ? (triggers ?? []).filter(({ event }) => event !== 'answers')
       : [];
   if (strategy === 'scenes' || events.length > 0) {
-    const scene = isRealTime
+    const scene = runsServers
       ? realTimeScene(workload, draft, replicas, timed, events)
       : scriptedScenario(workload, draft, replicas, timed);
     if (scene !== null) return scene;
@@ -414,7 +414,7 @@ function randomScenario(
     )
     .sort((left, right) => left.atMs - right.atMs);
   const noise = strategyNoise(strategy, draft.knobs, workload.noise);
-  const polling = isRealTime
+  const polling = runsServers
     ? readers(
         operationGenerators(operations, draft, false, draft.operations.length).read,
         faults,
@@ -429,7 +429,7 @@ function randomScenario(
     clients: [...clientPlans(draft, operations), ...polling],
     faults,
     noise:
-      noise && isRealTime
+      noise && runsServers
         ? { ...noise, delayMsMax: Math.min(noise.delayMsMax, SERVER_DELAY_MS_MAX) }
         : noise,
   };

@@ -17,9 +17,11 @@ export interface WorkloadSettings {
    */
   readonly failoverMs?: number;
   /**
-   * True if pauses take real time and the host reads every node at the end of a case. Default:
-   * `false`.
+   * Whether the nodes are servers, real or simulated. Their cases are shorter, and the host reads
+   * every node at the end. Default: `false`.
    */
+  readonly runsServers?: boolean;
+  /** @deprecated Use `runsServers`. */
   readonly isRealTime?: boolean;
   /** The events that faults may wait for. Without them, the strategy is ignored. Default: none. */
   readonly triggers?: readonly TriggerKind[] | undefined;
@@ -66,7 +68,7 @@ export type Interpret = (draft: Draft, context: InterpretContext) => Scenario;
 export interface GenerationHooks {
   /**
    * Converts a case's raw random input into a scenario for this system. Default: derived from the
-   * workload in `GeneratorSettings.asked` if that is set, otherwise the kvpaxos interpreter.
+   * workload in `GeneratorSettings.workload` if that is set, otherwise the kvpaxos interpreter.
    */
   readonly interpret: Interpret;
   /** True if `interpret` generates the same cases for every strategy. Default: `false`. */
@@ -75,7 +77,7 @@ export interface GenerationHooks {
   readonly knobs?: KnobsMax;
   /**
    * Returns labels for a scenario's notable features. Campaigns count the cases with each label.
-   * Default: the kvpaxos labels, or none if `GeneratorSettings.asked` describes a custom workload.
+   * Default: the kvpaxos labels, or none if `GeneratorSettings.workload` describes a custom workload.
    */
   readonly features: (scenario: Scenario) => readonly string[];
 }

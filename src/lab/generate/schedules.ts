@@ -21,7 +21,8 @@ export type NextOperation = (afterMs: number) => PlannedOperation;
 
 const DURATION_MS_MIN = 20;
 /** The longest fault lasts for this many failovers, and at least long enough to outlast a 1 s lease. */
-const [FAILOVERS_MAX, LONGEST_MS_MIN] = [4, 1500];
+const FAILOVERS_MAX = 4;
+const LONGEST_MS_MIN = 1500;
 
 /** Draws a duration on a logarithmic scale, because timeouts of every magnitude can hide a bug. */
 export function faultDuration(
@@ -241,7 +242,7 @@ export function denseClients(
   { faults, replicas }: Pick<Scenario, 'faults' | 'replicas'>,
   options: {
     readonly failoverMs: number;
-    readonly isRealTime: boolean;
+    readonly runsServers: boolean;
     readonly overwrites: boolean;
   },
   dice: Dice,
@@ -257,7 +258,7 @@ export function denseClients(
     Array.from({ length: clients }, (_, nth) => {
       const firstReplica = nth % replicas;
       const timesMs = spreadOver(period, count, dice);
-      return options.isRealTime
+      return options.runsServers
         ? timedClient(
             firstReplica,
             [...timesMs, ...extraMs].map((ms) => [ms, next]),

@@ -31,7 +31,7 @@ export async function generatorSettingsFor(
     roleNodes,
     spares,
     nodeFaults,
-    isRealTime: runsServers,
+    runsServers,
     hasServerFaults,
     nodesDownMax,
     isLive: host === 'live',
@@ -42,7 +42,7 @@ export async function generatorSettingsFor(
     replicas: nodes,
     faults,
     hasSockets: host === 'live',
-    ...(operations && { asked: { operations, ...workloadOptions } }),
+    ...(operations && { workload: { operations, ...workloadOptions } }),
     ...(await system.cases?.()),
   };
 }

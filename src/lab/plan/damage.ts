@@ -9,7 +9,7 @@ import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 import type { Tolerance } from './turns.ts';
 import { turnsFavoring } from './turns.ts';
-import { PlanWorkload } from './workload.ts';
+import { OperationSequences } from './sequences.ts';
 
 const FOLLOWER = 1;
 
@@ -24,7 +24,7 @@ const AFTER_CLIENTS_MS = 60_000;
 
 /** Leaves one key to the first writes, if the definition has several. */
 function laterWrites(operations: Operations): PlannedOperation[] {
-  const writes = new PlanWorkload(operations, 0).manyWrites(3 * WRITES.later);
+  const writes = new OperationSequences(operations, 0).manyWrites(3 * WRITES.later);
   const others = writes.filter(({ operation }) => operation.key !== writes[0]?.operation.key);
   return (others.length < WRITES.later ? writes : others)
     .slice(0, WRITES.later)
@@ -32,7 +32,7 @@ function laterWrites(operations: Operations): PlannedOperation[] {
 }
 
 export function damageEntries(
-  { asked, stage, complete, pollMs }: CaseSettings,
+  { workload, stage, complete, pollMs }: CaseSettings,
   tolerances: readonly Tolerance[],
 ): Entry[] {
   if (stage.members < 3 || !allowsKind(stage, 'damage', FOLLOWER)) return [];
@@ -53,12 +53,12 @@ export function damageEntries(
         replicas: stage.replicas,
         seed: nth,
         pollMs,
-        clients: [{ operations: laterWrites(asked.operations) }],
+        clients: [{ operations: laterWrites(workload.operations) }],
         faults: [damage, ...turnsFavoring(stage, tolerances, FOLLOWER)],
       };
       const slots = firstNodes(WRITES.first).map(() => ({ node: 0, atMs: 0 }));
       // The writes of a liveness check could replace the value before any turn reads it.
-      return { ...complete(withWriteOnceKeys(asked, parts, slots)), progressWithinMs: null };
+      return { ...complete(withWriteOnceKeys(workload, parts, slots)), progressWithinMs: null };
     },
   }));
 }

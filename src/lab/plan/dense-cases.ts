@@ -69,10 +69,10 @@ const unitsOf = (
     ? Math.min(live, Math.max(SLOW_CLUSTER.unitsMin, Math.floor(SLOW_CLUSTER.lengthMs / unitMs)))
     : sim;
 
-function stormSettingsOf({ asked, stage, pollMs }: PlannerSettings, pace = 1): StormSettings {
+function stormSettingsOf({ workload, stage, pollMs }: PlannerSettings, pace = 1): StormSettings {
   const unitMs = Math.ceil(pollMs * pace);
-  const lengthMs = unitMs * unitsOf(STORM_UNITS, unitMs, asked.isLive);
-  return { stage, operations: asked.operations, unitMs, lengthMs };
+  const lengthMs = unitMs * unitsOf(STORM_UNITS, unitMs, workload.isLive);
+  return { stage, operations: workload.operations, unitMs, lengthMs };
 }
 
 const hasStorms = (settings: PlannerSettings): boolean =>
@@ -82,8 +82,8 @@ const hasRotations = (settings: PlannerSettings): boolean =>
   hasStorms(settings) && allowsRotations(settings.stage);
 
 /** A real disk can be slow only if it is the kind that can lose power. */
-const allowsSlowDisks = ({ asked, stage }: PlannerSettings): boolean =>
-  stage.faults.includes('pause') && (!asked.isLive || stage.faults.includes('power-loss'));
+const allowsSlowDisks = ({ workload, stage }: PlannerSettings): boolean =>
+  stage.faults.includes('pause') && (!workload.isLive || stage.faults.includes('power-loss'));
 
 function withAdditions(settings: PlannerSettings, parts: ScenarioParts, dice: Dice): ScenarioParts {
   const scale = stormSettingsOf(settings);
@@ -100,7 +100,7 @@ const storm: Shape = (settings, dice) => {
     node: dice.oneOf(...firstNodes(settings.stage.servers)),
     atMs: dice.random() * scale.lengthMs,
   }));
-  return withAdditions(settings, withWriteOnceKeys(settings.asked, parts, slots), dice);
+  return withAdditions(settings, withWriteOnceKeys(settings.workload, parts, slots), dice);
 };
 
 /** A model's fast method checks only linearizability. */
@@ -110,7 +110,7 @@ const searchFieldOf = ({ guarantees }: PlannerSettings): { isSearched?: true } =
     : {};
 
 const rotation: Shape = (settings, dice) => {
-  const turns = unitsOf(ROTATION_TURNS, settings.pollMs, settings.asked.isLive);
+  const turns = unitsOf(ROTATION_TURNS, settings.pollMs, settings.workload.isLive);
   const scale = { ...stormSettingsOf(settings), ...searchFieldOf(settings), turns };
   return withAdditions(settings, generateRotation(scale, randomSeed(dice)), dice);
 };
@@ -164,7 +164,7 @@ export const stormCases = (context: Context): Cases =>
 
 /** In the simulator, each storm adds the next one. */
 export function catchUpCases({ settings, sites }: Context): Cases {
-  const count = settings.asked.isLive ? REAL_CATCH_UPS : 1;
+  const count = settings.workload.isLive ? REAL_CATCH_UPS : 1;
   return { queue: hasStorms(settings) ? firstNodes(count).flatMap((nth) => sites.storm(nth)) : [] };
 }
 
@@ -184,7 +184,7 @@ export function blackoutCases({ settings }: Context): Cases {
 /** The length of these cases follows the polls that the first probes have seen. */
 export function lifeCases(context: Context): Cases {
   const { settings } = context;
-  const { stage, asked } = settings;
+  const { stage, workload } = settings;
   const queue: Entry[] = [];
   let isDue = settings.settles && settings.allowsDenseCases;
   const learn: Cases['learn'] = (_entry, seen) => {
@@ -193,8 +193,8 @@ export function lifeCases(context: Context): Cases {
     isDue = false;
     const life: LifeSettings = {
       stage,
-      operations: asked.operations,
-      kinds: groupKinds(asked.operations, stage.servers, seen),
+      operations: workload.operations,
+      kinds: groupKinds(workload.operations, stage.servers, seen),
       jobMs: seen.pollMs ?? 0,
       limit: (ms) => durations.limit(ms),
     };
@@ -235,7 +235,7 @@ export function actionCases({ settings }: Context): Cases {
 
 /** A node fails and stays out, in a healthy cluster and in one that has not recovered, in turns. */
 export function lastingCases({ settings }: Context): Cases {
-  const roles = settings.asked.hasServerFaults ? settings.tolerances : [];
+  const roles = settings.workload.hasServerFaults ? settings.tolerances : [];
   const healthy = roles.flatMap((role) => lastingEntries(settings, role));
   const shape = lastingShapeOf(settings, [rotation, storm]);
   const description = { place: 'before the cluster has recovered', fault: 'lasting fault' };
@@ -252,8 +252,8 @@ const lag: Shape = (settings, dice) => {
 
 /** Only other faults make a node reach a rare coverage point, so the triggered ones are added to a case. */
 export function triggerCases({ settings }: Context): Cases {
-  const { asked, stage, tolerances } = settings;
-  const marks = (asked.triggers ?? []).filter((trigger) => trigger.event === 'marks');
+  const { workload, stage, tolerances } = settings;
+  const marks = (workload.triggers ?? []).filter((trigger) => trigger.event === 'marks');
   const dense = shapesOf(settings);
   if (marks.length === 0 || dense.length === 0) return { queue: [] };
   const mayLag = stage.servers > 1 && crashKindsOf(stage, 0).length > 0;

@@ -9,7 +9,7 @@ import { HostError } from '../run/system.ts';
 import { isUnfinished } from '../run/watch.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { CaseSettings, Entry } from './entry.ts';
-import { PlanWorkload } from './workload.ts';
+import { OperationSequences } from './sequences.ts';
 import type { Doubts } from '../run/doubts.ts';
 import { mergeDoubts } from '../run/doubts.ts';
 import type { Stage, CrashKind } from '../generate/stage.ts';
@@ -20,11 +20,11 @@ const TIMES_MS = { written: 200, crash: 400, down: 200 } as const;
 
 /** A write, a crash of all nodes, and further operations. */
 function outageScenario(
-  { asked, stage, complete, pollMs }: CaseSettings,
+  { workload, stage, complete, pollMs }: CaseSettings,
   kind: CrashKind,
 ): Scenario {
-  const workload = new PlanWorkload(asked.operations, 0);
-  const writes = workload.lastingWrite();
+  const sequences = new OperationSequences(workload.operations, 0);
+  const writes = sequences.lastingWrite();
   const forMs = Math.min(TIMES_MS.down, stage.overlapMsMax);
   return complete({
     replicas: stage.replicas,
@@ -35,7 +35,7 @@ function outageScenario(
       {
         operations: [
           ...writes.map((step) => ({ ...step, span: { fromMs: 0, toMs: TIMES_MS.written } })),
-          ...workload
+          ...sequences
             .witnessOf(writes)
             .map((step) => ({ ...step, span: { fromMs: TIMES_MS.crash + forMs + 1 } })),
         ],

@@ -8,7 +8,7 @@ import type { ScenarioParts, Stage } from '../generate/stage.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import type { Durations } from './durations.ts';
 import type { Observation } from './observation.ts';
-import type { PlanWorkload } from './workload.ts';
+import type { OperationSequences } from './sequences.ts';
 import type { Episode } from '../generate/episodes.ts';
 
 /** One planned case. */
@@ -40,7 +40,7 @@ export const LOAD_COST = 4;
 
 /** The settings that all kinds of case share. */
 export interface CaseSettings {
-  readonly asked: WorkloadSettings;
+  readonly workload: WorkloadSettings;
   readonly stage: Stage;
   /** The `pollMs` of cases in which the cluster is often unavailable. */
   readonly pollMs: number;
@@ -54,7 +54,7 @@ export interface CaseSettings {
 /** The settings of the cases for the points of simulated servers. */
 export interface PlanSettings {
   readonly stage: Stage;
-  readonly workload: PlanWorkload;
+  readonly sequences: OperationSequences;
   /** Whether runs end with a wait for convergence, delivery or rules. */
   readonly settles: boolean;
   /** Receives the length of each outage that ends before the retries do, because of its cost. */

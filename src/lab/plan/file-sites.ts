@@ -87,15 +87,15 @@ export class FileSites {
 
   /** Returns the storm with this number, or nothing if no site is left or no node may crash. */
   storm(nth: number): Entry[] {
-    const { asked, stage, complete, pollMs } = this.#settings;
+    const { workload, stage, complete, pollMs } = this.#settings;
     const open = [...this.#pending.values()].filter(({ attempts }) => attempts < ATTEMPTS_MAX);
-    const isExploring = asked.isLive || nth === 0 || (nth < 3 && this.#sites.size > 0);
+    const isExploring = workload.isLive || nth === 0 || (nth < 3 && this.#sites.size > 0);
     const isWanted = this.#kinds.length > 0 && nth < STORMS_MAX && (open.length > 0 || isExploring);
-    this.hasStormLeft = isWanted && !asked.isLive;
+    this.hasStormLeft = isWanted && !workload.isLive;
     if (!isWanted) return [];
     const isLong =
       nth % 3 === 2 || (open.length > 0 && open.every(({ site }) => site.needsManyWrites));
-    const shape = { ...SHAPES[isLong ? 'long' : 'short'], ...(asked.isLive && { rounds: 1 }) };
+    const shape = { ...SHAPES[isLong ? 'long' : 'short'], ...(workload.isLive && { rounds: 1 }) };
     const chosen = open
       .filter(({ site }) => isLong || !site.needsManyWrites)
       .sort(
@@ -112,9 +112,15 @@ export class FileSites {
     const scenario: Entry['scenario'] = (given) => {
       const dice = given ?? newDice(this.#seed, ~nth);
       const ambushes = aimed.length > 0 ? aimed : this.#guesses(shape.rounds, dice);
-      const settings = { ...shape, stage, operations: asked.operations, unitMs: pollMs, ambushes };
+      const settings = {
+        ...shape,
+        stage,
+        operations: workload.operations,
+        unitMs: pollMs,
+        ambushes,
+      };
       const storm = { ...generateCatchUp(settings, randomSeed(dice)), pollMs };
-      return complete(withWriteOnceKeys(asked, storm, [{ node: 0, atMs: 0 }]));
+      return complete(withWriteOnceKeys(workload, storm, [{ node: 0, atMs: 0 }]));
     };
     const follow = (seen: Observation): Entry[] => {
       this.#learn(seen, isLong);
@@ -128,7 +134,7 @@ export class FileSites {
         rank: 0,
         cost: 2 * LOAD_COST,
         scenario,
-        ...(!asked.isLive && { follow }),
+        ...(!workload.isLive && { follow }),
       },
     ];
   }

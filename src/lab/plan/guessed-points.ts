@@ -88,13 +88,13 @@ function sweepsOf({ servers, replicas }: Stage): CrashPoint[][] {
 
 /** Spreads the crashes over the answers of a long workload, so that they keep their distance on a slow machine. */
 function partsOfSweep(
-  { asked, stage }: CaseSettings,
+  { workload, stage }: CaseSettings,
   crash: ReturnType<typeof crashOf>,
   points: readonly CrashPoint[],
 ): ScenarioParts {
   const load = withDistinctKeys(
-    asked,
-    partsOfScript(asked, stage, { faults: [], writes: MANY_WRITES }),
+    workload,
+    partsOfScript(workload, stage, { faults: [], writes: MANY_WRITES }),
   );
   const spacing = countPlannedOperations(load) / (points.length + 0.5);
   const faults = points.map((point, nth) => ({
@@ -107,7 +107,7 @@ function partsOfSweep(
 }
 
 export function guessedPoints(settings: CaseSettings): Entry[] {
-  const { asked, stage, complete } = settings;
+  const { workload, stage, complete } = settings;
   const kinds = [...new Set([harshestCrash(stage), crashKindsOf(stage)[0]])];
   return kinds.flatMap((kind) => {
     if (kind === undefined) return [];
@@ -123,7 +123,8 @@ export function guessedPoints(settings: CaseSettings): Entry[] {
       );
     const single = pointsOf(stage, kind).map((point): Entry => ({
       ...entry,
-      scenario: (dice) => complete(partsOfScript(asked, stage, scriptOf(stage, kind, point, dice))),
+      scenario: (dice) =>
+        complete(partsOfScript(workload, stage, scriptOf(stage, kind, point, dice))),
     }));
     return [...sweeps, ...single];
   });

@@ -12,7 +12,7 @@ import type { Cases, Context } from './family.ts';
 import type { Observation, Step } from './observation.ts';
 import { plannedScenarioOf } from './point-cases.ts';
 import { otherServer } from './step-faults.ts';
-import { PlanWorkload, TURN_MS } from './workload.ts';
+import { OperationSequences, TURN_MS } from './sequences.ts';
 import { groupKinds, sendsWrite } from './writes.ts';
 
 /** A case with more turns is slow to shrink. */
@@ -73,13 +73,16 @@ const periodOf = ({ writes }: Job, pollMs: number): number =>
 export class HeldWrites implements Cases {
   readonly queue: Entry[] = [];
   readonly #context: Context;
-  readonly #workload: PlanWorkload;
+  readonly #sequences: OperationSequences;
   /** The writes that have cases, each with the workflow that leads to it. */
   readonly #known = new Set<string>();
 
   constructor(context: Context) {
     this.#context = context;
-    this.#workload = new PlanWorkload(context.settings.asked.operations, context.settings.seed);
+    this.#sequences = new OperationSequences(
+      context.settings.workload.operations,
+      context.settings.seed,
+    );
   }
 
   learn(entry: Entry | undefined, seen: Observation): void {
@@ -88,7 +91,7 @@ export class HeldWrites implements Cases {
     // A workflow alone does not lead to the writes that a fault has caused.
     if (entry.scenario(null).faults.some(({ kind }) => kind !== 'idle')) return;
     const { pollMs = 0 } = seen;
-    const kinds = groupKinds(settings.asked.operations, settings.stage.servers, seen);
+    const kinds = groupKinds(settings.workload.operations, settings.stage.servers, seen);
     for (const job of this.#newJobsIn(seen, kinds)) {
       const periodMs = periodOf(job, pollMs);
       const turns = Math.max(1, Math.floor(durations.limit(TURNS_MAX * periodMs) / periodMs));
@@ -144,7 +147,7 @@ export class HeldWrites implements Cases {
       const { rivalMs, holdMs } = timesOf(step, pollMs);
       const atMs = 1 + turn * periodMs;
       const contest = { workflow, atMs: atMs + TURN_MS, rival, rivalMs };
-      const operations = this.#workload.contestedTurn(turn, contest);
+      const operations = this.#sequences.contestedTurn(turn, contest);
       clients.push({ firstReplica: otherServer(settings.stage, node), operations });
       holds.push(holdAt({ ...step, node }, { atMs, forMs: holdMs }));
     }

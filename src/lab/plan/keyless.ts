@@ -24,7 +24,7 @@ const WRITERS = { count: 2, pauseMs: 20 } as const;
 
 /** A fault may matter only in one step of an operation, so it strikes repeatedly while clients keep writing. */
 function repeatedStrikes(
-  { asked, stage, draftOf }: CaseSettings,
+  { workload, stage, draftOf }: CaseSettings,
   kind: FaultKind,
   dice: Dice,
 ): Parts {
@@ -35,7 +35,7 @@ function repeatedStrikes(
     atMs += timing.forMs;
     return formsOf(kind, nth % stage.servers, timing).slice(0, 1);
   });
-  const { write } = operationGenerators(asked.operations, draftOf(randomSeed(dice)), true);
+  const { write } = operationGenerators(workload.operations, draftOf(randomSeed(dice)), true);
   const clients = firstNodes(WRITERS.count).map((nth) => ({
     firstReplica: nth % stage.servers,
     background: true,
@@ -46,7 +46,7 @@ function repeatedStrikes(
 
 /** Without reads, only another write shows a loss. Any concurrent one could explain its result instead. */
 function quietRestart(
-  { asked: { operations }, stage }: CaseSettings,
+  { workload: { operations }, stage }: CaseSettings,
   faults: Fault[],
   dice: Dice,
 ): Parts {
@@ -65,8 +65,8 @@ function quietRestart(
 }
 
 export function keylessEntries(settings: CaseSettings, seed: number): Entry[] {
-  const { asked, stage, complete } = settings;
-  if (!asked.isLive || asked.operations.overwritingKinds?.[0]) return [];
+  const { workload, stage, complete } = settings;
+  if (!workload.isLive || workload.operations.overwritingKinds?.[0]) return [];
   const entryOf = (place: string, fault: string, partsOf: (dice: Dice) => Parts): Entry => ({
     place,
     fault,
@@ -87,7 +87,7 @@ export function keylessEntries(settings: CaseSettings, seed: number): Entry[] {
   if (
     crash === undefined ||
     stage.downMax < stage.servers ||
-    readKindsOf(asked.operations).length > 0
+    readKindsOf(workload.operations).length > 0
   )
     return entries;
   const faults = firstNodes(stage.servers).map((node) =>

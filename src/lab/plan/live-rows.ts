@@ -31,10 +31,10 @@ const DEPOSING_KINDS: readonly FaultKind[] = [
 
 /** Ends the faults of a row as soon as they have had their effect on a cluster with a leader. */
 export function shortened(
-  { asked, stage }: CaseSettings,
+  { workload, stage }: CaseSettings,
   faults: readonly Fault[],
 ): readonly Fault[] {
-  const { isLive, callsFailover, failoverMs = 0 } = asked;
+  const { isLive, callsFailover, failoverMs = 0 } = workload;
   if (!isLive || callsFailover || !stage.hasLeader) return faults;
   return faults.map((fault) => {
     const target = targetOf(fault);
@@ -75,11 +75,11 @@ const FIRST_VALUE = 6000;
  * such as one under a lock, is then in progress. `background` keeps that distance after a late response.
  */
 export function interruptedWriters(
-  { asked, stage }: CaseSettings,
+  { workload, stage }: CaseSettings,
   { clients }: ScenarioParts,
   draft: Draft,
 ): ClientPlan[] {
-  const { write } = operationGenerators(asked.operations, draft, true, FIRST_VALUE);
+  const { write } = operationGenerators(workload.operations, draft, true, FIRST_VALUE);
   const endsMs = clients.flatMap(({ operations }) =>
     operations.map((each) => spanOf(each)?.toMs ?? 0),
   );
@@ -92,12 +92,12 @@ export function interruptedWriters(
 
 /** Adds clients that work through the fault, and so reveal the moment at which the cluster serves again. */
 export function withLoad(
-  { asked, stage, retiresKeys }: CaseSettings,
+  { workload, stage, retiresKeys }: CaseSettings,
   parts: ScenarioParts,
 ): ScenarioParts {
   if (!retiresKeys || !parts.faults.some(endsOnFailover)) return parts;
   const load = {
-    ...asked,
+    ...workload,
     ...stage,
     fromMs: FAULT_START_MS + 1,
     toMs: endOf(parts),

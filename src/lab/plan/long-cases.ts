@@ -37,12 +37,12 @@ function restartsOf(stage: Stage, dice: Dice): Episode[] {
 }
 
 /** A run can call `failover` only once. */
-export const hasLongCases = ({ retiresKeys, asked }: CaseSettings): boolean =>
-  retiresKeys === true && !asked.callsFailover;
+export const hasLongCases = ({ retiresKeys, workload }: CaseSettings): boolean =>
+  retiresKeys === true && !workload.callsFailover;
 
 /** Returns one long case for each storm. */
 export function longCases(
-  { asked, stage, complete, pollMs }: CaseSettings,
+  { workload, stage, complete, pollMs }: CaseSettings,
   table: readonly Entry[],
   storms: readonly Entry[],
   seed: number,
@@ -63,7 +63,7 @@ export function longCases(
         // The last restart makes the nodes load the data of all earlier episodes.
         const joined = joinEpisodes([...episodes, ...restarts]);
         const period = { fromMs: 0, toMs: LOAD_RESERVE * endOf(joined) };
-        const load = { ...asked, ...stage, ...period, pauseMs: dice.oneOf(...PAUSES_MS) };
+        const load = { ...workload, ...stage, ...period, pauseMs: dice.oneOf(...PAUSES_MS) };
         return complete({
           ...joined,
           replicas: stage.replicas,

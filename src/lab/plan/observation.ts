@@ -13,7 +13,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { Entity } from './entities.ts';
 import { entitiesOf } from './entities.ts';
 import { idlePollsOf, pollIntervalOf } from './polls.ts';
-import { shapeOf } from './workload.ts';
+import { shapeOf } from './sequences.ts';
 
 export const PHASES = ['operation', 'background', 'recovery', 'first-start'] as const;
 

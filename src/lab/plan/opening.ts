@@ -95,12 +95,12 @@ function scopesOf(stage: Stage, kind: FaultKind): Scope[] {
 const hasLastWrite = (dice: Dice | null): boolean => dice?.oneOf(true, false) ?? true;
 
 /** Adds a last write before the first fault that follows any write, and before the restart after an idle period. */
-function withLastWrites({ asked, stage }: CaseSettings, parts: ScenarioParts): ScenarioParts {
+function withLastWrites({ workload, stage }: CaseSettings, parts: ScenarioParts): ScenarioParts {
   const faults = parts.faults.filter(({ atMs }) => atMs > 0);
   return faults.slice(0, faults[0]?.kind === 'idle' ? 2 : 1).reduce((result, fault) => {
     const target = targetOf(fault);
     const node = typeof target === 'number' && target < stage.servers ? target : 0;
-    return withLastWrite(asked, result, { node, atMs: fault.atMs });
+    return withLastWrite(workload, result, { node, atMs: fault.atMs });
   }, parts);
 }
 
@@ -108,10 +108,10 @@ function withLastWrites({ asked, stage }: CaseSettings, parts: ScenarioParts): S
 export const scripted =
   (settings: CaseSettings, write: (dice: Dice | null) => Script) =>
   (dice: Dice | null): ScenarioParts => {
-    const { asked, stage } = settings;
+    const { workload, stage } = settings;
     const parts = withWriteOnceKeys(
-      asked,
-      partsOfScript(asked, stage, { ...(dice && { seed: randomSeed(dice) }), ...write(dice) }),
+      workload,
+      partsOfScript(workload, stage, { ...(dice && { seed: randomSeed(dice) }), ...write(dice) }),
       // The first request to a new server may time out.
       [0, 0, 0].map((atMs) => ({ node: 0, atMs })),
     );
@@ -128,11 +128,11 @@ function polled(
   position: number,
   writesLast: boolean,
 ): ScenarioParts {
-  const { asked, stage, draftOf } = settings;
-  const { operations, isLive } = asked;
+  const { workload, stage, draftOf } = settings;
+  const { operations, isLive } = workload;
   const longestMs = Math.max(...faults.map(({ forMs }) => forMs));
   // Real clients must not wait for a failover after the fault has ended.
-  const failoverMs = Math.min(asked.failoverMs ?? 0, isLive ? longestMs / 2 : Infinity);
+  const failoverMs = Math.min(workload.failoverMs ?? 0, isLive ? longestMs / 2 : Infinity);
   const { replicas, servers } = stage;
   const draft = draftOf(position);
   const loadOf = (leaderFirst: boolean): ScenarioParts => {
@@ -141,7 +141,7 @@ function polled(
     return { replicas, clients, faults, seed: draft.seed };
   };
   let parts = loadOf(false);
-  const spareKeys = [...writesOfUnusedKeys(asked, parts)].length;
+  const spareKeys = [...writesOfUnusedKeys(workload, parts)].length;
   const isCrash = faults.some(({ kind }) => CRASH_KINDS.includes(kind));
   // If the last write takes the only spare key, the polled key must reveal the writes to an isolated leader.
   if (writesLast && spareKeys === 1 && !isCrash && faults.map(targetOf).includes('leader'))
@@ -149,12 +149,12 @@ function polled(
   // A crash loses the writes before it, and an isolated node those that it still accepts.
   const timesMs = [FAULT_START_MS + 1, FAULT_START_MS - WRITE_LEAD_MS];
   if (isCrash) timesMs.reverse();
-  if (asked.prefixesKeys && faults.some(({ kind }) => cutsPower(kind)))
+  if (workload.prefixesKeys && faults.some(({ kind }) => cutsPower(kind)))
     timesMs.push(...Array<number>(WRITES_BEFORE_CRASH).fill(FAULT_START_MS - 2));
   const slots = firstNodes(Math.min(2, servers)).flatMap((node) =>
     timesMs.map((atMs) => ({ node, atMs })),
   );
-  parts = withWriteOnceKeys(asked, parts, slots.slice(0, spareKeys - Number(writesLast)));
+  parts = withWriteOnceKeys(workload, parts, slots.slice(0, spareKeys - Number(writesLast)));
   if (writesLast) parts = withLastWrites(settings, parts);
   if (!isLive) return parts;
   const deposes = faults.some((fault) => endsOnFailover(fault) && targetOf(fault) === 'leader');
@@ -176,7 +176,7 @@ function partsOfCell(
   form: number,
   { targets }: Scope,
 ): Pick<Row, 'parts' | 'isEpisode'> {
-  const { asked, stage } = settings;
+  const { workload, stage } = settings;
   const isGroup = targets.length > 1;
   // The leader returns last, so that it cannot repair the others before they elect a new one.
   const delaysLeader = isGroup && stage.hasLeader && CRASH_KINDS.includes(kind);
@@ -202,7 +202,7 @@ function partsOfCell(
     'slow-reader': (dice) => ({
       faults: strike(
         startOf(dice),
-        Math.min(stage.outageMs, asked.isLive ? HELD_MS : Infinity),
+        Math.min(stage.outageMs, workload.isLive ? HELD_MS : Infinity),
         dice,
       ),
     }),
@@ -229,7 +229,7 @@ function partsOfCell(
     parts(dice, position) {
       const planned = strike(FAULT_START_MS, stage.outageMs, dice);
       // Leases and sessions expire only in a long outage.
-      const isLong = asked.isLive && (dice?.chance(LONG_SHARE) ?? form > 0);
+      const isLong = workload.isLive && (dice?.chance(LONG_SHARE) ?? form > 0);
       const faults = isLong ? planned : shortened(settings, planned);
       return polled(settings, faults, dice ? randomSeed(dice) : position, hasLastWrite(dice));
     },
@@ -266,7 +266,7 @@ function crashLoop(kind: CrashKind, target: number, dice: Dice | null): Script {
 
 /** Returns the rows in which time passes, a node crashes repeatedly, or a log grows until it is compacted. */
 function sequencesOf(settings: CaseSettings): Row[] {
-  const { stage, asked } = settings;
+  const { stage, workload } = settings;
   const { targets, servers, faults, downMax, outageMs } = stage;
   const rows: Row[] = [];
   const add = (
@@ -300,7 +300,9 @@ function sequencesOf(settings: CaseSettings): Row[] {
       () => ({
         faults: [],
         writes:
-          asked.isLive && asked.operations.overwritingKinds?.[0] ? MANY_REAL_WRITES : MANY_WRITES,
+          workload.isLive && workload.operations.overwritingKinds?.[0]
+            ? MANY_REAL_WRITES
+            : MANY_WRITES,
         added: finalRestart(firstNodes(Math.min(servers, downMax)), crash),
       }),
       true,
@@ -326,14 +328,14 @@ function sequencesOf(settings: CaseSettings): Row[] {
 }
 
 export function openingTable(settings: CaseSettings): Entry[] {
-  const { asked, stage, complete, pollMs } = settings;
+  const { workload, stage, complete, pollMs } = settings;
   const rows = [
     ...stage.faults.flatMap((kind) => (kind === 'idle' ? [] : cellsOf(settings, kind))),
     ...sequencesOf(settings),
   ];
   const ranked = [...rows.splice(0, 1), ...rows.sort((left, right) => left.rank - right.rank)];
   const short = ranked.filter(({ isBulk }) => !isBulk);
-  const ordered = asked.isLive
+  const ordered = workload.isLive
     ? new Set([...shortRowsFirst(stage.faults, short), ...ranked])
     : ranked;
   return [...ordered].map(({ scope, fault, parts, isEpisode, isBulk = false }, position) => ({

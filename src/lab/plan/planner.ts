@@ -155,7 +155,8 @@ export class Planner {
     if (leading.length > 0 && this.#phase === 'opening') return leading;
     const phase = this.isFinished ? 'variations' : 'plan';
     // The opening of real processes is long, and its family would otherwise pause for as long.
-    const isNew = phase !== this.#phase && (phase === 'variations' || this.settings.asked.isLive);
+    const isNew =
+      phase !== this.#phase && (phase === 'variations' || this.settings.workload.isLive);
     if (isNew) this.#ledger.clear();
     this.#phase = phase;
     return phase === 'plan' ? this.#planned : [...this.#sources.values()];

@@ -11,7 +11,7 @@ import type { Cases, Context, PlannerSettings } from './family.ts';
 import { guessedPoints } from './guessed-points.ts';
 import type { Observation, Step } from './observation.ts';
 import { allowsLongFaults, firstProbe } from './probes.ts';
-import { PlanWorkload } from './workload.ts';
+import { OperationSequences } from './sequences.ts';
 
 /** How long a planned fault waits for its point, once everything else has ended. */
 const BACKGROUND_MS = 5000;
@@ -38,19 +38,19 @@ export class PointCases implements Cases {
   #names: readonly string[] = [];
 
   constructor(context: Context) {
-    const { asked, stage, settles, seed, hasProbes } = context.settings;
+    const { workload, stage, settles, seed, hasProbes } = context.settings;
     this.#context = context;
     this.#settings = {
       stage,
       settles,
       onCappedOutage: (ms) => (this.#cappedOutageMs = Math.min(this.#cappedOutageMs, ms)),
       onDurations: (durations) => (context.durations = durations),
-      workload: new PlanWorkload(asked.operations, seed),
+      sequences: new OperationSequences(workload.operations, seed),
       nameOf: (node) => this.#names[node] ?? `node ${String(node)}`,
       scenarioOf: (clients, faults) => plannedScenarioOf(context.settings, clients, faults),
     };
     if (hasProbes) this.queue.push(firstProbe(this.#settings));
-    else if (asked.hasServerFaults) this.queue.push(...guessedPoints(context.settings));
+    else if (workload.hasServerFaults) this.queue.push(...guessedPoints(context.settings));
   }
 
   learn(entry: Entry | undefined, seen: Observation): void {

@@ -23,7 +23,7 @@ import {
   pausesAt,
   repeatedCrashAt,
 } from './step-faults.ts';
-import { TURN_MS } from './workload.ts';
+import { TURN_MS } from './sequences.ts';
 import { crashPointOf } from '../faults/fault.ts';
 import { strikeKeyOf } from './observation.ts';
 
@@ -105,11 +105,11 @@ export class Points {
     place: string,
     { name, rank, faults, continues, witnessMs, rival, backgroundMs }: Treatment,
   ): Entry {
-    const { workload, stage, scenarioOf } = this.#settings;
+    const { sequences, stage, scenarioOf } = this.#settings;
     const cost =
       this.#durations.costOf(Math.max(0, timeMs) + (faults[0]?.forMs ?? 0)) + (operations >> 4);
     const scenario = (): Scenario => {
-      const count = Math.max(1, operations) + (continues ? workload.roundLength - 1 : 0);
+      const count = Math.max(1, operations) + (continues ? sequences.roundLength - 1 : 0);
       let clients: ClientPlan[] = probe.clients.slice(0, 1).map((client) => ({
         ...client,
         operations: client.operations
@@ -118,9 +118,9 @@ export class Points {
       }));
       const earlier = probe.faults.filter(({ kind, atMs }) => kind !== 'idle' && atMs <= timeMs);
       const fromMs = Math.max(0, timeMs);
-      if (rival !== undefined) clients = workload.withRival(clients, rival, fromMs, entity);
+      if (rival !== undefined) clients = sequences.withRival(clients, rival, fromMs, entity);
       if (witnessMs !== undefined)
-        clients = workload.withWitness(clients, otherServer(stage, node), fromMs + witnessMs);
+        clients = sequences.withWitness(clients, otherServer(stage, node), fromMs + witnessMs);
       return {
         ...scenarioOf(clients, [...faults, ...earlier]),
         ...(backgroundMs && { backgroundMs }),
@@ -167,7 +167,7 @@ export class Points {
   }
 
   #entriesAt(probe: Scenario, step: Step): Entry[] {
-    const { stage, workload, settles } = this.#settings;
+    const { stage, sequences, settles } = this.#settings;
     const durations = this.#durations;
     const {
       node,
@@ -184,9 +184,9 @@ export class Points {
       phase !== 'first-start' &&
       probe.faults.every(({ kind, atMs }) => kind === 'idle' || atMs > step.timeMs);
     // Each kind of operation may use a shared line in its own way.
-    const isRead = workload.isRead(shape);
+    const isRead = sequences.isRead(shape);
     const followsShape =
-      phase === 'operation' || (request !== undefined && workload.roundLength > 1 && !isRead);
+      phase === 'operation' || (request !== undefined && sequences.roundLength > 1 && !isRead);
     const variant = this.#add([site, peer, request?.label], followsShape && !lost ? shape : '');
     if (variant === null || (variant > 0 && !isHealthy)) return [];
     if ((this.#add(site, [peer, request?.label]) ?? 0) >= REQUESTS_MAX) return [];

@@ -70,30 +70,31 @@ export async function plannerFor(
   running: RunningSystem,
   start: number,
 ): Promise<Planner | null> {
-  const { asked, faults, faultsMax, replicas, guarantees: field } = generator.settings;
-  if (asked?.isRealTime !== true || system.cases !== undefined || faults.length === 0) return null;
-  const stage = stageOf(asked, replicas, faults);
+  const { workload, faults, faultsMax, replicas, guarantees: field } = generator.settings;
+  if (workload?.runsServers !== true || system.cases !== undefined || faults.length === 0)
+    return null;
+  const stage = stageOf(workload, replicas, faults);
   // Storms exceed the default size of a case, but respect any smaller limits.
   const hasRoom = allowsDenseCases(generator.settings) && faultsMax >= DEFAULT_LIMITS.faultsMax;
   let settings: CaseSettings = {
-    asked,
+    workload,
     stage,
-    pollMs: Math.ceil(asked.failoverMs || UNIT_MS),
+    pollMs: Math.ceil(workload.failoverMs || UNIT_MS),
     retiresKeys:
-      asked.isLive === true &&
-      asked.prefixesKeys === true &&
+      workload.isLive === true &&
+      workload.prefixesKeys === true &&
       hasRoom &&
-      checksEachKey(system, asked.operations, guarantees),
+      checksEachKey(system, workload.operations, guarantees),
     draftOf: (nth) => generateDraft(generator, seed, nth),
     complete: (parts) => ({
-      ...completeScenario(asked, parts),
-      ...(asked.isLive && parts.pollMs && { pollMs: Math.min(parts.pollMs, UNIT_MS) }),
+      ...completeScenario(workload, parts),
+      ...(workload.isLive && parts.pollMs && { pollMs: Math.min(parts.pollMs, UNIT_MS) }),
       ...(field && { guarantees: field }),
     }),
   };
   const gaps: string[] = [];
   const needsTrial =
-    asked.nodesDownMax === undefined && stage.servers > 1 && faults.some(takesDown);
+    workload.nodesDownMax === undefined && stage.servers > 1 && faults.some(takesDown);
   const trial = needsTrial ? await tryOutage(running, settings, guarantees) : null;
   if (trial?.isDurable === false) {
     settings = { ...settings, stage: { ...stage, downMax: minorityOf(stage) } };
@@ -113,7 +114,7 @@ export async function plannerFor(
     guarantees,
     needsOutage,
     hasProbes: hasPlan(system, host, faults),
-    allowsDenseCases: hasRoom && asked.hasServerFaults === true,
+    allowsDenseCases: hasRoom && workload.hasServerFaults === true,
     finalFaults: system.finalFaults ?? [],
     tolerances: tolerancesOf(stage, system.toleratedFailures, system.toleratedFaults),
     quiet: quietSettingsOf(system, guarantees),

@@ -11,7 +11,7 @@ import type { Observation } from './observation.ts';
 import { Points } from './points.ts';
 import { restartOf } from './step-faults.ts';
 import { sweepsOf } from './sweeps.ts';
-import { TURN_MS } from './workload.ts';
+import { TURN_MS } from './sequences.ts';
 
 /** A system that leaves out `idle` may let its data expire, unless its checks wait for long anyway. */
 export const allowsLongFaults = ({
@@ -40,8 +40,8 @@ function laterProbes(
   durations: Durations,
   points: Points,
 ): Entry[] {
-  const { stage, workload, scenarioOf, nameOf } = settings;
-  const basic = workload.basic();
+  const { stage, sequences, scenarioOf, nameOf } = settings;
+  const basic = sequences.basic();
   const endMs = Math.ceil(busy.endMs) + 1;
   const probe = (
     [name, rank, cost]: readonly [string, number, number?],
@@ -65,7 +65,7 @@ function laterProbes(
     .map((forMs) =>
       probe(
         [`idle for ${formatDuration(forMs)}`, forMs <= MINUTE_MS ? -1 : 1, durations.costOf(forMs)],
-        [...basic, ...workload.followUp(basic, forMs + TURN_MS)],
+        [...basic, ...sequences.followUp(basic, forMs + TURN_MS)],
         [
           ...(canIdle ? [{ kind: 'idle', atMs: endMs, forMs } as const] : []),
           ...restartWriters(2 * endMs + forMs + SHORT_MS),
@@ -77,13 +77,13 @@ function laterProbes(
     .map((node) =>
       probe(
         [`restart of ${nameOf(node)}`, writers.includes(node) ? 0 : 1],
-        [...basic, ...workload.followUp(basic, stage.outageMs + SHORT_MS)],
+        [...basic, ...sequences.followUp(basic, stage.outageMs + SHORT_MS)],
         restart(node, endMs),
       ),
     );
   const many = probe(
     [`${String(MANY_WRITES)} writes`, writers.length > 0 ? 1 : 3, MANY_WRITES >> 4],
-    workload.manyWrites(MANY_WRITES),
+    sequences.manyWrites(MANY_WRITES),
     restartWriters((2 * MANY_WRITES * endMs) / basic.length),
   );
   const follower =
@@ -93,12 +93,12 @@ function laterProbes(
 
 /** Returns the entry from which all others grow. */
 export function firstProbe(settings: PlanSettings): Entry {
-  const { workload, scenarioOf } = settings;
-  const basic = workload.basic();
+  const { sequences, scenarioOf } = settings;
+  const basic = sequences.basic();
   // The two runs differ only in one pause, which gives the cost of waiting.
   const withPause = (ms: number): Scenario =>
     scenarioOf(
-      [{ firstReplica: 0, operations: [...basic, ...workload.followUp(basic, ms).slice(0, 1)] }],
+      [{ firstReplica: 0, operations: [...basic, ...sequences.followUp(basic, ms).slice(0, 1)] }],
       [],
     );
   const quiet = withPause(SHORT_MS);

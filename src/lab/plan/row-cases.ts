@@ -13,19 +13,19 @@ const SIMULATED_FIRST_ROWS = 2;
 
 /** On real processes, such a row takes as long as many others, so it has its own share. */
 const isSlowRow = ({ settings }: Context, { isBulk }: Entry): boolean =>
-  isBulk === true && settings.asked.isLive === true;
+  isBulk === true && settings.workload.isLive === true;
 
 export function rowCases(context: Context): Cases {
   const { settings, table } = context;
-  const { asked, stage, tolerances } = settings;
+  const { workload, stage, tolerances } = settings;
   const rows = table.filter((row) => !isSlowRow(context, row));
-  const firstCount = asked.isLive
+  const firstCount = workload.isLive
     ? stage.faults.filter((kind) => table.some(({ fault }) => fault === kind)).length
     : SIMULATED_FIRST_ROWS;
   const opening = [
     ...rows.slice(0, firstCount),
     ...(settings.needsOutage ? outageEntries(settings) : []),
-    ...(asked.hasServerFaults
+    ...(workload.hasServerFaults
       ? [
           ...keylessEntries(settings, settings.seed),
           ...turnEntries(settings, tolerances),
@@ -36,7 +36,7 @@ export function rowCases(context: Context): Cases {
   return {
     queue: [...opening, ...rows.slice(firstCount)],
     // A failure with a single fault is the easiest to shrink. Points have only one fault too.
-    leading: () => (context.hasPeers || asked.isLive ? opening.length : 1),
+    leading: () => (context.hasPeers || workload.isLive ? opening.length : 1),
   };
 }
 

@@ -192,8 +192,8 @@ export const isJobCall = (stage: Stage, step: Step): boolean =>
   step.phase === 'background' && callsService(stage, step);
 
 /** A replica that answers before it has synchronized may merge the next write into an open request. */
-const writesAgain = ({ settles, workload }: PlanSettings): boolean =>
-  settles && workload.roundLength === 1;
+const writesAgain = ({ settles, sequences }: PlanSettings): boolean =>
+  settles && sequences.roundLength === 1;
 
 /** Makes one request fail after it was sent. */
 export function failuresAt(settings: PlanSettings, step: Step, durations: Durations): Treatment[] {

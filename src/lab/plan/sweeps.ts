@@ -7,7 +7,7 @@ import { isStatementSite } from '../run/activity.ts';
 import type { Entry, PlanSettings } from './entry.ts';
 import type { Observation, Step } from './observation.ts';
 import { crashesAt, outageOf, RECOVERY_MS } from './step-faults.ts';
-import { TURN_MS } from './workload.ts';
+import { TURN_MS } from './sequences.ts';
 
 /** A shorter sweep saves nothing, and a longer one is slow to shrink. */
 const LENGTH = { min: 4, max: 12 } as const;
@@ -25,7 +25,7 @@ function statementsIn({ steps }: Observation): Step[] {
 }
 
 export function sweepsOf(
-  { stage, workload, scenarioOf }: PlanSettings,
+  { stage, sequences, scenarioOf }: PlanSettings,
   seen: Observation,
   briefSilenceMs: number | null,
 ): Entry[] {
@@ -51,7 +51,7 @@ export function sweepsOf(
       const faults = turns.map(({ strike }, turn) => ({ ...strike, atMs: startOf(turn) }));
       const clients = turns.map(({ shape }, turn) => ({
         firstReplica: 0,
-        operations: workload.turnOfSweep(turn, startOf(turn) + TURN_MS, shape),
+        operations: sequences.turnOfSweep(turn, startOf(turn) + TURN_MS, shape),
       }));
       const scenario: Entry['scenario'] = () => scenarioOf(clients, faults);
       const rank = entries.length === 0 && fault !== 'silent' ? RANK.first : RANK.further;

@@ -9,7 +9,7 @@ import { WARM_MS } from '../generate/steady-load.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
-import { PlanWorkload } from './workload.ts';
+import { OperationSequences } from './sequences.ts';
 import { scripted } from './opening.ts';
 import { pick } from '../generate/pick.ts';
 import { silencesNode, targetOf } from '../faults/fault.ts';
@@ -162,7 +162,7 @@ export function withLastingEnd(
  * Without any statement, such a case can only raise a doubt.
  */
 export function turnEntries(
-  { asked, stage, complete, pollMs }: CaseSettings,
+  { workload, stage, complete, pollMs }: CaseSettings,
   tolerances: readonly Tolerance[],
 ): Entry[] {
   const assumed = { nodes: firstNodes(stage.members), count: Number(stage.members > 2) };
@@ -176,7 +176,7 @@ export function turnEntries(
         replicas: stage.replicas,
         seed: 0,
         pollMs,
-        clients: [{ operations: new PlanWorkload(asked.operations, 0).basic() }],
+        clients: [{ operations: new OperationSequences(workload.operations, 0).basic() }],
         faults: eachInTurn({ ...role, kind, first: 1 }),
       });
     return { place: 'each node in turn', fault: kind, rank: 0, cost: 1, scenario };
@@ -198,7 +198,7 @@ export function lastingEntries(settings: CaseSettings, role: Tolerance): Entry[]
         const parts = scripted(settings, () => ({ faults }))(dice);
         // Each request to an absent node would cost a whole timeout.
         const clients = parts.clients.map((client) =>
-          settings.asked.isLive && faults.map(targetOf).includes(client.firstReplica ?? 0)
+          settings.workload.isLive && faults.map(targetOf).includes(client.firstReplica ?? 0)
             ? { ...client, background: true }
             : client,
         );

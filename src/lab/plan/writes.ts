@@ -6,7 +6,7 @@ import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import { producersOf } from '../run/references.ts';
 import type { Observation, Step } from './observation.ts';
-import { kindOf } from './workload.ts';
+import { kindOf } from './sequences.ts';
 
 const READ = /^(?:`(?:select|begin|start|rollback|show|[hm]?get\w*)\b|GET )/i;
 

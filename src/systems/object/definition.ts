@@ -4,7 +4,7 @@ import type { Slow } from 'linlab/porcupine/race';
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { OperationGenerators, Definition, OperationOf } from '../definition.ts';
-import type { Condition, StateChecks } from '../shared/state-checks.ts';
+import type { Condition, StateCheckOptions } from '../shared/state-checks.ts';
 
 /** The helpers passed to the `open` function of an object definition. */
 export interface Tools {
@@ -66,7 +66,7 @@ export interface ObjectDefinition<
  * An object definition with its type parameters erased. The types are checked where the system is
  * defined.
  */
-export interface AnyObject extends StateChecks<[state: unknown, previous: unknown]> {
+export interface AnyObject extends StateCheckOptions<[state: unknown, previous: unknown]> {
   readonly state?: ((object: unknown) => unknown) | undefined;
   open(tools: Tools): unknown;
   perform(object: unknown, operation: Operation): unknown;

@@ -7,7 +7,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { ClientDriver } from '../shared/clients.ts';
 import type { NamedState } from '../shared/state-table.ts';
-import { Monitor } from '../shared/state-checks.ts';
+import { StateChecks } from '../shared/state-checks.ts';
 import { finalReadsFor, operationsIn, progressWritesFor, runProbes } from '../shared/probes.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import type { AnyObject } from './definition.ts';
@@ -41,19 +41,19 @@ function rejectGetters(value: unknown, seen: Set<unknown>): void {
 }
 
 export class StateObserver {
-  readonly monitor: Monitor<[state: unknown, previous: unknown]>;
+  readonly checks: StateChecks<[state: unknown, previous: unknown]>;
   readonly #snapshot: (() => unknown) | undefined;
   readonly #recordsChanges: boolean;
   #previous: unknown;
 
   constructor(subject: AnyObject, object: unknown, triggers: Triggers, recordsChanges: boolean) {
-    this.monitor = new Monitor(subject, triggers);
+    this.checks = new StateChecks(subject, triggers);
     this.#snapshot = subject.state?.bind(null, object);
     this.#recordsChanges = recordsChanges;
   }
 
   observe({ nowMs, pending }: World): void {
-    if (this.#snapshot === undefined || this.monitor.error !== null) return;
+    if (this.#snapshot === undefined || this.checks.error !== null) return;
     const previous = this.#previous;
     const pendingBefore = pending.length;
     let state: unknown;
@@ -64,12 +64,12 @@ export class StateObserver {
       rejectGetters(original, new Set());
       if (pending.length > pendingBefore) throw new Error('it called a slow() dependency');
     } catch (error) {
-      this.monitor.error = `\`state\` must synchronously return plain data, maps or sets, and must not call a slow() dependency: ${String(error).slice(0, 200)}`;
+      this.checks.error = `\`state\` must synchronously return plain data, maps or sets, and must not call a slow() dependency: ${String(error).slice(0, 200)}`;
       return;
     }
     this.#previous = state;
-    if (this.#recordsChanges) this.monitor.recordState(nowMs, 0, state);
-    this.monitor.check(nowMs, [state, previous], (show) => {
+    if (this.#recordsChanges) this.checks.recordState(nowMs, 0, state);
+    this.checks.check(nowMs, [state, previous], (show) => {
       const before = previous === undefined ? '' : `, and was ${show(previous)} before`;
       const rows: NamedState[] = previous === undefined ? [] : [['before', previous]];
       return { sentence: `the state is ${show(state)}${before}`, rows: [...rows, ['now', state]] };

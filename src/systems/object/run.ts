@@ -40,7 +40,7 @@ interface Execution {
   readonly world: World;
   readonly clients: Clients;
   readonly latency: LatencySchedule;
-  readonly monitor: StateObserver['monitor'];
+  readonly checks: StateObserver['checks'];
   /** A violated invariant or a failed liveness check, which ends the run. */
   readonly violation: RunFailure | null;
   readonly hasFinished: boolean;
@@ -90,7 +90,7 @@ async function run(
     let violation: RunFailure | null = null;
     const isDone = (): boolean => {
       observer.observe(world);
-      violation = observer.monitor.failure ?? progress.failureAt(world.nowMs, driver);
+      violation = observer.checks.failure ?? progress.failureAt(world.nowMs, driver);
       return violation !== null || isCrashed() || (driver.activeCount === 0 && isIdle());
     };
     let loopError: Endless | null = null;
@@ -106,7 +106,7 @@ async function run(
       world,
       clients,
       latency,
-      monitor: observer.monitor,
+      checks: observer.checks,
       violation,
       hasFinished,
       loopError,
@@ -277,7 +277,7 @@ export async function execute(
     ...(hasOnlyErrors
       ? { undecided: `no operation succeeded; the first error was: ${messageOf(error)}` }
       : {}),
-    ...execution.monitor.outcome(),
+    ...execution.checks.outcome(),
     traceHash: options.hash === false ? null : hashOf(execution),
     steps: world.trace.length,
     virtualMs: history.findLast(({ type }) => type !== 'invoke')?.time ?? 0,

@@ -71,7 +71,7 @@ export class CaseWatch {
     const hasFailure =
       cluster.exits.hasCrash ||
       faults.effects.supervisors.some(({ crash }) => crash !== null) ||
-      observer.monitor.failure !== null;
+      observer.checks.failure !== null;
     // A simulated run is usually over sooner than a check could report anything.
     const isDue = atMs >= this.#nextCheckMs && (isOverdue || !cluster.isSimulated);
     const hasNews = guarantees.length > 0 && driver.history.length > this.#checkedEvents;

@@ -24,7 +24,7 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
   return {
     ...exits,
     history: driver.history as unknown as RunOutcome['history'],
-    failures: [crash ?? [], observer.monitor.failure ?? []].flat(),
+    failures: [crash ?? [], observer.checks.failure ?? []].flat(),
     ...observed,
     ...mergeDoubts(observed, judged),
     ...describeNodes(cluster, effects.supervisors),

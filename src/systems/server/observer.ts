@@ -3,7 +3,7 @@
 import type { LeaderChange } from '../../lab/run/observations.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { RunClock } from '../shared/clients.ts';
-import { Monitor } from '../shared/state-checks.ts';
+import { StateChecks } from '../shared/state-checks.ts';
 import type { NamedState } from '../shared/state-table.ts';
 import type { Triggers } from '../shared/triggers.ts';
 import type { Cluster } from './cluster.ts';
@@ -35,7 +35,7 @@ export class ClusterObserver {
   hasSlowNodes = false;
   /** Receives each result of `leader`, with the time of the call. */
   onLeader: ((leader: number | null, askedMs: number) => void) | null = null;
-  readonly monitor: Monitor<[nodes: readonly NodeState<unknown>[]]>;
+  readonly checks: StateChecks<[nodes: readonly NodeState<unknown>[]]>;
   readonly #definition: ProcessDefinition;
   readonly #cluster: Cluster;
   readonly #connections: Connections;
@@ -61,7 +61,7 @@ export class ClusterObserver {
     triggers: Triggers,
     clock: RunClock,
   ) {
-    this.monitor = new Monitor(definition, triggers);
+    this.checks = new StateChecks(definition, triggers);
     this.#definition = definition;
     this.#cluster = cluster;
     this.#connections = connections;
@@ -72,8 +72,7 @@ export class ClusterObserver {
   /** With `awaitsSlowNodes`, each round waits for every node, as in the traces of releases up to 0.6.0. */
   start(awaitsSlowNodes: boolean, pollMs = LEADER_INTERVAL_MS): void {
     const { leader, state } = this.#definition;
-    this.#cluster.onLine = (index, line) =>
-      this.monitor.checkLine(this.#clock.nowMs(), index, line);
+    this.#cluster.onLine = (index, line) => this.checks.checkLine(this.#clock.nowMs(), index, line);
     if (leader !== undefined) void this.#watchLeader(pollMs);
     if (state !== undefined) this.#sampling = this.#watchState(state, awaitsSlowNodes);
   }
@@ -173,7 +172,7 @@ export class ClusterObserver {
       const receivedMs = this.#clock.nowMs();
       this.#previous.set(index, state);
       this.#stateErrors.set(node.name, null);
-      this.monitor.recordState(receivedMs, index, state);
+      this.checks.recordState(receivedMs, index, state);
       this.#samples.set(index, {
         name: node.name,
         id: node.address.id,
@@ -185,7 +184,7 @@ export class ClusterObserver {
       this.#samples.delete(index);
       if (this.#stateErrors.get(node.name) !== null)
         this.#stateErrors.set(node.name, formatError(error));
-      this.monitor.recordState(this.#clock.nowMs(), index, { status: 'no response' });
+      this.checks.recordState(this.#clock.nowMs(), index, { status: 'no response' });
     }
   }
 
@@ -204,7 +203,7 @@ export class ClusterObserver {
       .flatMap(({ receivedMs, ...node }) => (receivedMs >= sinceMs ? [node] : []))
       .sort((left, right) => left.id - right.id);
     if (nodes.length === 0) return;
-    this.monitor.check(this.#clock.nowMs(), [nodes], (show) => {
+    this.checks.check(this.#clock.nowMs(), [nodes], (show) => {
       const hasChanged = ({ state, previous }: NodeState<unknown>): boolean =>
         previous !== undefined && show(previous) !== show(state);
       const texts = nodes.map(
@@ -228,7 +227,7 @@ export class ClusterObserver {
     const { leader } = this.#definition;
     const [name, error] = [...this.#stateErrors].find(([, text]) => text !== null) ?? [];
     return {
-      ...this.monitor.outcome(),
+      ...this.checks.outcome(),
       ...(name === undefined
         ? {}
         : { undecided: `\`state\` never succeeded on ${name}: ${String(error)}` }),

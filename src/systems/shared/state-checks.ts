@@ -13,7 +13,7 @@ import { doubtsOfUndefined, judgeUndefined } from './missing-verdict.ts';
 /** A condition on the state. It can return a boolean, or use assertions and return nothing. */
 export type Condition<Args extends unknown[]> = (...args: Args) => boolean | void;
 
-export interface StateChecks<Args extends unknown[]> {
+export interface StateCheckOptions<Args extends unknown[]> {
   readonly invariants?: Readonly<Record<string, Condition<Args>>> | undefined;
   readonly sometimes?: Readonly<Record<string, RegExp | Condition<Args>>> | undefined;
   readonly strict?: boolean | undefined;
@@ -58,12 +58,12 @@ export const isPassingResult = (result: unknown): boolean =>
   result === true ||
   ('__flags' in Object(result) && !types.isPromise(result));
 
-export class Monitor<Args extends unknown[]> {
+export class StateChecks<Args extends unknown[]> {
   /** The first violated invariant, or null. */
   failure: RunFailure | null = null;
   /** The first mistake in the user's callbacks. It is not a violation, but it prevents a pass. */
   error: string | null = null;
-  readonly #checks: StateChecks<Args>;
+  readonly #options: StateCheckOptions<Args>;
   readonly #triggers: Triggers;
   readonly #marks = new Map<string, number>();
   /** The coverage points whose conditions held at the last check. */
@@ -74,8 +74,8 @@ export class Monitor<Args extends unknown[]> {
   readonly #fields = new Map<number, Map<string, string>>();
   readonly #changes: StateChange[] = [];
 
-  constructor(checks: StateChecks<Args>, triggers: Triggers) {
-    this.#checks = checks;
+  constructor(options: StateCheckOptions<Args>, triggers: Triggers) {
+    this.#options = options;
     this.#triggers = triggers;
   }
 
@@ -97,7 +97,7 @@ export class Monitor<Args extends unknown[]> {
 
   /** Evaluates every condition. `describe` formats the state for the message of a violation. */
   check(atMs: number, args: Args, describe: DescribeStates): void {
-    const { invariants = {}, sometimes = {} } = this.#checks;
+    const { invariants = {}, sometimes = {} } = this.#options;
     for (const [id, invariant] of Object.entries(invariants)) {
       const problem =
         this.failure === null ? this.#evaluate(`invariants["${id}"]`, invariant, args) : null;
@@ -129,7 +129,7 @@ export class Monitor<Args extends unknown[]> {
 
   /** Counts the coverage points that match a line of a node's output. */
   checkLine(atMs: number, replica: number, line: string): void {
-    for (const [mark, pattern] of Object.entries(this.#checks.sometimes ?? {})) {
+    for (const [mark, pattern] of Object.entries(this.#options.sometimes ?? {})) {
       if (typeof pattern !== 'function' && line.search(pattern) >= 0)
         this.#reach(atMs, mark, replica);
     }
@@ -167,19 +167,19 @@ export class Monitor<Args extends unknown[]> {
     return null;
   }
 
-  /** Returns the parts of a run's outcome that come from this monitor. */
+  /** Returns the parts of a run's outcome that come from these checks. */
   outcome(): Pick<RunOutcome, 'marks' | 'states' | 'stateChanges' | 'undecided' | 'doubts'> {
     const doubts = [...this.#silent].flatMap(([id, check]) =>
       doubtsOfUndefined('invariant', id, check),
     );
-    const hasConditions = Object.values(this.#checks.sometimes ?? {}).some(
+    const hasConditions = Object.values(this.#options.sometimes ?? {}).some(
       (point) => typeof point === 'function',
     );
     return {
       marks: this.#marks as RunOutcome['marks'],
       states: hasConditions ? this.#combinations : null,
       ...(this.#changes.length === 0 ? {} : { stateChanges: this.#changes }),
-      ...judgeUndefined(doubts, this.#checks.strict),
+      ...judgeUndefined(doubts, this.#options.strict),
       ...(this.error === null ? {} : { undecided: this.error }),
     };
   }

@@ -13,14 +13,11 @@ import type {
 } from '../../../src/lab/campaign/campaign.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { EPOCH_CASES } from '../../../src/lab/campaign/execution/epoch.ts';
-import type {
-  ExplorerState,
-  YieldByStrategy,
-} from '../../../src/lab/campaign/execution/novelty.ts';
+import type { NoveltyState, YieldByStrategy } from '../../../src/lab/campaign/execution/novelty.ts';
 import {
-  newExplorer,
+  newNoveltySearch,
   findNewCoverage,
-  INITIAL_EXPLORER_STATE,
+  INITIAL_NOVELTY_STATE,
   strategySharesOf,
 } from '../../../src/lab/campaign/execution/novelty.ts';
 import { newCoverageByStrategy } from '../../../src/lab/campaign/statistics/coverage-attribution.ts';
@@ -288,10 +285,10 @@ describe('exploration state', () => {
   });
 
   test('caps the corpus size and mutates cases with rare states more often', () => {
-    const explorer = newExplorer(generator, SEED, INITIAL_EXPLORER_STATE);
+    const novelty = newNoveltySearch(generator, SEED, INITIAL_NOVELTY_STATE);
     const cases = Array.from({ length: EPOCH_CASES }, (_, index) => index);
-    const casePlans = cases.map((index) => explorer.plan(index));
-    explorer.recordBatch(
+    const casePlans = cases.map((index) => novelty.plan(index));
+    novelty.recordBatch(
       cases,
       casePlans,
       new Map(cases.map((index) => [index, [`s${String(index)}`]])),
@@ -299,14 +296,14 @@ describe('exploration state', () => {
     const seen = cases.map((index) => {
       return [`s${String(index)}`, [index, index === 7 ? 1 : 50]] as const;
     });
-    explorer.advanceEpoch({ ...EMPTY_SUM, cases: EPOCH_CASES, states: Object.fromEntries(seen) });
-    const { corpus, found }: ExplorerState = explorer.state();
+    novelty.advanceEpoch({ ...EMPTY_SUM, cases: EPOCH_CASES, states: Object.fromEntries(seen) });
+    const { corpus, found }: NoveltyState = novelty.state();
     expect(found).toEqual([]);
     expect(corpus.length).toBe(128);
     expect(corpus[0]?.case).toBe(7);
     const parents = Array.from(
       { length: 2000 },
-      (_, nth) => explorer.plan(EPOCH_CASES + nth).parent,
+      (_, nth) => novelty.plan(EPOCH_CASES + nth).parent,
     );
     const novel = parents.filter((parent) => parent !== null);
     const share = novel.filter((parent) => parent === 7).length / novel.length;

@@ -43,11 +43,27 @@ const operations = createOperations(
 );
 const store = await generatorSettingsFor(CORRECT_STORE, 'sim', 3);
 
+test('the released names `asked` and `isRealTime` generate the same cases as the current ones', () => {
+  const firstCases = (settings: Settings) => {
+    const generator = newGenerator({
+      ...DEFAULT_LIMITS,
+      replicas: 3,
+      faults: ['partition'],
+      ...settings,
+    });
+    return [0, 1, 2].map((index) => generateScenario(generator, 1, index));
+  };
+  const workload = { operations, noise: [] };
+  const released = firstCases({ asked: { ...workload, isRealTime: true } });
+  expect(released).toEqual(firstCases({ workload: { ...workload, runsServers: true } }));
+  expect(released).not.toEqual(firstCases({ workload }));
+});
+
 describe.each<[string, Settings]>([
   ['kvpaxos in the simulator', store],
   ['nine live kvpaxos replicas', await generatorSettingsFor(CORRECT_STORE, 'live', 9)],
-  ['an object', { asked: { operations, noise: [] } }],
-  ['servers', { asked: { operations, noise: [], isRealTime: true } }],
+  ['an object', { workload: { operations, noise: [] } }],
+  ['servers', { workload: { operations, noise: [], runsServers: true } }],
 ])('dense cases for %s', (_, settings) => {
   test('have one key, a dozen writers and a reader at every replica', { tags: 'slow' }, () => {
     const dense = generate(settings).filter(isDense);
@@ -78,7 +94,7 @@ test('a dense case has few writers if the order of all writes matters', () => {
     { get: { key }, append: { key, value: fresh() } },
     kvModel as unknown as AnyModel,
   );
-  const writers = generate({ asked: { operations: appends, noise: [] } })
+  const writers = generate({ workload: { operations: appends, noise: [] } })
     .filter((scenario) => countPlannedOperations(scenario) > DEFAULT_LIMITS.operationsMax)
     .map((scenario) => clientsOf(scenario, 'append').length);
   expect(new Set(writers)).toEqual(new Set([3]));

@@ -3,7 +3,7 @@ import type { Stage } from '../../../src/lab/generate/stage.ts';
 import type { Step } from '../../../src/lab/plan/observation.ts';
 import { NO_OBSERVATION } from '../../../src/lab/plan/observation.ts';
 import { sweepsOf } from '../../../src/lab/plan/sweeps.ts';
-import { PlanWorkload } from '../../../src/lab/plan/workload.ts';
+import { OperationSequences } from '../../../src/lab/plan/sequences.ts';
 import type { Operations } from '../../../src/lab/run/operations.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 
@@ -34,7 +34,7 @@ function sweep(
   const stage = { faults: ['crash', 'partition'], servers: 1, outageMs: 500, nodeFaults };
   const settings = {
     stage,
-    workload: new PlanWorkload(kinds, 1),
+    sequences: new OperationSequences(kinds, 1),
     scenarioOf: (clients: unknown, faults: unknown) => ({ clients, faults }) as Scenario,
   };
   return sweepsOf(settings as never, { ...NO_OBSERVATION, steps }, 960).map(({ scenario }) =>

@@ -2,7 +2,7 @@ import { defineSystem, fc, fresh, resultOf } from 'linlab';
 import { models } from 'linlab/porcupine';
 import { expect, test } from 'vitest';
 import { withExpectedValues } from '../../../src/lab/generate/expected-values.ts';
-import { PlanWorkload } from '../../../src/lab/plan/workload.ts';
+import { OperationSequences } from '../../../src/lab/plan/sequences.ts';
 import type { Operations } from '../../../src/lab/run/operations.ts';
 import { referencesIn } from '../../../src/lab/run/references.ts';
 import { operationsIn } from '../../../src/systems/shared/probes.ts';
@@ -105,7 +105,7 @@ test('a saved step is refused if the definition now uses another field', () => {
 
 test('a planned case reuses a key only in writes that can generate it', () => {
   const [pay, put] = [{ key: fresh() }, { key: fc.constantFrom('x', 'y') }];
-  const workload = new PlanWorkload(generatorOf({ pay, put }), 1);
+  const workload = new OperationSequences(generatorOf({ pay, put }), 1);
   const reusers = (key: string) =>
     workload
       .followUp(

@@ -10,7 +10,7 @@ import { Durations } from '../../../src/lab/plan/durations.ts';
 import type { Step } from '../../../src/lab/plan/observation.ts';
 import { NO_OBSERVATION } from '../../../src/lab/plan/observation.ts';
 import { Points } from '../../../src/lab/plan/points.ts';
-import { PlanWorkload } from '../../../src/lab/plan/workload.ts';
+import { OperationSequences } from '../../../src/lab/plan/sequences.ts';
 import { openingTable } from '../../../src/lab/plan/opening.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { around, runOn } from '../server/fragile.ts';
@@ -62,10 +62,10 @@ async function idsOf(targets: Target[], leaders: number[], options = {}): Promis
 /** Returns the targets of the opening table's rows, such as `0,1` for a row that strikes two nodes. */
 async function openingTargets(system: SystemUnderTest, place: string): Promise<Set<string>> {
   const settings = await generatorSettingsFor(system, 'sim', 0);
-  const asked = settings.asked as WorkloadSettings;
+  const workload = settings.workload as WorkloadSettings;
   const table = openingTable({
-    asked,
-    stage: stageOf(asked, settings.replicas, ['pause']),
+    workload,
+    stage: stageOf(workload, settings.replicas, ['pause']),
     pollMs: 300,
     draftOf: () => ({ seed: 1, operations: [] }) as never,
     complete: (parts) => parts as Scenario,
@@ -102,11 +102,11 @@ describe('spares', () => {
   });
 
   it('leave a planned point to the follower that reaches it later', async () => {
-    const { asked } = await generatorSettingsFor(quorum({ leader: () => 0 }), 'sim', 0);
-    const workload = asked as WorkloadSettings;
+    const { workload: given } = await generatorSettingsFor(quorum({ leader: () => 0 }), 'sim', 0);
+    const workload = given as WorkloadSettings;
     const settings = {
       stage: stageOf(workload, 4, ['crash']),
-      workload: new PlanWorkload(workload.operations, 0),
+      sequences: new OperationSequences(workload.operations, 0),
       settles: false,
       onCappedOutage: () => undefined,
       onDurations: () => undefined,

@@ -12,7 +12,7 @@ import type { World } from '../engine/world.ts';
 import { countUnfinished } from '../libraries/bullmq.ts';
 import type { Effects } from './effects.ts';
 import type { Message } from './host.ts';
-import type { Monitor } from '../../wire/protocol.ts';
+import type { LockInspector } from '../../wire/protocol.ts';
 import type { Server } from './server.ts';
 import { wordsOf } from './data/sql.ts';
 import type { Source, Store } from './data/store.ts';
@@ -33,12 +33,12 @@ const COUNTERS: Readonly<Record<string, string>> = {
 };
 
 /** The items of a Redis key have no state, so only their number counts. */
-async function countItems(monitor: Monitor, database: string, key: string): Promise<Row[]> {
+async function countItems(inspector: LockInspector, database: string, key: string): Promise<Row[]> {
   const ask = async (...words: string[]): Promise<string> =>
-    String(await monitor.read(words, database));
+    String(await inspector.read(words, database));
   const type = await ask('type', key);
   if (type === 'zset') {
-    const [ids] = await monitor.read(['zrange', key, '0', '-1'], database);
+    const [ids] = await inspector.read(['zrange', key, '0', '-1'], database);
     return [String(countUnfinished(key, ids))].filter(Number).map((count) => ({ count }));
   }
   const counter = COUNTERS[type];
@@ -143,11 +143,11 @@ export class BacklogReader {
   async beforePoll(
     message: Message,
     { named, usesClock }: Effects,
-    { monitor, settings }: Server,
+    { inspector, settings }: Server,
     store: Store | undefined,
   ): Promise<void> {
     const { content } = message;
-    if (monitor === null || store === undefined || content === undefined) return;
+    if (inspector === null || store === undefined || content === undefined) return;
     // Redis hides the clock in scripts and expiry times.
     this.#usesClock ||= usesClock || 'commands' in content;
     let isReadable = named.length === 0;
@@ -155,7 +155,7 @@ export class BacklogReader {
       if (source.isRestricted === true) continue;
       const read: Polled['read'] = () =>
         ('commands' in content
-          ? countItems(monitor, content.database(), source.name)
+          ? countItems(inspector, content.database(), source.name)
           : source.read()
         ).catch(() => null);
       const polled = getOrCreate(this.#polled, `${settings.name} ${source.id}`, () => ({

@@ -1,12 +1,12 @@
 import type { Host, Origin, ServiceLimit } from './host.ts';
 import type { ServerSettings } from './options.ts';
-import type { Monitor, Request, Response } from '../../wire/protocol.ts';
+import type { LockInspector, Request, Response } from '../../wire/protocol.ts';
 
 /** The server of a connection. */
 export interface ConnectionContext {
   readonly host: Host;
   readonly settings: ServerSettings;
-  readonly monitor: Monitor | null;
+  readonly inspector: LockInspector | null;
   readonly limits: Set<ServiceLimit['code']>;
   readonly otherRequests: number;
   /** Whether a notification that arrives now may have been caused by a scheduled request. */

@@ -58,7 +58,7 @@ export class ConnectionUsers {
 
   noteResponse({ request, party, origin }: Exchange, response: Response, isOpen: boolean): void {
     this.transaction.record(party, isOpen);
-    this.#context.monitor?.transactions?.record(request, response, origin);
+    this.#context.inspector?.transactions?.record(request, response, origin);
     if (request.holdsSession === true) this.#sessionHolder = origin;
   }
 
@@ -68,7 +68,7 @@ export class ConnectionUsers {
 
   isProtected(request: Request): boolean {
     return (
-      this.#context.monitor?.transactions?.isProtected(request) ?? this.transaction.isProtected
+      this.#context.inspector?.transactions?.isProtected(request) ?? this.transaction.isProtected
     );
   }
 

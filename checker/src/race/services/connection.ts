@@ -179,7 +179,7 @@ export class Connection {
       if (isOwner && this.users.mayClose()) this.socket.destroy(connectionReset());
       return;
     }
-    if (isWaiting && session) await this.#context.monitor?.unblock(session.id, 'error');
+    if (isWaiting && session) await this.#context.inspector?.unblock(session.id, 'error');
     const release = holdsSession && this.#isIdle && this.#codec.releaseSession?.();
     if (release) await this.#exclusively(() => this.#link.query(release));
   }
@@ -217,7 +217,7 @@ export class Connection {
 
   async #identify(request: Request | null): Promise<void> {
     const session = await this.#codec.identify?.(this.#link.query, request);
-    this.session = session && this.#context.monitor?.hasSessions !== true ? null : session;
+    this.session = session && this.#context.inspector?.hasSessions !== true ? null : session;
     // A transaction that is already open began before the race.
     if (this.users.transaction.party === null)
       this.users.transaction.record('setup', this.#isInTransaction);
@@ -307,11 +307,11 @@ export class Connection {
 
   async #send(exchange: Exchange, maySplit: boolean): Promise<Reply> {
     const { request, party, notes } = exchange;
-    const { host, monitor } = this.#context;
+    const { host, inspector } = this.#context;
     const link = this.#link;
     const codec = this.#codec;
     const world = isScheduled(exchange) ? host.world : null;
-    const expiry = world?.isRealTime === false ? monitor?.expiry : undefined;
+    const expiry = world?.isRealTime === false ? inspector?.expiry : undefined;
     const send = (): Promise<Reply> => {
       this.#unsent.delete(request.bytes);
       this.#markSent(exchange);
@@ -358,16 +358,16 @@ export class Connection {
   #removeTimeout(exchange: Exchange): Buffer {
     const { blocking, bytes } = exchange.request;
     const { session } = this;
-    const { monitor } = this.#context;
+    const { inspector } = this.#context;
     if (
       blocking === undefined ||
       !isTest(exchange) ||
       !session ||
-      monitor === null ||
+      inspector === null ||
       this.#isRestoring
     )
       return bytes;
-    this.endBlocking = () => monitor.unblock(session.id, 'timeout');
+    this.endBlocking = () => inspector.unblock(session.id, 'timeout');
     return blocking.bytes;
   }
 

@@ -10,7 +10,7 @@ import type {
   Content,
   GeneratedId,
   HttpRequest,
-  MonitorLimit,
+  InspectorLimit,
   Summary,
 } from '../../wire/protocol.ts';
 import type { Sender } from '../../wire/sender.ts';
@@ -18,7 +18,7 @@ import type { Sender } from '../../wire/sender.ts';
 /** Something that `race` could not schedule or see in a service. */
 export interface ServiceLimit {
   readonly code:
-    | MonitorLimit['code']
+    | InspectorLimit['code']
     | 'unseen-writes'
     | 'untraced-writes'
     | 'other-code'

@@ -53,7 +53,7 @@ export class Queues {
       Object.entries(JOB_LISTS).map(async ([state, command]) => {
         const key = `${prefix}:${state}`;
         // A key of another type does not belong to a queue.
-        const rows = await server.monitor
+        const rows = await server.inspector
           ?.read([command, key, '0', '-1'], database)
           .catch(() => []);
         return countUnfinished(key, rows?.[0]);

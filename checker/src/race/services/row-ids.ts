@@ -106,7 +106,7 @@ export class RowIds {
   #originOf(
     { id, table, column }: GeneratedId,
     request: Effects | undefined,
-    { monitor, settings }: Server,
+    { inspector, settings }: Server,
   ): Omit<IdOrigin, 'owner'> {
     if (column === '') {
       const [inserted = '', other] = request?.inserted ?? [];
@@ -118,7 +118,7 @@ export class RowIds {
     }
     const sql = `select ${column} from ${table} order by 1 desc limit ${IDS_MAX}`;
     const key = `${settings.name} ${sql}`;
-    const known = this.#columns.get(key) ?? { read: async () => monitor?.read([sql]), ids: [] };
+    const known = this.#columns.get(key) ?? { read: async () => inspector?.read([sql]), ids: [] };
     this.#columns.set(key, known);
     const index = known.ids.indexOf(id);
     const isLow = Number(id) < Number(known.ids[IDS_MAX - 1]);
@@ -126,13 +126,13 @@ export class RowIds {
   }
 }
 
-function countersIn(content: Content | undefined, { monitor, settings }: Server): Counter[] {
-  if (content === undefined || !('commands' in content) || monitor === null) return [];
+function countersIn(content: Content | undefined, { inspector, settings }: Server): Counter[] {
+  if (content === undefined || !('commands' in content) || inspector === null) return [];
   const database = content.database();
   return content.commands.flatMap(([name = '', key = '', field = '']) => {
     if (!/^h?incr(by)?$/i.test(name)) return [];
     const command = /^h/i.test(name) ? ['hincrby', key, field, ID_GAP] : ['incrby', key, ID_GAP];
-    const advance = (): Promise<unknown> => monitor.read(command, database).catch(() => null);
+    const advance = (): Promise<unknown> => inspector.read(command, database).catch(() => null);
     return { name: [settings.name, database, ...command].join(), advance };
   });
 }

@@ -12,7 +12,7 @@ import { isFenced } from '../../wire/sender.ts';
 import { SocketClient } from '../../wire/client.ts';
 import type { ServerSettings } from './options.ts';
 import { isLoopback, resolveAddresses } from './options.ts';
-import type { Monitor, Request, Response, SessionStates } from '../../wire/protocol.ts';
+import type { LockInspector, Request, Response, SessionStates } from '../../wire/protocol.ts';
 import { UnsupportedError } from '../../wire/protocol.ts';
 import { Reader } from '../../wire/reader.ts';
 import { tappedSockets } from './tap.ts';
@@ -47,7 +47,7 @@ export class Server implements ConnectionContext {
   readonly limits = new Set<ServiceLimit['code']>();
   /** The number of socket writes with which code outside the test has used the server's data. */
   otherRequests = 0;
-  monitor: Monitor | null = null;
+  inspector: LockInspector | null = null;
   readonly #bySocket = new WeakMap<Socket, Connection>();
   #addresses: readonly string[] = [];
   #client: SocketClient | undefined;
@@ -72,12 +72,12 @@ export class Server implements ConnectionContext {
     const { settings } = this;
     const { name, host, port, protocol, url, timeoutMs } = settings;
     this.#addresses = await resolveAddresses(settings);
-    if (protocol.createMonitor === undefined) return;
+    if (protocol.createInspector === undefined) return;
     const client = new SocketClient({ ...settings, isLocal: this.#addresses.every(isLoopback) });
     this.#client = client;
     try {
       const timeout = (): Error => new Error(`it did not respond within ${timeoutMs} ms`);
-      this.monitor = await withinTime(protocol.createMonitor(client, url), timeoutMs, timeout);
+      this.inspector = await withinTime(protocol.createInspector(client, url), timeoutMs, timeout);
     } catch (error) {
       const { message } = error as Error;
       throw new Error(
@@ -87,7 +87,7 @@ export class Server implements ConnectionContext {
   }
 
   get unchecked(): ServiceLimit[] {
-    const limits = [this.monitor?.limit ?? [], [...this.limits].map((code) => ({ code }))].flat();
+    const limits = [this.inspector?.limit ?? [], [...this.limits].map((code) => ({ code }))].flat();
     return limits.map((limit) => ({ ...limit, names: [this.settings.name] }));
   }
 
@@ -178,7 +178,7 @@ export class Server implements ConnectionContext {
     const before = sockets
       .filter(({ bytesRead }) => bytesRead >= loginBytesMin)
       .map((socket) => [socket, socket.bytesWritten] as const);
-    const sessions = (await this.monitor?.listSessions?.()) ?? [];
+    const sessions = (await this.inspector?.listSessions?.()) ?? [];
     for (const [socket, bytesWritten] of before) {
       // Behind a forwarded port, the socket could belong to any session.
       const matches = sessions.filter(({ port }) => port === socket.localPort);
@@ -267,7 +267,7 @@ export class Server implements ConnectionContext {
       else if (sent !== null && this.#isOverdue(sent)) continue;
       else if (
         isClosed ||
-        (sent !== null && connection.isAwaited && (this.monitor !== null || !isLocal(socket)))
+        (sent !== null && connection.isAwaited && (this.inspector !== null || !isLocal(socket)))
       )
         waiting.push(connection);
     }
@@ -278,15 +278,15 @@ export class Server implements ConnectionContext {
     const isEarly = ({ sent }: Connection): boolean =>
       sent?.isBlocked === false &&
       (sent.request.kind === 'handshake' || realNow() - sent.sinceMs < FIRST_INSPECTION_MS);
-    if (this.monitor === null || waiting.some(isEarly)) return false;
+    if (this.inspector === null || waiting.some(isEarly)) return false;
     const quietMs = realNow() - this.#activityMs;
     if (waiting.some(({ session }) => !session)) {
       const requests = waiting.flatMap(({ sent }) => sent?.request ?? []);
-      if ((await this.monitor.seemBlocked?.(requests, quietMs)) !== true) return false;
+      if ((await this.inspector.seemBlocked?.(requests, quietMs)) !== true) return false;
     }
     const ids = waiting.flatMap(({ session }) => session?.id ?? []);
     const states: SessionStates =
-      ids.length === 0 ? new Map() : await this.monitor.inspect(ids, quietMs);
+      ids.length === 0 ? new Map() : await this.inspector.inspect(ids, quietMs);
     for (const connection of waiting)
       if (connection.isClosed && !states.has(connection.session?.id ?? 0))
         this.connections.delete(connection);
@@ -334,14 +334,14 @@ export class Server implements ConnectionContext {
     for (const { session, sent, users } of this.blocked)
       // The error would abort the transaction.
       if (session && sent?.party === 'call' && !users.transaction.isProtected)
-        await this.monitor?.unblock(session.id, 'error');
+        await this.inspector?.unblock(session.id, 'error');
     this.noteActivity();
   }
 
   /** Ends the transactions, locks and blocked requests of an instance that has crashed. */
   async dropFenced(): Promise<void> {
     await Promise.all([...this.connections].map((connection) => connection.dropFenced()));
-    await this.monitor?.transactions?.abort(isFenced);
+    await this.inspector?.transactions?.abort(isFenced);
     this.noteActivity();
   }
 
@@ -349,8 +349,8 @@ export class Server implements ConnectionContext {
     const open = [...this.connections].filter(({ isClosed }) => !isClosed);
     if (this.otherRequests > 0) await awaitClaims(open.map(({ users }) => users.transaction));
     for (const connection of this.connections) await connection.finishRun();
-    await this.monitor?.transactions?.abort(({ party }) => party === 'call');
-    this.monitor?.expiry?.finishRun();
+    await this.inspector?.transactions?.abort(({ party }) => party === 'call');
+    this.inspector?.expiry?.finishRun();
     if (this.#reactionCount <= REACTIONS_MAX) this.#reactionCount = 0;
   }
 

@@ -210,7 +210,7 @@ export class SharedClock {
       const isAbsolute = content.commands.flat().some((word) => ABSOLUTE_EXPIRY.test(word));
       for (const key of named) {
         // The expiry time of such a key moves with the virtual clock.
-        if (server.monitor?.ownsExpiry?.(content.database(), key))
+        if (server.inspector?.ownsExpiry?.(content.database(), key))
           run.world.lookedAtMs = run.world.nowMs;
         untilMs = Math.max(untilMs, await findSkippedExpiry(run, server, content.database(), key));
         // An absolute time already contains the lead.
@@ -263,20 +263,22 @@ export class SharedClock {
   }
 }
 
-async function countTimeCalls({ monitor }: Server): Promise<string> {
-  const rows = await monitor?.read(['info', 'commandstats']).catch(() => []);
+async function countTimeCalls({ inspector }: Server): Promise<string> {
+  const rows = await inspector?.read(['info', 'commandstats']).catch(() => []);
   return /cmdstat_time:calls=(\d+)/.exec(String(rows))?.[1] ?? '';
 }
 
 /** Returns the real time at which a key expires if the application is past it, and otherwise 0. */
 async function findSkippedExpiry(
   run: RunClock,
-  { monitor }: Server,
+  { inspector }: Server,
   database: string,
   key: string,
 ): Promise<number> {
-  if (monitor === null || monitor.ownsExpiry?.(database, key) === true) return 0;
-  const ttlMs = Number((await monitor.read(['pttl', key], database).catch(() => []))[0]?.[0] ?? -1);
+  if (inspector === null || inspector.ownsExpiry?.(database, key) === true) return 0;
+  const ttlMs = Number(
+    (await inspector.read(['pttl', key], database).catch(() => []))[0]?.[0] ?? -1,
+  );
   const expiryMs = ttlMs < 0 ? Infinity : run.realMs + ttlMs + 1;
   const known = run.keys.get(key);
   const isUnchanged = Math.abs(expiryMs - (known?.expiryMs ?? NaN)) <= EXPIRY_SLACK_MS;

@@ -193,7 +193,7 @@ export class Sockets {
       const server = this.#serverOf(socket);
       if (socket.destroyed)
         return done(new Error('Socket closed before the connection was established'));
-      if (server?.monitor === null) this.local.noteClient(socket, origin);
+      if (server?.inspector === null) this.local.noteClient(socket, origin);
       else if (server === undefined && isInRun) this.#checkUnlisted(socket, origin);
       if (server === undefined || isBehindMock(socket)) return writeNatively();
       const bytes = Buffer.concat(

@@ -11,7 +11,7 @@ import type { Counter } from './counters.ts';
 import { expectVerdicts, startBystander } from './counters.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSWORD, startMariadb } from './servers.ts';
-import { MANY, WRITES, expectExactSnapshots, openMonitor } from './snapshots.ts';
+import { MANY, WRITES, expectExactSnapshots, openInspector } from './snapshots.ts';
 
 useFewSamples();
 
@@ -61,9 +61,9 @@ describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', (
         `create or replace table big (id ${type}, a int, b text, at timestamp(6) null,
           j json, u uuid, p point, f bit, e enum('x') charset latin1) as select seq id from seq_1_to_1200`,
       );
-      const monitor = await openMonitor(mysqlProtocol, url);
+      const inspector = await openInspector(mysqlProtocol, url);
       await expectExactSnapshots(
-        new MysqlTable('shop', 'big', (sql) => monitor.read([sql])),
+        new MysqlTable('shop', 'big', (sql) => inspector.read([sql])),
         [
           ...WRITES,
           ...[1, 2].map((n) => `update big set at = '2020-01-01 00:00:00.00000${n}' where id = 7`),
@@ -77,8 +77,8 @@ describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', (
     await pool.query(
       'create or replace table big (id int primary key, n int) as select seq id, 1 n from seq_1_to_600',
     );
-    const monitor = await openMonitor(mysqlProtocol, url);
-    await expectExactSnapshots(new MysqlTable('shop', 'big', (sql) => monitor.read([sql])), [
+    const inspector = await openInspector(mysqlProtocol, url);
+    await expectExactSnapshots(new MysqlTable('shop', 'big', (sql) => inspector.read([sql])), [
       () => pool.query('update big set n = 2 where id in (46, 208)'),
     ]);
   });
@@ -92,8 +92,8 @@ describe.skipIf(missing('mariadb'))('a counter in MariaDB keeps its verdicts', (
       'create procedure relay() call unlisted.work',
     ])
       await pool.query(sql);
-    const monitor = await openMonitor(mysqlProtocol, url);
-    const reach = await loadReach((sql) => monitor.read([sql]), ['opaque']);
+    const inspector = await openInspector(mysqlProtocol, url);
+    const reach = await loadReach((sql) => inspector.read([sql]), ['opaque']);
     const tablesOf = (sql: string) =>
       ['b', 'c', 'tally', 'noise'].filter(reach(sql.split(' ')) ?? Boolean);
     expect(['insert a', 'delete a', 'update shown'].map(tablesOf)).toEqual([

@@ -8,14 +8,14 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import { MongoCollection } from '../../../src/race/services/data/mongodb-collection.ts';
 import { findTables } from '../../../src/race/services/data/postgres-table.ts';
-import type { MongoMonitor } from '../../../src/wire/mongodb-inspector.ts';
+import type { MongoInspector } from '../../../src/wire/mongodb-inspector.ts';
 import { mongodb } from '../../../src/wire/mongodb.ts';
 import { postgres } from '../../../src/wire/postgres.ts';
 import type { Counter } from './counters.ts';
 import { MODE, expectVerdicts, raceCounter, startBystander } from './counters.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSWORD, startMongodb, startPostgres, startRedis } from './servers.ts';
-import { MANY, WRITES, expectExactSnapshots, openMonitor } from './snapshots.ts';
+import { MANY, WRITES, expectExactSnapshots, openInspector } from './snapshots.ts';
 
 useFewSamples();
 
@@ -156,8 +156,8 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     await create({
       schema: `create table big (id int, a int, b int) ${rest}; insert into big select generate_series(1, 1200)`,
     });
-    const monitor = await openMonitor(postgres, url);
-    const [table] = await findTables((sql) => monitor.read([sql]), "relname = 'big'");
+    const inspector = await openInspector(postgres, url);
+    const [table] = await findTables((sql) => inspector.read([sql]), "relname = 'big'");
     const writes = [...WRITES, 'vacuum full big', 'delete from big where id = 600', 'truncate big'];
     await expectExactSnapshots(
       table ?? expect.unreachable(),
@@ -353,8 +353,8 @@ describe.skipIf(missing('mongodb'))('a counter in MongoDB keeps its verdicts', (
 
   it('because snapshots show every change to a collection', async () => {
     const big = await seed('big', 1200);
-    const monitor = (await openMonitor(mongodb, url)) as MongoMonitor;
-    const source = new MongoCollection('app.big', monitor);
+    const inspector = (await openInspector(mongodb, url)) as MongoInspector;
+    const source = new MongoCollection('app.big', inspector);
     source.read = () => big.find().toArray();
     await expectExactSnapshots(source, [
       () => big.updateOne({ _id: 7 }, { $set: { n: 0.5 } }),

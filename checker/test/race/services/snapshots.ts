@@ -21,11 +21,11 @@ export const WRITES = [
   'alter table big add c int default 3',
 ];
 
-export async function openMonitor(protocol: Protocol, address: string) {
+export async function openInspector(protocol: Protocol, address: string) {
   const url = new URL(address);
   const client = new SocketClient({ protocol, url, isLocal: true });
   onTestFinished(() => client.destroy());
-  return (await protocol.createMonitor?.(client, url)) ?? expect.unreachable();
+  return (await protocol.createInspector?.(client, url)) ?? expect.unreachable();
 }
 
 const sorted = (rows: readonly object[]) => rows.map((row) => JSON.stringify(row)).sort();

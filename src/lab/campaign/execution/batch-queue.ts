@@ -46,11 +46,11 @@ export function shouldStopCampaign(
  */
 function dispatchLimit(
   { casesMax, plateauChance }: DispatchLimits,
-  { explorer, sum }: Tally,
+  { novelty, sum }: Tally,
   dispatchedCases: number,
 ): number {
   const limit = casesMax ?? Infinity;
-  if (explorer !== null) return Math.min(limit, endOfEpoch(sum.cases));
+  if (novelty !== null) return Math.min(limit, endOfEpoch(sum.cases));
   return plateauChance === null ? limit : Math.min(limit, endOfEpoch(dispatchedCases));
 }
 
@@ -110,8 +110,8 @@ export function newBatchQueue(request: DispatchLimits, backend: Backend, tally: 
       if (cases.length === 0) return;
       dispatchedCases += cases.length;
       unfinished++;
-      const { explorer } = tally;
-      const plans = explorer && cases.map((index) => explorer.plan(index));
+      const { novelty } = tally;
+      const plans = novelty && cases.map((index) => novelty.plan(index));
       const result = backend.run(cases, plans);
       // Ignore a rejection here. The campaign sees the error when this batch reaches the front of
       // the queue and its result is awaited.

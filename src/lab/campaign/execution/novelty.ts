@@ -2,7 +2,7 @@
 // recently found more coverage get more cases.
 //
 // Generation must not depend on which worker runs a case or when it finishes. A campaign therefore
-// proceeds in epochs, and each case is a function of its index and the explorer's state at the
+// proceeds in epochs, and each case is a function of its index and the search's state at the
 // start of the epoch.
 //
 // The design follows coverage-guided fuzzing (Zalewski, AFL), uses cluster states as coverage (Meng
@@ -20,7 +20,7 @@ import type { CaseStatistics } from './batch.ts';
 import { isEpochBoundary } from './epoch.ts';
 
 /** A generated case that reached new coverage. */
-export interface ExplorerCorpusEntry {
+export interface NoveltyCorpusEntry {
   readonly case: number;
   readonly strategy: Strategy;
   readonly draft: Draft;
@@ -43,17 +43,17 @@ export interface CoverageYield {
 
 export type YieldByStrategy = Readonly<Partial<Record<CampaignStrategy, CoverageYield>>>;
 
-/** The serializable state that determines how the explorer generates cases. */
-export interface ExplorerState {
+/** The serializable state that determines how the search generates cases. */
+export interface NoveltyState {
   /** The cases available for mutation, fixed at the start of the epoch. */
-  readonly corpus: readonly ExplorerCorpusEntry[];
+  readonly corpus: readonly NoveltyCorpusEntry[];
   /**
    * The number of cases and the new coverage of each strategy, with one entry for each recent epoch
    * (a block of `EPOCH_CASES` cases).
    */
   readonly lately: readonly YieldByStrategy[];
   /** The cases that reached new coverage in the current epoch. */
-  readonly found: readonly ExplorerCorpusEntry[];
+  readonly found: readonly NoveltyCorpusEntry[];
   /**
    * The number of cases that each strategy ran in the current epoch, and the new coverage that they
    * reached.
@@ -63,7 +63,7 @@ export interface ExplorerState {
   readonly varied: Readonly<Record<string, number>>;
 }
 
-export const INITIAL_EXPLORER_STATE: ExplorerState = {
+export const INITIAL_NOVELTY_STATE: NoveltyState = {
   corpus: [],
   lately: [],
   found: [],
@@ -176,7 +176,7 @@ const HALF_WEIGHT_MUTATIONS = 16;
  * weight falls with each mutation of the case.
  */
 function weightOf(
-  { shown, varied }: Pick<ExplorerCorpusEntry, 'shown' | 'varied'>,
+  { shown, varied }: Pick<NoveltyCorpusEntry, 'shown' | 'varied'>,
   { states, coverage }: Pick<CaseStatistics, 'states' | 'coverage'>,
 ): number {
   let rarity = 0;
@@ -225,8 +225,8 @@ const STRATEGY_KEY = 1001;
 const PARENT_KEY = 1002;
 const DONOR_KEY = 1003;
 
-type EpochContext = Pick<Explorer, 'generator' | 'seed'> & {
-  readonly corpus: readonly ExplorerCorpusEntry[];
+type EpochContext = Pick<NoveltySearch, 'generator' | 'seed'> & {
+  readonly corpus: readonly NoveltyCorpusEntry[];
   readonly shares: ReadonlyMap<CampaignStrategy, number>;
 };
 
@@ -254,12 +254,12 @@ function addYield(
   return { ...yields, [arm]: { cases: before.cases + 1, news: before.news + newCoverage } };
 }
 
-/** Returns the explorer's state for the next epoch. */
+/** Returns the search's state for the next epoch. */
 function nextEpochState(
-  { corpus, lately, found, paid, varied }: ExplorerState,
+  { corpus, lately, found, paid, varied }: NoveltyState,
   sum: CaseStatistics,
-): ExplorerState {
-  const entries = [...corpus, ...found].map((entry): ExplorerCorpusEntry => {
+): NoveltyState {
+  const entries = [...corpus, ...found].map((entry): NoveltyCorpusEntry => {
     const mutationCount = entry.varied + (varied[entry.case] ?? 0);
     return {
       ...entry,
@@ -269,14 +269,14 @@ function nextEpochState(
   });
   const best = entries.sort((left, right) => right.weight - left.weight || left.case - right.case);
   return {
-    ...INITIAL_EXPLORER_STATE,
+    ...INITIAL_NOVELTY_STATE,
     corpus: best.slice(0, CORPUS_MAX),
     lately: [...lately, paid].slice(-EPOCHS_REMEMBERED),
   };
 }
 
 /** Tracks a campaign's coverage feedback and uses it to plan cases. */
-export interface Explorer {
+export interface NoveltySearch {
   readonly generator: Generator;
   readonly seed: number;
   /** Decides how to generate a case of the current epoch. */
@@ -290,7 +290,7 @@ export interface Explorer {
    * Starts the next epoch if the current one is complete. `sum` holds the campaign's totals so far.
    */
   advanceEpoch(sum: CaseStatistics): void;
-  state(): ExplorerState;
+  state(): NoveltyState;
   /**
    * Returns each strategy's share of the current epoch. Empty in the first epoch, which has no
    * feedback yet.
@@ -303,11 +303,15 @@ export function isCoverageGuided({ settings }: Generator): boolean {
   return settings.strategies?.includes(NOVELTY) === true;
 }
 
-/** Creates an explorer from a saved state. Pass `INITIAL_EXPLORER_STATE` for a new campaign. */
-export function newExplorer(generator: Generator, seed: number, before: ExplorerState): Explorer {
+/** Creates a search from a saved state. Pass `INITIAL_NOVELTY_STATE` for a new campaign. */
+export function newNoveltySearch(
+  generator: Generator,
+  seed: number,
+  before: NoveltyState,
+): NoveltySearch {
   const strategies: readonly CampaignStrategy[] = [...strategiesOf(generator), NOVELTY];
   let state = before;
-  const epochContextOf = ({ corpus, lately }: ExplorerState): EpochContext => {
+  const epochContextOf = ({ corpus, lately }: NoveltyState): EpochContext => {
     const shares =
       lately.length === 0
         ? new Map<CampaignStrategy, number>()

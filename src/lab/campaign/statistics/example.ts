@@ -24,7 +24,8 @@ const TRACED_OPERATIONS_MAX = 200;
  * the run. If runs are cheap, a few early traces make V8 run all later cases more slowly.
  */
 export function needsTrace({ settings }: Generator, index: number, { clients }: Scenario): boolean {
-  const hasSimulatedServers = settings.asked?.isRealTime === true && settings.hasSockets !== true;
+  const hasSimulatedServers =
+    settings.workload?.runsServers === true && settings.hasSockets !== true;
   if (index >= TRACED_CASES || !hasSimulatedServers) return false;
   return clients.flatMap(({ operations }) => operations).length <= TRACED_OPERATIONS_MAX;
 }

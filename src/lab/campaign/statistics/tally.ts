@@ -5,7 +5,7 @@ import { EMPTY_SUM, newSum, mergeSum } from '../execution/batch.ts';
 import type { Counts } from './counts.ts';
 import type { Discovery } from './discovery.ts';
 import { estimateDiscovery } from './discovery.ts';
-import type { Explorer, ExplorerState } from '../execution/novelty.ts';
+import type { NoveltySearch, NoveltyState } from '../execution/novelty.ts';
 import type { Finding, OtherFailure } from '../findings/finding.ts';
 import { newCoverageByStrategy } from './coverage-attribution.ts';
 import type { UnknownCase } from '../findings/unknown.ts';
@@ -23,7 +23,7 @@ export interface CampaignState {
   /** The first cases for which the checker reached no verdict. */
   readonly unknowns: readonly UnknownCase[];
   /** The state of coverage-guided case generation, or null if the campaign does not use it. */
-  readonly knowledge: ExplorerState | null;
+  readonly knowledge: NoveltyState | null;
   /** For simulated servers: the observation of each probe of the plan, by case number. Default: none. */
   readonly observations?: Readonly<Record<string, Observation>> | undefined;
   /** For servers: the number of the plan's first case. By default, the plan starts again. */
@@ -57,7 +57,7 @@ export function withCurrentPlan(
 export interface Tally {
   sum: MutableSum;
   /** Null if the campaign is not coverage-guided. */
-  readonly explorer: Explorer | null;
+  readonly novelty: NoveltySearch | null;
   /** Null unless the campaign injects faults into servers. */
   readonly planner: Planner | null;
   readonly observations: Record<string, Observation>;
@@ -87,13 +87,13 @@ export interface Tally {
 
 export function newTally(
   before: CampaignState | null,
-  explorer: Explorer | null,
+  novelty: NoveltySearch | null,
   planner: Planner | null = null,
 ): Tally {
   const now = performance.now();
   return {
     sum: mergeSum(newSum(), before?.sum ?? EMPTY_SUM),
-    explorer,
+    novelty,
     planner,
     observations: { ...before?.observations },
     findings: new Map(before?.findings.map((finding) => [finding.signature, finding])),
@@ -119,8 +119,8 @@ export function ratePerSecond(tally: Tally): number {
 }
 
 export function checkpointOf(tally: Tally): CampaignState {
-  const { sum, explorer } = tally;
-  const knowledge = explorer?.state() ?? null;
+  const { sum, novelty } = tally;
+  const knowledge = novelty?.state() ?? null;
   const findings = [...tally.findings.values()];
   const unknowns = [...tally.unknowns.values()];
   const others = [...tally.others.values()];

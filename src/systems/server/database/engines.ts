@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import type { Monitor, Protocol } from '#wire';
+import type { LockInspector, Protocol } from '#wire';
 import { postgres, redis } from '#wire';
 import { HostError } from '../../../lab/run/system.ts';
 import { HOST } from '../../../platform/ports.ts';
@@ -23,11 +23,11 @@ export interface Engine {
   /** Prepares the directory for a start, and returns the server's command. */
   command(data: string, port: number): readonly string[];
   /** Returns the server's time in seconds since 1970. */
-  readClock(monitor: Monitor): Promise<number>;
-  /** Returns the number of connections, including the monitor's. */
-  countClients(monitor: Monitor): Promise<number>;
+  readClock(inspector: LockInspector): Promise<number>;
+  /** Returns the number of connections, including the inspector's. */
+  countClients(inspector: LockInspector): Promise<number>;
   /** Returns whether data or code that `setup` stored may depend on the clock. */
-  storesClockUse(monitor: Monitor): Promise<boolean>;
+  storesClockUse(inspector: LockInspector): Promise<boolean>;
 }
 
 /** Debian keeps PostgreSQL's programs off the PATH. */
@@ -77,14 +77,14 @@ const STORED_SQL = `select pg_get_expr(adbin, adrelid) from pg_attrdef
   union all select concat(qual, with_check) from pg_policies
   union all select setconfig::text from pg_db_role_setting`;
 
-const readText = async (monitor: Monitor, ...words: string[]): Promise<string> =>
-  (await monitor.read(words)).flat().join('\n');
+const readText = async (inspector: LockInspector, ...words: string[]): Promise<string> =>
+  (await inspector.read(words)).flat().join('\n');
 
 const REDIS_USERS = 'users.conf';
 
 /** Redis keeps its users only in memory, so they are added to the configuration of later starts. */
-export async function saveRedisUsers(monitor: Monitor, data: string): Promise<void> {
-  const users = await readText(monitor, 'acl', 'list');
+export async function saveRedisUsers(inspector: LockInspector, data: string): Promise<void> {
+  const users = await readText(inspector, 'acl', 'list');
   writeFileSync(join(data, REDIS_USERS), users.replace(/^user default .*/m, ''));
 }
 
@@ -106,12 +106,15 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
       const settings = POSTGRES_SETTINGS.flatMap((setting) => ['-c', setting]);
       return [postgresProgram('postgres'), '-D', data, '-p', String(port), ...settings];
     },
-    readClock: async (monitor) =>
-      parseInt(await readText(monitor, 'select extract(epoch from now())')),
-    countClients: async (monitor) =>
-      (await monitor.read(["select 1 from pg_stat_activity where backend_type = 'client backend'"]))
-        .length,
-    storesClockUse: async (monitor) => usesSqlClock(await readText(monitor, STORED_SQL)),
+    readClock: async (inspector) =>
+      parseInt(await readText(inspector, 'select extract(epoch from now())')),
+    countClients: async (inspector) =>
+      (
+        await inspector.read([
+          "select 1 from pg_stat_activity where backend_type = 'client backend'",
+        ])
+      ).length,
+    storesClockUse: async (inspector) => usesSqlClock(await readText(inspector, STORED_SQL)),
   },
   redis: {
     protocol: redis,
@@ -141,11 +144,11 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
       const program = findProgram(['redis-server', 'valkey-server'], ['redis-server', 'redis']);
       return [program, file, '--dir', data, '--port', String(port)];
     },
-    readClock: async (monitor) => parseInt(await readText(monitor, 'time')),
-    countClients: async (monitor) =>
-      (await readText(monitor, 'client', 'list')).trim().split('\n').length,
-    storesClockUse: async (monitor) =>
-      /expires=[1-9]/.test(await readText(monitor, 'info', 'keyspace')),
+    readClock: async (inspector) => parseInt(await readText(inspector, 'time')),
+    countClients: async (inspector) =>
+      (await readText(inspector, 'client', 'list')).trim().split('\n').length,
+    storesClockUse: async (inspector) =>
+      /expires=[1-9]/.test(await readText(inspector, 'info', 'keyspace')),
   },
 };
 

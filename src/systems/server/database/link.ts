@@ -1,7 +1,7 @@
 // The server's side of one simulated connection. It runs each request until it is answered or blocked.
 
 import { setImmediate } from 'node:timers/promises';
-import type { Monitor, Received, Request, Response } from '#wire';
+import type { LockInspector, Received, Request, Response } from '#wire';
 import { Alarm, encodeCommand, encodeMessage, encodeStatements, Reader, SocketClient } from '#wire';
 import type { DatabaseKind } from '../definition.ts';
 import { Backend } from './backend.ts';
@@ -21,7 +21,7 @@ export interface Client {
 export interface LinkHost {
   readonly kind: DatabaseKind;
   readonly url: URL;
-  readonly monitor: Monitor;
+  readonly inspector: LockInspector;
   /** Returns the virtual time, which clock faults do not affect. */
   nowMs(): number;
   /** Returns the time on the server's clock, in microseconds. */
@@ -115,7 +115,7 @@ export class Link {
     const blockers = this.#blockers;
     if (request === null) return false;
     if (this.dueMs <= this.#host.nowMs())
-      await this.#host.monitor.unblock(this.#id ?? 0, 'timeout');
+      await this.#host.inspector.unblock(this.#id ?? 0, 'timeout');
     if (!this.session.isClosed) await this.backend?.wake();
     await this.#follow(request);
     return this.request === null || this.#blockers !== blockers;
@@ -134,16 +134,16 @@ export class Link {
 
   /** Returns null if the request is running. */
   async #findBlockers(): Promise<string | null> {
-    const { monitor } = this.#host;
+    const { inspector } = this.#host;
     const id = this.#id;
     if (id === null || this.backend?.isRunning === true) return null;
     // A process that sleeps has usually just answered.
     await setImmediate();
     if (!this.session.link.isWaiting) return null;
-    const state = (await monitor.inspect([id], 0)).get(id) ?? 'running';
+    const state = (await inspector.inspect([id], 0)).get(id) ?? 'running';
     if (state !== 'running') return state.toSorted((left, right) => left - right).join();
     if (this.backend === null || !this.session.link.isWaiting) return null;
-    const [row] = await monitor.read([
+    const [row] = await inspector.read([
       `select wait_event from pg_stat_get_activity(${String(id)})`,
     ]);
     return row?.[0] === 'PgSleep' ? 'sleep' : null;

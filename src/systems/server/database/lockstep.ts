@@ -1,7 +1,7 @@
 // Runs a real database server in lockstep with a simulation. Only one request runs at a time, and each step
 // lasts until the server has nothing left to do.
 
-import type { Monitor, Received, Request } from '#wire';
+import type { LockInspector, Received, Request } from '#wire';
 import { UnsupportedError, withinTime } from '#wire';
 import type { DatabaseKind, Role } from '../definition.ts';
 import { ENGINES } from './engines.ts';
@@ -33,7 +33,7 @@ export class Lockstep {
   readonly #snapshot: Snapshot;
   readonly #links = new Map<Client, Link>();
   readonly #ended = new WeakSet<Client>();
-  #running: { readonly monitor: Monitor; readonly clock: Clock } | null = null;
+  #running: { readonly inspector: LockInspector; readonly clock: Clock } | null = null;
   #mayHaveKilled = false;
 
   private constructor(server: DatabaseServer, snapshot: Snapshot) {
@@ -54,7 +54,7 @@ export class Lockstep {
     await this.#server.stop();
     this.#links.clear();
     if (isFirst) this.#server.files.restore(data);
-    this.#running = { clock, monitor: await this.#server.start(clock.epochMs()) };
+    this.#running = { clock, inspector: await this.#server.start(clock.epochMs()) };
   }
 
   /** Shuts down cleanly, and passes the server's last messages to its clients. */
@@ -93,11 +93,11 @@ export class Lockstep {
   /** Queues a client's bytes for the next step. Null ends its connection. */
   receive(client: Client, bytes: Buffer | null): void {
     if (this.#running === null || this.#ended.has(client)) return;
-    const { monitor, clock } = this.#running;
+    const { inspector, clock } = this.#running;
     const host: LinkHost = {
       kind: this.kind,
       url: this.#server.url,
-      monitor,
+      inspector,
       nowMs: clock.nowMs,
       serverMicros: () => this.#server.micros,
       prepare: (request) => this.#prepare(request, link, clock),

@@ -1,6 +1,6 @@
 // Runs the `setup` of a database role once, and keeps the files from which every case starts.
 
-import type { Monitor } from '#wire';
+import type { LockInspector } from '#wire';
 import { Alarm, withinTime } from '#wire';
 import { HostError } from '../../../lab/run/system.ts';
 import type { DatabaseKind, Role } from '../definition.ts';
@@ -35,17 +35,17 @@ async function runSetup({ setup }: Role, { href, hostname, port }: URL): Promise
  * A call such as `pool.end()` resolves before its connections have closed. A shutdown would then send
  * them an error that no code handles.
  */
-async function untilDisconnected(kind: DatabaseKind, monitor: Monitor): Promise<void> {
+async function untilDisconnected(kind: DatabaseKind, inspector: LockInspector): Promise<void> {
   for (let polls = 0; polls < DISCONNECT.pollsMax; polls++) {
-    if ((await ENGINES[kind].countClients(monitor)) <= 1) return;
+    if ((await ENGINES[kind].countClients(inspector)) <= 1) return;
     await new Alarm().sleep(DISCONNECT.pollMs);
   }
 }
 
 /** Completes the replacement of PostgreSQL's clock. Resolves to true if a schema still uses the real one. */
-async function rewriteSchemas(server: DatabaseServer, monitor: Monitor): Promise<boolean> {
+async function rewriteSchemas(server: DatabaseServer, inspector: LockInspector): Promise<boolean> {
   let usesClock = false;
-  for (const [name] of await monitor.read(['select datname from pg_database where datallowconn']))
+  for (const [name] of await inspector.read(['select datname from pg_database where datallowconn']))
     usesClock ||= await server.inDatabase(String(name), async (database) => {
       // A copy of template0 lacks the replacements.
       const [found] = await database.read(["select 1 from pg_proc where proname = 'real_now'"]);
@@ -62,19 +62,19 @@ async function createSnapshot(role: Role, epochMs: number | null): Promise<Snaps
   const server = await DatabaseServer.create(kind, epochMs !== null);
   try {
     await server.initialize();
-    const monitor = await server.start(epochMs ?? 0);
-    const hasVirtualClock = 1000 * (await ENGINES[kind].readClock(monitor)) === epochMs;
+    const inspector = await server.start(epochMs ?? 0);
+    const hasVirtualClock = 1000 * (await ENGINES[kind].readClock(inspector)) === epochMs;
     const replacesClock = seedsUuids && !hasVirtualClock;
     for (const name of replacesClock ? ['postgres', 'template1'] : [])
       await server.inDatabase(name, (database) => database.read([REPLACE_CLOCK]));
-    if (seedsUuids) await monitor.read([SEED_UUIDS]);
+    if (seedsUuids) await inspector.read([SEED_UUIDS]);
     await runSetup(role, server.url);
-    await untilDisconnected(kind, monitor);
-    if (seedsUuids) await monitor.read([SEED_EXTENSION_UUIDS]);
-    if (kind === 'redis') await saveRedisUsers(monitor, server.files.data);
+    await untilDisconnected(kind, inspector);
+    if (seedsUuids) await inspector.read([SEED_EXTENSION_UUIDS]);
+    if (kind === 'redis') await saveRedisUsers(inspector, server.files.data);
     const storesClockUse = replacesClock
-      ? await rewriteSchemas(server, monitor)
-      : !hasVirtualClock && (await ENGINES[kind].storesClockUse(monitor));
+      ? await rewriteSchemas(server, inspector)
+      : !hasVirtualClock && (await ENGINES[kind].storesClockUse(inspector));
     // After a clean shutdown, PostgreSQL starts without recovery.
     await server.stop(true);
     return { data: server.files.data, hasVirtualClock, storesClockUse };

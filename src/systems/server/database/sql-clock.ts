@@ -2,7 +2,7 @@
 // replaced by functions that read a file. Keywords such as CURRENT_TIMESTAMP cannot be replaced in the
 // server, so they are rewritten as calls. Timeouts still follow the real clock.
 
-import type { Monitor } from '#wire';
+import type { LockInspector } from '#wire';
 import { encodeMessage } from '#wire';
 
 /** The length of a timestamp in a clock file. A session's file has two: its statement's and its transaction's. */
@@ -87,9 +87,9 @@ const ROUTINES = `select pg_get_functiondef(pg_proc.oid), prosrc from pg_proc
   where pg_proc.oid >= 16384 and lanname in ('sql', 'plpgsql')`;
 
 /** Rewrites the keywords in the column defaults and the functions that `setup` has created. */
-export async function rewriteSchema(monitor: Monitor): Promise<void> {
+export async function rewriteSchema(inspector: LockInspector): Promise<void> {
   const read = async (sql: string): Promise<string[][]> =>
-    (await monitor.read([sql])).map((row) => row.map(String));
+    (await inspector.read([sql])).map((row) => row.map(String));
   for (const [table = '', column = '', value = '', hasDates] of await read(DEFAULTS)) {
     if (rewriteKeywords(value) === value) continue;
     await read(`alter table only ${table} alter ${column} set default ${rewriteKeywords(value)}`);

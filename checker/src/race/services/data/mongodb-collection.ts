@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { readDocument, splitDocuments } from '../../../wire/bson.ts';
-import type { MongoMonitor } from '../../../wire/mongodb-inspector.ts';
+import type { MongoInspector } from '../../../wire/mongodb-inspector.ts';
 import { Fields } from '../../../wire/reader.ts';
 import type { Row } from '../../engine/changes.ts';
 import type { Block, Snapshot } from './snapshot.ts';
@@ -23,15 +23,15 @@ export class MongoCollection implements Source {
   readonly isTable = true;
   readonly id: string;
   readonly name: string;
-  readonly #monitor: MongoMonitor;
+  readonly #inspector: MongoInspector;
   readonly #blocks = new BlockCache();
   /** A deletion shifts all later batches, whose documents need not be decoded again. */
   readonly #documents = new Map<string, Row>();
 
-  constructor(namespace: string, monitor: MongoMonitor) {
+  constructor(namespace: string, inspector: MongoInspector) {
     this.id = namespace;
     this.name = nameOf(namespace);
-    this.#monitor = monitor;
+    this.#inspector = inspector;
   }
 
   async read(): Promise<Row[]> {
@@ -47,7 +47,7 @@ export class MongoCollection implements Source {
   async #scan(rowsMax: number): Promise<Snapshot> {
     const [database = ''] = this.id.split('.');
     const snapshot = new Map<string, Block>();
-    for await (const batch of this.#monitor.scan(database, this.name, rowsMax + 1)) {
+    for await (const batch of this.#inspector.scan(database, this.name, rowsMax + 1)) {
       const digest = `${snapshot.size} ${createHash('sha1').update(batch).digest('hex')}`;
       checkSize(snapshot.set(digest, this.#blocks.get(digest) ?? this.#toBlock(batch)));
     }

@@ -1,6 +1,6 @@
 /** Asks MongoDB which commands write. It has no triggers, so a command's fields name all its targets. */
 
-import type { MongoMonitor } from '../../../wire/mongodb-inspector.ts';
+import type { MongoInspector } from '../../../wire/mongodb-inspector.ts';
 import type { Collections } from '../../../wire/protocol.ts';
 import type { Effects } from '../effects.ts';
 import { NO_EFFECTS } from '../effects.ts';
@@ -9,16 +9,16 @@ import type { Source, Store } from './store.ts';
 import { unreadableSource } from './store.ts';
 
 export class MongoStore implements Store<Collections> {
-  readonly #monitor: MongoMonitor;
+  readonly #inspector: MongoInspector;
   /** If the server does not list its commands, each may write. */
   #writeCommands: ReadonlySet<string> | undefined;
 
-  constructor(monitor: MongoMonitor) {
-    this.#monitor = monitor;
+  constructor(inspector: MongoInspector) {
+    this.#inspector = inspector;
   }
 
   async load(): Promise<void> {
-    this.#writeCommands ??= await this.#monitor.listWriteCommands();
+    this.#writeCommands ??= await this.#inspector.listWriteCommands();
   }
 
   #writes({ command }: Collections): boolean {
@@ -40,6 +40,6 @@ export class MongoStore implements Store<Collections> {
     const namespaces = use === 'named' ? content.collections : this.#written(content);
     if (use === 'written' && namespaces.length === 0 && this.#writeCommands)
       return [unreadableSource(content.command, 'this command names no collection')];
-    return namespaces.map((id) => new MongoCollection(id, this.#monitor));
+    return namespaces.map((id) => new MongoCollection(id, this.#inspector));
   }
 }

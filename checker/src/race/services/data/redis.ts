@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Commands } from '../../../wire/protocol.ts';
-import type { CommandInfo, RedisMonitor } from '../../../wire/redis-inspector.ts';
+import type { CommandInfo, RedisInspector } from '../../../wire/redis-inspector.ts';
 import type { Row } from '../../engine/changes.ts';
 import { outsideSimulation } from '../../engine/world.ts';
 import { QUEUE_KEY } from '../../libraries/bullmq.ts';
@@ -40,32 +40,36 @@ const pairsOf = (cells: readonly unknown[]): unknown[][] =>
   cells.flatMap((cell, at) => (at % 2 === 0 ? [[cell, cells[at + 1]]] : []));
 
 /** Returns a Unix time in milliseconds, or a negative number if the key does not expire. */
-async function readExpiry(monitor: RedisMonitor, database: string, key: string): Promise<number> {
+async function readExpiry(
+  inspector: RedisInspector,
+  database: string,
+  key: string,
+): Promise<number> {
   try {
-    return Number(await monitor.read(['pexpiretime', key], database));
+    return Number(await inspector.read(['pexpiretime', key], database));
   } catch {
     // That command needs Redis 7.
-    const ttlMs = Number(await monitor.read(['pttl', key], database));
+    const ttlMs = Number(await inspector.read(['pttl', key], database));
     return ttlMs < 0 ? ttlMs : outsideSimulation(() => Date.now()) + ttlMs;
   }
 }
 
 /** Returns one row, or a list with a row for each member of a set. */
 async function readValue(
-  monitor: RedisMonitor,
+  inspector: RedisInspector,
   database: string,
   key: string,
 ): Promise<Row | Row[]> {
   // Most keys are strings, which need no second round trip.
-  const text = await monitor.read(['get', key], database).then(
+  const text = await inspector.read(['get', key], database).then(
     ([row]) => row?.[0],
     () => undefined,
   );
   if (text !== undefined) return text === null ? [] : { value: parseCell(text) };
-  const type = String(await monitor.read(['type', key], database));
+  const type = String(await inspector.read(['type', key], database));
   if (type === 'none') return [];
   if (type === 'stream') {
-    const entries = await monitor.readStream(database, key, ROWS_MAX + 1);
+    const entries = await inspector.readStream(database, key, ROWS_MAX + 1);
     if (entries.length > ROWS_MAX) throw new Error(`it has more than ${ROWS_MAX} entries`);
     return {
       [STREAM_FIELD]: entries.map((cells) => Object.fromEntries(pairsOf(cells.map(parseCell)))),
@@ -73,7 +77,7 @@ async function readValue(
   }
   const [command, ...args] = REDIS_READS[type] ?? [];
   if (command === undefined) throw new Error(`it has the type ${type}`);
-  const cells = ((await monitor.read([command, key, ...args], database))[0] ?? []).map(parseCell);
+  const cells = ((await inspector.read([command, key, ...args], database))[0] ?? []).map(parseCell);
   const pairs = pairsOf(cells);
   if (type === 'hash') return Object.fromEntries(pairs) as Row;
   if (type === 'zset') return pairs.map(([value, score]) => ({ value, score }));
@@ -95,7 +99,7 @@ const isScript = ([name = '']: Words): boolean => REDIS_SCRIPT.test(name);
 
 export class RedisStore implements Store<Commands> {
   readonly #service: string;
-  readonly #monitor: RedisMonitor;
+  readonly #inspector: RedisInspector;
   readonly #recording: Recording;
   #commands: ReadonlyMap<string, CommandInfo> | undefined;
   /** The keys of commands whose keys have no fixed positions. */
@@ -105,16 +109,16 @@ export class RedisStore implements Store<Commands> {
   readonly #watched = new Map<string, Script>();
   /** The databases in which scripts write undeclared keys. */
   readonly #undeclared = new Map<string, UndeclaredKeys>();
-  #feed: ReturnType<RedisMonitor['startFeed']> | undefined;
+  #feed: ReturnType<RedisInspector['startFeed']> | undefined;
 
-  constructor(service: string, monitor: RedisMonitor, recording: Recording) {
+  constructor(service: string, inspector: RedisInspector, recording: Recording) {
     this.#service = service;
-    this.#monitor = monitor;
+    this.#inspector = inspector;
     this.#recording = recording;
   }
 
   async load(): Promise<void> {
-    this.#commands ??= await this.#monitor.listCommands();
+    this.#commands ??= await this.#inspector.listCommands();
   }
 
   #infoOf([name = '', subcommand = '']: Words): CommandInfo {
@@ -164,7 +168,7 @@ export class RedisStore implements Store<Commands> {
       if (isScript(words)) {
         if (use === 'written') await this.#watchScript(database(), words);
       } else if (flags.includes('movablekeys')) {
-        const [keys = []] = await this.#monitor
+        const [keys = []] = await this.#inspector
           .read(['command', 'getkeys', ...words])
           .catch(() => []);
         this.#movableKeys.set(words.join(), keys.map(String));
@@ -187,8 +191,8 @@ export class RedisStore implements Store<Commands> {
   async #read(database: string, key: string): Promise<Row[]> {
     // In this order, a key that expires between the two reads is simply absent.
     const [expiryMs, value] = await Promise.all([
-      readExpiry(this.#monitor, database, key),
-      readValue(this.#monitor, database, key),
+      readExpiry(this.#inspector, database, key),
+      readValue(this.#inspector, database, key),
     ]);
     if (STREAM_FIELD in value)
       this.#recording.untraced.set(
@@ -209,7 +213,7 @@ export class RedisStore implements Store<Commands> {
     const script = this.#scriptOf(words);
     if (script.watchCount++ >= WATCHES_MAX && !this.#recording.isRecording) return;
     this.#watched.set(`${database} ${words.slice(1).join()}`, script);
-    await (this.#feed ??= this.#monitor.startFeed().catch(() => {
+    await (this.#feed ??= this.#inspector.startFeed().catch(() => {
       this.#recording.untraced.set(
         this.#service,
         'its user may not run MONITOR, which shows the keys that scripts do not declare',
@@ -228,7 +232,7 @@ export class RedisStore implements Store<Commands> {
   }
 
   async #listKeys(database: string, count: number): Promise<string[] | null> {
-    const [[cursor, ...keys] = []] = await this.#monitor
+    const [[cursor, ...keys] = []] = await this.#inspector
       .read(['scan', '0', 'count', `${count}`], database)
       .catch(() => []);
     return cursor === '0' ? keys.map(String) : null;

@@ -1,8 +1,8 @@
 /** Reads the tables, Redis keys and files that a run writes, before and after its calls. */
 
-import type { MongoMonitor } from '../../../wire/mongodb-inspector.ts';
+import type { MongoInspector } from '../../../wire/mongodb-inspector.ts';
 import type { Content } from '../../../wire/protocol.ts';
-import type { RedisMonitor } from '../../../wire/redis-inspector.ts';
+import type { RedisInspector } from '../../../wire/redis-inspector.ts';
 import type { Change } from '../../engine/changes.ts';
 import { sleepRealTime } from '../../engine/event-loop.ts';
 import type { Effects } from '../effects.ts';
@@ -39,14 +39,15 @@ interface Entry {
 }
 
 function createStore(
-  { monitor, settings: { name, protocol } }: Server,
+  { inspector, settings: { name, protocol } }: Server,
   recording: Recording,
 ): Store | undefined {
-  if (monitor === null) return undefined;
-  if (protocol.name === 'redis') return new RedisStore(name, monitor as RedisMonitor, recording);
-  if (protocol.name === 'mongo') return new MongoStore(monitor as MongoMonitor);
+  if (inspector === null) return undefined;
+  if (protocol.name === 'redis')
+    return new RedisStore(name, inspector as RedisInspector, recording);
+  if (protocol.name === 'mongo') return new MongoStore(inspector as MongoInspector);
   const Sql = protocol.name === 'pg' ? PostgresStore : MysqlStore;
-  return new Sql(name, (sql) => monitor.read([sql]), recording);
+  return new Sql(name, (sql) => inspector.read([sql]), recording);
 }
 
 export class WrittenData implements Recording {

@@ -11,7 +11,8 @@ import type { Entity } from './entities.ts';
 export const TURN_MS = 40;
 
 /** Each kind of write is drawn this often, to find up to `SHAPES_MAX` of its shapes. */
-const [DRAWS, SHAPES_MAX] = [12, 3];
+const DRAWS = 12;
+const SHAPES_MAX = 3;
 
 /** Numbers the `fresh()` values of later operations, apart from those of the first rounds. */
 const FIRST_VALUE = { followUp: 400, witness: 700 } as const;
@@ -53,7 +54,7 @@ interface Contest {
   readonly rivalMs: number;
 }
 
-export class PlanWorkload {
+export class OperationSequences {
   /** The number of kinds of write. A workflow has at most this many steps. */
   readonly roundLength: number;
   readonly #operations: Operations;
