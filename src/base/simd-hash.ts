@@ -70,7 +70,13 @@ const MULTIPLY = vector(0xb5);
  * The indices of the WebAssembly locals. `END` is the number of code units to hash and `OFFSET` is
  * the current position. The others are vectors.
  */
-const [END, OFFSET, UNIT, BYTE, LOW_FACTOR, HIGH_FACTOR, ADDEND] = [0, 1, 2, 3, 4, 5, 6];
+const END = 0;
+const OFFSET = 1;
+const UNIT = 2;
+const BYTE = 3;
+const LOW_FACTOR = 4;
+const HIGH_FACTOR = 5;
+const ADDEND = 6;
 /**
  * The locals for each group of four strings: the two halves of their hashes, and the next four code
  * units of each string.

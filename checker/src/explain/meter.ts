@@ -61,7 +61,8 @@ export function newMeter<S, I, O>(
   const members = Object.fromEntries(UNMETERED.map((name) => [name, model[name]?.bind(model)]));
   // A weak `hash` causes many comparisons, even without a custom `equal`.
   const equal = model.equal?.bind(model) ?? (model.hash && sameState);
-  let [lastState, lastInput]: unknown[] = [];
+  let lastState: unknown;
+  let lastInput: unknown;
   return {
     model: {
       ...(members as Pick<Model<S, I, O>, (typeof UNMETERED)[number]>),

@@ -130,7 +130,8 @@ export class Components {
   #shortestFrom(first: number, limit: number, budget: { edges: number }): readonly Hop[] | null {
     const { start, transactionCount } = this.#graph;
     const arrivals = new Map<number, readonly [from: number, edge: number]>();
-    for (let [level, length] = [[first], 1]; level.length > 0 && length < limit; length++) {
+    let level = [first];
+    for (let length = 1; level.length > 0 && length < limit; length++) {
       const nextLevel: number[] = [];
       for (const state of level) {
         const node = state >> this.#shift;

@@ -10,7 +10,8 @@ import { listCampaignFiles, openFile } from './campaigns.ts';
  * File times are clamped to this range: the zip format starts at 1980, and fflate supports dates up
  * to 2099.
  */
-const [DATE_MIN, DATE_MAX] = [new Date(1980, 0, 1), new Date(2099, 11, 31)];
+const DATE_MIN = new Date(1980, 0, 1);
+const DATE_MAX = new Date(2099, 11, 31);
 
 function zipTime(changedAt: Date): Date {
   if (changedAt < DATE_MIN) return DATE_MIN;

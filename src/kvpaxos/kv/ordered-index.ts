@@ -81,7 +81,9 @@ function findOffset(keys: readonly string[], key: string): number {
 }
 
 /** The overheads of a leaf, of an entry in its columns, and of a key with its value. */
-const [LEAF_BYTES, ROW_BYTES, STRINGS_BYTES] = [256, 48, 48];
+const LEAF_BYTES = 256;
+const ROW_BYTES = 48;
+const STRINGS_BYTES = 48;
 
 /** Counts an entry that is about to be overwritten or removed. */
 function retire(

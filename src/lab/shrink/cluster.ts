@@ -119,7 +119,9 @@ export async function reduceRounds(state: ShrinkState): Promise<void> {
       return tryCandidate(state, { ...state.current, clients });
     };
     if (rounds === 1 || (await tryRounds(1))) continue;
-    for (let [tooFew, enough] = [1, rounds]; enough - tooFew > 1;) {
+    let tooFew = 1;
+    let enough = rounds;
+    while (enough - tooFew > 1) {
       const count = (tooFew + enough) >> 1;
       if (await tryRounds(count)) enough = count;
       else tooFew = count;

@@ -9,7 +9,10 @@ const { SourceMap } = require('node:module');
 const { parentPort, workerData } = require('node:worker_threads');
 
 const { counts, busyMsMax, longMsMax, againMsMax } = workerData;
-const [HEARTBEATS, RUNS, STOPS, IS_LONG] = [0, 1, 2, 3];
+const HEARTBEATS = 0;
+const RUNS = 1;
+const STOPS = 2;
+const IS_LONG = 3;
 const POLL_INTERVAL_MS = 50;
 /**
  * The maximum number of debugger steps taken to get from Node's internals back to user code. A
@@ -66,7 +69,8 @@ function awaitResponse(limitMs) {
   session.post('Runtime.getHeapUsage', () => {
     session.disconnect();
     sinceMs = cpuTimeMs() - (limitMs - againMsMax);
-    [hasResponded, isInspecting] = [true, false];
+    hasResponded = true;
+    isInspecting = false;
   });
 }
 

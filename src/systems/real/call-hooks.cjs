@@ -16,7 +16,8 @@ const { folder, cwd, framesMax, proxiedPorts } = JSON.parse(process.env.LINLAB_C
 let isNested = false;
 
 function programStack() {
-  const [holder, limit] = [{}, Error.stackTraceLimit];
+  const holder = {};
+  const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
   Error.captureStackTrace(holder);
   Error.stackTraceLimit = limit;

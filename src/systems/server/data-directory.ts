@@ -26,7 +26,8 @@ const CHUNK_BYTES = 2 ** 20;
 const DAMAGED_BYTES_MAX = 2 ** 28;
 
 /** `damage` inverts this many bytes. With `recent`, they are within one sector of the end. */
-const [DAMAGE_BYTES, SECTOR] = [8, 512];
+const DAMAGE_BYTES = 8;
+const SECTOR = 512;
 
 const hasFiles = (dir: string): boolean => existsSync(dir) && readdirSync(dir).length > 0;
 

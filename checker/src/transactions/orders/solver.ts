@@ -145,7 +145,9 @@ class Solver {
       if (this.#holds(other ^ 1)) continue;
       const open = choices.findIndex((each, rank) => rank > 1 && !this.#holds(each));
       if (open >= 0) {
-        [choices[0], choices[1], choices[open]] = [other, item(choices, open), choice];
+        choices[0] = other;
+        choices[1] = item(choices, open);
+        choices[open] = choice;
         item(this.#watchers, item(choices, 1)).push(conflict);
         watchers[index] = item(watchers, watchers.length - 1);
         watchers.pop();

@@ -15,7 +15,11 @@ export interface Cycle {
 }
 
 /** The fields of an edge. `NEXT` is the previous edge with the same target. */
-const [SOURCE, TARGET, LABEL, NEXT, EDGE_SIZE] = [0, 1, 2, 3, 4];
+const SOURCE = 0;
+const TARGET = 1;
+const LABEL = 2;
+const NEXT = 3;
+const EDGE_SIZE = 4;
 
 /** Shifting this many nodes takes about as long as following one edge. */
 const SHIFTS_PER_STEP = 8;

@@ -11,7 +11,9 @@ const READS = 108;
 const WRITES_PER_CLIENT = 3;
 
 /** The load starts before the faults, and lasts until the cluster has had time for an election. */
-const [LEAD_MS, TAIL_MS, LENGTH_MS_MAX] = [100, 250, 2500];
+const LEAD_MS = 100;
+const TAIL_MS = 250;
+const LENGTH_MS_MAX = 2500;
 
 /** A client leaves a replica that does not respond, so new readers take over in shifts. */
 const SHIFTS = 3;

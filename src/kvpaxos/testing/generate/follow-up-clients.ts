@@ -14,7 +14,8 @@ const FIRST_WRITE_MS = 46;
 const OPERATION_MS = 18;
 
 /** The operations that the clients of all replicas share, before and during the partition. */
-const [EARLY_READS, LATE_READS] = [18, 36];
+const EARLY_READS = 18;
+const LATE_READS = 36;
 const WRITERS = 2;
 const WRITES = 12;
 
