@@ -8,16 +8,17 @@ import { dirname, join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { withoutImpliedImports } from './implied-imports.ts';
 import { PROGRAMS_ENV } from './own-program.ts';
-import { testSourcesPlugin, compileSources, OWN_PROGRAM, ROOT } from './sources.ts';
+import { testSourcesPlugin, compileSources, ROOT, STAND_INS } from './sources.ts';
 
 const SOURCES = join(ROOT, 'src/cli');
 // The bundles must be inside the project to resolve external packages.
 const CACHE = join(ROOT, 'node_modules/.cache');
 
-const replaceOwnProgram: Plugin = {
+const standInsPlugin: Plugin = {
   name: 'stand-in',
   setup(builder) {
-    builder.onResolve({ filter: /\/own-program\.ts$/ }, () => ({ path: OWN_PROGRAM }));
+    for (const { find, replacement } of STAND_INS)
+      builder.onResolve({ filter: find }, () => ({ path: replacement }));
   },
 };
 
@@ -61,7 +62,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
     banner: {
       js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
     },
-    plugins: [replaceOwnProgram, testSourcesPlugin],
+    plugins: [standInsPlugin, testSourcesPlugin],
   });
   for (const { path, text } of withoutImpliedImports(outputFiles)) {
     mkdirSync(dirname(path), { recursive: true });

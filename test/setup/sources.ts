@@ -7,52 +7,43 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin as VitestPlugin } from 'vitest/config';
-import { ROUND } from './round.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../..');
 
 /** The environment variable that holds the directory of the compiled sources. */
 const COMPILED_SOURCES_ENV = 'LINLAB_TEST_SOURCES';
 
-/** The test replacement for src/runner/workers/own-program.ts. */
-export const OWN_PROGRAM = join(import.meta.dirname, 'own-program.ts');
+/** Each of these test modules takes the place of the product's modules that have its name. */
+export const STAND_INS = ['own-program', 'default-seed'].map((name) => ({
+  find: new RegExp(`^\\..*/${name}\\.ts$`),
+  replacement: join(import.meta.dirname, `${name}.ts`),
+}));
+
+/** The stand-ins, and the modules that they import. */
+const STAND_IN_FILES = [
+  ...STAND_INS.map(({ replacement }) => replacement),
+  join(import.meta.dirname, 'round.ts'),
+];
+
+const standInFor = (specifier: string): string | undefined =>
+  STAND_INS.find(({ find }) => find.test(specifier))?.replacement;
 
 const isSource = (path: string): boolean =>
   /^(?:checker[\\/])?src[\\/].*\.ts$/.test(relative(ROOT, path));
 
 /**
- * These modules need their real URL: one starts a compiled worker thread, and the other finds
- * itself in stack traces.
+ * These modules need their real URL, to start a compiled worker thread, to find themselves in stack
+ * traces, or to find the compiled sources.
  */
-const NEEDS_REAL_URL = /[\\/](check-worker|real-io)\.ts$/;
+const NEEDS_REAL_URL = /[\\/](check-worker|real-io|setup[\\/]own-program)\.ts$/;
 
-/** The expression with which each of these files chooses a seed if the caller gives none. */
-const RANDOM_SEEDS = new Map([
-  [join(ROOT, 'checker/src/race/runner.ts'), 'Math.floor(Math.random() * 1e6)'],
-  [join(ROOT, 'src/cli/commands/maelstrom.ts'), 'randomInt(SEED_LIMIT)'],
-  [join(ROOT, 'src/lab/campaign/options.ts'), 'randomInt(2 ** 32)'],
-]);
-
-function readWithFixedSeed(path: string): string {
-  const text = readFileSync(path, 'utf8');
-  const expression = RANDOM_SEEDS.get(path);
-  if (expression === undefined) return text;
-  if (text.includes(expression)) return text.replace(expression, String(ROUND));
-  throw new Error(
-    `${path} no longer contains ${expression}. Update RANDOM_SEEDS in test/setup/sources.ts.`,
-  );
-}
-
-/**
- * Replaces `import.meta.url` in each module with the URL of its source file, and each random default
- * seed with the round.
- */
+/** Gives each compiled module the `import.meta.url` of its source file. */
 export const testSourcesPlugin: Plugin = {
   name: 'test-sources',
   setup(builder) {
     builder.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-      if (!isSource(path)) return null;
-      const text = readWithFixedSeed(path);
+      if (!isSource(path) && !STAND_IN_FILES.includes(path)) return null;
+      const text = readFileSync(path, 'utf8');
       if (!text.includes('import.meta.url') || NEEDS_REAL_URL.test(path))
         return { contents: text, loader: 'ts' };
       const define = { 'import.meta.url': JSON.stringify(pathToFileURL(path).href) };
@@ -74,8 +65,8 @@ const redirectImportsPlugin: Plugin = {
       // Windows cannot import an absolute path.
       const pathTo = (source: string): string =>
         `./${relative(resolveDir, source).replaceAll(sep, '/').replace(/\.ts$/, '.js')}`;
-      if (path.endsWith('/own-program.ts')) return { path: pathTo(OWN_PROGRAM), external: true };
-      if (path.startsWith('.')) return { path: pathTo(resolve(resolveDir, path)), external: true };
+      if (path.startsWith('.'))
+        return { path: pathTo(standInFor(path) ?? resolve(resolveDir, path)), external: true };
       if (!/^(linlab|porcupine-ts|#wire)(\/|$)/.test(path)) return { path, external: true };
       const resolution = await builder.resolve(path, {
         kind,
@@ -95,7 +86,7 @@ export async function compileSources(directory: string): Promise<void> {
       .map((file) => join(ROOT, sourceRoot, file)),
   );
   await build({
-    entryPoints: [...sources, OWN_PROGRAM],
+    entryPoints: [...sources, ...STAND_IN_FILES],
     outdir: directory,
     outbase: ROOT,
     bundle: true,
@@ -125,7 +116,9 @@ export const compiledSourcesPlugin: VitestPlugin = {
         ? { id: file }
         : await this.resolve(path, importer, { ...options, skipSelf: true });
     if (resolution === null) return null;
-    const isCompiled = isSource(resolution.id) || resolve(resolution.id) === OWN_PROGRAM;
+    const isCompiled =
+      isSource(resolution.id) ||
+      STAND_INS.some(({ replacement }) => replacement === resolve(resolution.id));
     if (!isCompiled) return resolution;
     return {
       id: compiledPath(directory, resolution.id).replaceAll(sep, '/'),

@@ -1,5 +1,6 @@
 /** Executes plans against the object under test, and checks each run. */
 
+import { defaultSeed } from './default-seed.ts';
 import type { CheckedRun, FailedRun, FailureKind } from './oracle/check-run.ts';
 import type { Assessment, Round } from './oracle/judge.ts';
 import { Judge } from './oracle/judge.ts';
@@ -101,7 +102,7 @@ export class Runner {
     this.setup = planFixedSetup(test.setup);
     this.#lateMs = services === null ? test.lateMs : serviceLateMs;
     this.services = services;
-    this.seed = test.seed ?? Math.floor(Math.random() * 1e6);
+    this.seed = test.seed ?? defaultSeed();
     this.methods = [
       ...new Set([...Object.keys({ ...test.calls, ...test.then }), ...(listedMethods ?? [])]),
     ];

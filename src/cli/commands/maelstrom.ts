@@ -1,7 +1,7 @@
 // `linlab maelstrom` translates Maelstrom's flags into a campaign against nodes that implement its
 // protocol.
 
-import { randomInt } from 'node:crypto';
+import { defaultSeed } from '../../lab/campaign/default-seed.ts';
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { MaelstromOptions } from '../../systems/maelstrom/command-line.ts';
 import { formatMaelstromCommand } from '../../systems/maelstrom/command-line.ts';
@@ -26,9 +26,6 @@ export interface MaelstromFlags extends Pick<
 }
 
 const DEFAULT_NODE_COUNT = 3;
-
-/** Keeps random seeds short enough to type. */
-const SEED_LIMIT = 2 ** 32;
 
 /** The workloads to which a flag applies, for the flags that do not apply to all. */
 const WORKLOADS_BY_FLAG: Readonly<Partial<Record<keyof SettingFlags, RegExp>>> = {
@@ -87,7 +84,7 @@ export async function maelstromCommand(
   const options = { workload, bin, nemesis, args, nodes, flags: settings };
   // Default to one worker, because nodes that open a port would conflict with the nodes of another
   // worker.
-  const { seed = randomInt(SEED_LIMIT), findings = 1, workers = 1 } = flags;
+  const { seed = defaultSeed(), findings = 1, workers = 1 } = flags;
   const { out = `reports/${workload}-${String(seed)}` } = flags;
   const { 'time-limit': timeLimit } = settings;
   const isTimed = timeLimit !== undefined || cases === undefined;

@@ -1,10 +1,10 @@
 // Resolves the options of a campaign for every front end: fills in the defaults, rejects what the
 // system cannot do, and names the options that have no effect.
 
-import { randomInt } from 'node:crypto';
 import { findClosestName } from 'linlab/porcupine/text';
 import { joinWithAnd } from '../faults/describe.ts';
 import type { FaultKind } from '../faults/fault.ts';
+import { defaultSeed } from './default-seed.ts';
 import type { SearchLimits } from '../generate/generate.ts';
 import { DEFAULT_LIMITS, supportedStrategies } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
@@ -39,7 +39,7 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
   const defaults: Required<CampaignRequest> = {
     system,
     host,
-    seed: randomInt(2 ** 32),
+    seed: defaultSeed(),
     casesMax: hasLimit ? null : DEFAULT_CASES[host],
     secondsMax: null,
     plateauCases: null,
