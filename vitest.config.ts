@@ -1,7 +1,6 @@
-// A test's Vitest project follows from its file's suffix, such as `.integration.test.ts`, and from the
-// tag `slow`. CONTRIBUTING.md describes the three test tiers.
+// A test's Vitest project follows from its file's suffix, such as `.integration.test.ts`, its directory
+// and its tags. CONTRIBUTING.md describes the three test tiers.
 
-import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { defineConfig } from 'vitest/config';
@@ -16,8 +15,9 @@ import {
   SHORT_LIVED_FLAGS,
 } from './test/setup/own-program.ts';
 import { ROUND } from './test/setup/round.ts';
-import { compiledSourcesPlugin } from './test/setup/sources.ts';
+import { compiledSourcesPlugin, STAND_INS } from './test/setup/sources.ts';
 import { SummaryReporter } from './test/setup/reporter.ts';
+import { filesTagged, TAGS, TEST_DIRECTORIES, TEST_FILES } from './test/setup/test-files.ts';
 
 const SETUP = `${import.meta.dirname}/test/setup`;
 
@@ -25,8 +25,7 @@ const sourceResolution = {
   plugins: [compiledSourcesPlugin],
   resolve: {
     conditions: ['@linlab/source', 'module', 'node', 'development|production'],
-    // Child processes and user systems load precompiled code, which starts faster.
-    alias: [{ find: /^\..*\/own-program\.ts$/, replacement: `${SETUP}/own-program.ts` }],
+    alias: STAND_INS,
   },
   ssr: {
     resolve: {
@@ -37,33 +36,19 @@ const sourceResolution = {
 };
 
 const filesEndingIn = (suffix: string): string[] =>
-  ['test', 'checker/test'].map((directory) => `${directory}/**/*${suffix}.test.ts`);
-
-const TEST_FILES = ['test', 'checker/test'].flatMap((directory) =>
-  readdirSync(`${import.meta.dirname}/${directory}`, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.test.ts') && !file.includes('node_modules'))
-    .map((file) => `${directory}/${file.replaceAll('\\', '/')}`)
-    .map((path) => ({ path, text: readFileSync(`${import.meta.dirname}/${path}`, 'utf8') })),
-);
-
-const filesContaining = (pattern: RegExp): string[] =>
-  TEST_FILES.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
-
-/** The deep tier repeats these files with their full samples and with the seed of the round. */
-const SAMPLED_FILES = filesContaining(/\/runs\.ts'|\bfc\.assert\(/);
+  TEST_DIRECTORIES.map((directory) => `${directory}/**/*${suffix}.test.ts`);
 
 const FILES_WITH_SUFFIX = filesEndingIn('.{integration,realtime,long}');
 
 /** Simulated servers patch Node.js permanently, so their tests cannot share a process with others. */
 const ISOLATED_FILES = 'test/systems/simulated/*.test.ts';
 
-/** A file that inspects or replaces the state of its process needs a process of its own. */
-const USES_PROCESS_STATE = /\bvi\.(spyOn|stubEnv)\(|\/proc\/self\//;
+const OWN_PROCESS_FILES = new Set(filesTagged('own-process'));
 
 const sharableFilesIn = (directories: RegExp, suffix = '.integration'): string[] =>
-  TEST_FILES.filter(({ text }) => !USES_PROCESS_STATE.test(text))
-    .map(({ path }) => path)
-    .filter((path) => directories.test(path) && path.endsWith(`${suffix}.test.ts`));
+  TEST_FILES.filter((path) => !OWN_PROCESS_FILES.has(path)).filter(
+    (path) => directories.test(path) && path.endsWith(`${suffix}.test.ts`),
+  );
 
 /** The integration tests of simulated servers share processes with each other. */
 const SIMULATOR_FILES = sharableFilesIn(
@@ -86,9 +71,7 @@ const SERVER_FILES = sharableFilesIn(/^test\/(cli|kvpaxos|released|systems)\//, 
 const NODE_SHARE = process.env['LINLAB_NODE_SHARE'];
 
 const filesOutside = (share: string | undefined): string[] =>
-  share
-    ? TEST_FILES.map(({ path }) => path).filter((path) => !isInNodeShare(path, share, ROUND))
-    : [];
+  share ? TEST_FILES.filter((path) => !isInNodeShare(path, share, ROUND)) : [];
 
 /**
  * Few objects outlive a simulated case, so a large young generation in V8's heap reduces garbage
@@ -113,7 +96,7 @@ const UNIT_PROJECTS: readonly InlineConfig[] = [
   {
     name: 'unit',
     include: filesEndingIn(''),
-    exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES, ...filesContaining(/@module-tag\s+slow/)],
+    exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES, ...filesTagged('slow')],
     provide: { slowTests: 'none', seed: 1 },
     // Loading the sources again for each file would take longer than most of these tests.
     isolate: false,
@@ -153,7 +136,7 @@ const COMPUTING_PROJECTS: readonly InlineConfig[] = [
   { name: 'integration-simulator', include: SIMULATOR_FILES, ...SHARED_PROCESSES },
   {
     name: 'integration-slow',
-    include: filesContaining(/@module-tag\s+slow|\btags:[^}]*['"]slow['"]/),
+    include: filesEndingIn(''),
     exclude: [...FILES_WITH_SUFFIX, ISOLATED_FILES],
     provide: { slowTests: 'only', seed: 1 },
     isolate: false,
@@ -162,7 +145,7 @@ const COMPUTING_PROJECTS: readonly InlineConfig[] = [
 
 const DEEP_PROJECT: InlineConfig = {
   name: 'long',
-  include: [...filesEndingIn('.long'), ...SAMPLED_FILES],
+  include: [...filesEndingIn('.long'), ...filesTagged('sampled')],
   testTimeout: 1_800_000,
   execArgv: [LARGE_YOUNG_GENERATION],
   env: { RUNS_SHARE: process.env['RUNS_SHARE'] ?? '1' },
@@ -180,7 +163,7 @@ function project(
       execArgv: [LARGE_YOUNG_GENERATION, ...SHORT_LIVED_FLAGS, MAIN_THREAD_JIT_FLAG],
       sequence: { groupOrder: group },
       runner: `${SETUP}/runner.ts`,
-      tags: [{ name: 'slow', description: 'Searches, uses large inputs or needs real time.' }],
+      tags: [...TAGS],
       setupFiles: SETUP_FILES,
       provide: { seed: ROUND },
       // The timeouts only detect hangs, so they allow for a heavily loaded machine.

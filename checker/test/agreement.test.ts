@@ -5,6 +5,7 @@
  */
 
 // @module-tag slow
+// @module-tag sampled
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,6 +1,7 @@
 /** Metamorphic tests: each transforms a history in a way that has a known effect on its verdict. */
 
 // @module-tag slow
+// @module-tag sampled
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

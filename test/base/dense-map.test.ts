@@ -1,5 +1,7 @@
 // Tests DenseMap against the built-in Map.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { deleteBelow, DenseMap } from '../../src/base/dense-map.ts';

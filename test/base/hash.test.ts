@@ -1,6 +1,8 @@
 // Snapshots store these hashes, so batched hashing must give the same results as hashing one string
 // at a time.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hashHex, mixString, mixStrings, newHash } from '../../src/base/hash.ts';

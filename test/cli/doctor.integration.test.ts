@@ -1,5 +1,7 @@
 // Tests `linlab doctor` with satisfied and with missing requirements.
 
+// @module-tag own-process
+
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';

@@ -1,6 +1,8 @@
 // Tests that parallel, sharded and resumed campaigns give the same result as one uninterrupted
 // process.
 
+// @module-tag sampled
+
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';

@@ -2,6 +2,8 @@
 // negative control. A variant must behave differently from unmodified kvpaxos in some scenario. It
 // must also pass that scenario, the scenario that its mutant fails, and generated cases.
 
+// @module-tag sampled
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../checker/test/trust/runs.ts';

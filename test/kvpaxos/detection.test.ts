@@ -1,6 +1,7 @@
 // Checks that generated cases catch each mutant, and that the failures shrink to small scenarios.
 
 // @module-tag slow
+// @module-tag sampled
 
 import { expect, test } from 'vitest';
 import type { GeneratedCase, Generator } from '../../src/lab/generate/generate.ts';

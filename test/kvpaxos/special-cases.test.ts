@@ -3,6 +3,7 @@
 // clients can see them.
 
 // @module-tag slow
+// @module-tag sampled
 
 import { expect, test } from 'vitest';
 import { runs } from '../../checker/test/trust/runs.ts';

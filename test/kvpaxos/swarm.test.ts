@@ -2,6 +2,7 @@
 // such runs can be saved and described.
 
 // @module-tag slow
+// @module-tag sampled
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,7 @@
 // Runs unchanged Node.js servers in the simulator of the installed linlab tarball.
 
+// @module-tag sampled
+
 import { beforeAll, expect, it } from 'vitest';
 import { runs } from '../../checker/test/trust/runs.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';

@@ -1,6 +1,8 @@
 // Tests reports in Chromium with up to 100,000 operations, with each verdict, and with corrupt or
 // truncated files.
 
+// @module-tag sampled
+
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';

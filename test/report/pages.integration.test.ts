@@ -1,5 +1,7 @@
 // Tests campaign, mutation benchmark and comparison reports and SVG exports in Chromium.
 
+// @module-tag sampled
+
 import { readFileSync } from 'node:fs';
 import { checkOperations, explain } from 'linlab/porcupine';
 import { checkable, readHistory } from 'linlab/porcupine/formats';

@@ -1,5 +1,7 @@
 // Tests the print layout of reports on A4 paper in Chromium.
 
+// @module-tag sampled
+
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -1,6 +1,8 @@
 // Tests the columnar encoding of long runs, and checks that the diagram includes every operation at
 // every zoom level.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { EVERY_MESSAGE } from '../../src/report/view/message-filter.ts';

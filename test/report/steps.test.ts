@@ -1,6 +1,8 @@
 // Tests the step logs behind the report's stepper: state reconstruction, truncation,
 // and the first divergence between a mutant and unmodified kvpaxos.
 
+// @module-tag sampled
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { observeRun } from '../../src/kvpaxos/testing/sim/observe.ts';

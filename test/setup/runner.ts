@@ -51,6 +51,8 @@ class TierRunner extends TestRunner {
     // Vitest reports the tests before it calls a runner's `onCollected`, so a method would be late.
     const report = (this.#reportCollected ??= this.onCollected);
     this.onCollected = (files: RunnerTestFile[]): unknown => {
+      // A file whose tests all belong to the other tier is not empty by mistake.
+      this.config.passWithNoTests = files.every(({ tasks }) => tasks.length > 0);
       for (const file of files) selectTests(file, slowTests === 'only');
       return report(files);
     };

@@ -1,5 +1,7 @@
 /** Tests the persistent heap, whose versions share structure. */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag sampled
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,5 +1,7 @@
 /** Tests the record states, the windowed search, the stall limit and the invariants. */
 
+// @module-tag sampled
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { searchLimits } from '../../src/cli/check-report.ts';
 import { checkInvariants } from '../../src/formats/verdict/invariants.ts';

@@ -1,5 +1,7 @@
 /** Compares `partialLinearizations` with a brute-force enumeration of all legal prefixes. */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {

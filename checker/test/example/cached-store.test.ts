@@ -3,6 +3,8 @@
  * schedules database responses, the recorder captures the history, and the matcher checks it.
  */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { kvModel } from '../../src/index.ts';

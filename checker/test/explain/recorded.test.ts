@@ -3,6 +3,8 @@
  * confirms. The short test run covers every fifth file.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { checkable } from '../../src/formats/index.ts';
 import { checkOperations, explain } from '../../src/index.ts';

@@ -5,6 +5,7 @@
  */
 
 // @module-tag slow
+// @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
 import { subjects } from '../trust/subjects.ts';

@@ -1,5 +1,7 @@
 /** Tests that no word inside a value or a remark decides a verdict. */
 
+// @module-tag sampled
+
 import { expect, it } from 'vitest';
 import { createRandomInt } from '../../src/generate/random.ts';
 import type { RandomInt } from '../../src/generate/random.ts';

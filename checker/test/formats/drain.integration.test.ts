@@ -1,5 +1,7 @@
 /** Checks drains against executions of a queue in which clients interleave and time out. */
 
+// @module-tag sampled
+
 import { expect, it } from 'vitest';
 import { createRandomInt } from '../../src/generate/random.ts';
 import { runs } from '../trust/runs.ts';

@@ -3,6 +3,8 @@
  * `FormatError`.
  */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatEdn, ednToPlain, ednToScalar } from '../../src/formats/syntax/edn.ts';

@@ -3,6 +3,8 @@
  * `FormatError` must point inside the input.
  */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkable, FormatError, FORMATS, InitialValueError } from '../../src/formats/index.ts';

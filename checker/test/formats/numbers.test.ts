@@ -3,6 +3,8 @@
  * position.
  */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkable, FormatError, readHistory, writeHistory } from '../../src/formats/index.ts';

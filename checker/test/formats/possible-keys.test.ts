@@ -1,3 +1,5 @@
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkable, checkFile, readHistory, reviewVerdict } from '../../src/formats/index.ts';

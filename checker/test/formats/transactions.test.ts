@@ -1,5 +1,7 @@
 /** Tests multi-register transactions in Jepsen, Maelstrom and Knossos histories. */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkable, readHistory, writeHistory } from '../../src/formats/index.ts';

@@ -1,5 +1,7 @@
 // Tests sequential consistency with textbook examples and against a brute-force oracle.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations, checkSequential, kvModel, queue } from '../../src/index.ts';

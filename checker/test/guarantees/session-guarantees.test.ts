@@ -1,5 +1,7 @@
 // Tests the session guarantees with examples and against a brute-force oracle.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {

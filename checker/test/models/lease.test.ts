@@ -3,6 +3,8 @@
  * every millisecond at which each could take effect.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models, verifyWitness } from '../../src/index.ts';
 import type { LeaseInput, MutexOutput, Operation } from '../../src/index.ts';

@@ -1,5 +1,7 @@
 /** Tests models that rely on the general search, and model states that share storage. */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import {
   ILLEGAL,

@@ -3,6 +3,8 @@
  * merging shortens the search without changing a verdict.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import {
   checkOperations,

@@ -4,6 +4,8 @@
  * sorted by stage.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import {
   INITIAL_CHAIN,

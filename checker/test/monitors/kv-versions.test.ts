@@ -1,5 +1,7 @@
 /** Tests the model and monitor for keys whose results include a version number. */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ILLEGAL, UNKNOWN, checkOperations, versionedKv, verifyWitness } from '../../src/index.ts';

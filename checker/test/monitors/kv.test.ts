@@ -3,6 +3,8 @@
  * certificates and long histories.
  */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations, kv } from '../../src/index.ts';

@@ -3,6 +3,8 @@
  * examples of each proof rule.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, pqueue, verifyCertificate } from '../../src/index.ts';
 import type { CompletedOperation, Operation, PqueueInput, PqueueOutput } from '../../src/index.ts';

@@ -1,5 +1,7 @@
 /** Tests that the queue monitor correctly decides every history whose values are unique. */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models } from '../../src/index.ts';
 import type { Operation, QueueInput, QueueOutput } from '../../src/index.ts';

@@ -3,6 +3,8 @@
  * cases, random histories and long histories.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { casRegisterModel, checkOperations } from '../../src/index.ts';
 import { casInputs } from '../inputs.ts';

@@ -1,5 +1,7 @@
 /** Tests that the set monitor correctly decides every history without the search. */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models, verifyCertificate } from '../../src/index.ts';
 import type { Operation, SetInput, SetOutput } from '../../src/index.ts';

@@ -2,6 +2,8 @@
  * Tests that the grow-only set monitor correctly decides every history whose elements are unique.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models } from '../../src/index.ts';
 import type { Operation, SetAllInput, SetAllOutput } from '../../src/index.ts';

@@ -3,6 +3,8 @@
  * each proof rule.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { checkOperations, ILLEGAL, stack, verifyCertificate } from '../../src/index.ts';
 import type { Operation, StackInput, StackOutput } from '../../src/index.ts';

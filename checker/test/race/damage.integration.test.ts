@@ -1,5 +1,7 @@
 /** Tests how findings are identified, ranked and saved, and that no check hides another. */
 
+// @module-tag own-process
+
 import { existsSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';

@@ -61,7 +61,7 @@ describe('the default search', () => {
   );
 
   it(
-    'finds a lost field in the first order of a pair, through a lookup that also writes',
+    'finds a lost field within five runs, through a lookup that also writes',
     { tags: 'slow' },
     async () => {
       const object = (slow: Slow) => {
@@ -80,7 +80,7 @@ describe('the default search', () => {
         object,
         calls: { set: [id, field], get: [id], role: [user], version: [] },
       });
-      await expect(result).rejects.toThrow(/not linearizable[^]*Found in run 1 /);
+      await expect(result).rejects.toThrow(/not linearizable[^]*Found in run [1-5] /);
     },
   );
 

@@ -1,3 +1,5 @@
+// @module-tag sampled
+
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { ObservedCall } from '../../src/index.ts';

@@ -1,6 +1,7 @@
 /** Tests that `race` finds and replays the bug in each example, and passes its fixed version. */
 
 // @module-tag slow
+// @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
 import { runs } from '../trust/runs.ts';

@@ -1,5 +1,7 @@
 /** Tests a search that has several findings, and the file that accepts them. */
 
+// @module-tag own-process
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -3,6 +3,8 @@
  * Each race must be found within a median of 200 runs, and its fixed version must pass.
  */
 
+// @module-tag sampled
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';

@@ -1,5 +1,7 @@
 /** Tests the sorting, hashing and configuration set that the search is built on. */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hashData } from '../../src/base/hash-data.ts';

@@ -3,6 +3,8 @@
  * These tests check that counting the writes prunes the search early and never changes a verdict.
  */
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { casRegister } from '../../src/index.ts';

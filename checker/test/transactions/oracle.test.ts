@@ -1,5 +1,7 @@
 /** Compares `checkTransactions` with a brute-force oracle on small random histories. */
 
+// @module-tag sampled
+
 import { expect, it } from 'vitest';
 import { ISOLATION_LEVELS, checkTransactions } from '../../src/index.ts';
 import { satisfies } from './oracle.ts';

@@ -1,5 +1,7 @@
 /** Tests the search for an order of register writes, and the code that verifies its results. */
 
+// @module-tag sampled
+
 import { expect, it } from 'vitest';
 import type { IsolationLevel, Transaction, TransactionEvent } from '../../src/index.ts';
 import { checkTransactions } from '../../src/index.ts';

@@ -1,5 +1,7 @@
 /** Compares G0 in register histories with the order in which a store really applied the writes. */
 
+// @module-tag sampled
+
 import { expect, it } from 'vitest';
 import { createRandomInt } from '../../src/generate/random.ts';
 import { checkTransactions } from '../../src/index.ts';

@@ -4,6 +4,7 @@
  */
 
 // @module-tag slow
+// @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
 import { compareWithOracle, formatTally } from './compare-with-oracle.ts';

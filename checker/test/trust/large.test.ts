@@ -5,6 +5,7 @@
  */
 
 // @module-tag slow
+// @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, verifyCertificate, verifyWitness } from '../../src/index.ts';

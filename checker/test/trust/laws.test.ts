@@ -6,6 +6,7 @@
  */
 
 // @module-tag slow
+// @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../../src/index.ts';

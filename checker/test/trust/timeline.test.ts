@@ -3,6 +3,8 @@
  * cases of timelines and histories.
  */
 
+// @module-tag sampled
+
 import { describe, expect, it } from 'vitest';
 import { models, operationsOf } from '../../src/index.ts';
 import type { HistoryEvent, Model, Operation, PartitionKey } from '../../src/index.ts';

@@ -1,6 +1,8 @@
 // Tests disaster recovery with `kvpaxos restore`, which creates a new cluster from the data of an
 // old one.
 
+// @module-tag own-process
+
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';

@@ -1,6 +1,8 @@
 // Checks that generated scenarios behave identically in the simulator and in separate processes
 // over ZeroMQ. `npm run bench -- equal` runs the same comparison on more cases.
 
+// @module-tag sampled
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';

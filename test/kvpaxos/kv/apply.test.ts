@@ -1,3 +1,5 @@
+// @module-tag sampled
+
 import { kvCommits, kvModel, UNKNOWN } from 'porcupine-ts';
 import type { KvState, KvValues } from 'porcupine-ts';
 import fc from 'fast-check';

@@ -1,5 +1,7 @@
 // Checks that lazily maintained state equals the same state computed from scratch.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hashInt, mixString, newHash } from '../../../src/base/hash.ts';

@@ -1,5 +1,7 @@
 // Compares the ordered index with a sorted map.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FrozenIndex } from '../../../src/kvpaxos/kv/ordered-index.ts';

@@ -1,5 +1,7 @@
 // After compaction, an acceptor must equal one that never held the discarded slots.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { DenseMap } from '../../../src/base/dense-map.ts';

@@ -1,3 +1,5 @@
+// @module-tag sampled
+
 import { describe, expect, test } from 'vitest';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import type { TraceEntry } from '../../../src/lab/run/outcome.ts';

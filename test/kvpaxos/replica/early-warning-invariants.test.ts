@@ -2,6 +2,8 @@
 // violate them with constructed effects and with incorrect rules, and check that the correct rules
 // never violate them.
 
+// @module-tag sampled
+
 import { describe, expect, test } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';

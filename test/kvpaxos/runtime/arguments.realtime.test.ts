@@ -1,5 +1,7 @@
 // Tests that the client library rejects a call with an invalid argument and serves other calls.
 
+// @module-tag own-process
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

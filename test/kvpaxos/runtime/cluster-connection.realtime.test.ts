@@ -1,5 +1,7 @@
 // Tests how a running client reacts when the keys or the cluster behind its endpoints change.
 
+// @module-tag own-process
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ClusterConnection, findCluster } from '../../../src/kvpaxos/runtime/client/cluster.ts';

@@ -1,6 +1,8 @@
 // Tests how a leader batches proposals for the spare follower, which it does not need for a quorum.
 // Uses real sockets and a fake clock.
 
+// @module-tag own-process
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { newCounters } from '../../../src/kvpaxos/runtime/counters.ts';
 import { PeerSockets } from '../../../src/kvpaxos/runtime/peer-sockets.ts';

@@ -1,5 +1,7 @@
 // Tests the wire frames of the live host and the queue for outgoing frames.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecodeError } from '../../../src/base/bytes.ts';

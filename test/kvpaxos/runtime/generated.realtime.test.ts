@@ -1,6 +1,8 @@
 // Runs generated scenarios against real processes, like `linlab run --host live`. Cases run
 // concurrently because the replicas spend most of their time waiting.
 
+// @module-tag sampled
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { generateScenario } from '../../../src/lab/generate/generate.ts';
 import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';

@@ -1,6 +1,8 @@
 // Kills, pauses and partitions real replica processes under load. No acknowledged write may be
 // lost, and every history must be linearizable.
 
+// @module-tag sampled
+
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { invokeOk, WatchVerifier, Workload, waitUntil, ClusterHarness } from './cluster-harness.ts';

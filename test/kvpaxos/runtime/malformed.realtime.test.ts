@@ -1,6 +1,8 @@
 // Fuzzes the sockets of running replicas with malformed frames. Every frame must be rejected
 // without side effects. `RUNS_SHARE=5` sends a million frames.
 
+// @module-tag sampled
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect as dial } from 'node:net';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,7 @@
 // Tests when `WritePoller` starts and stops busy-polling the event loop during a disk write.
 
+// @module-tag own-process
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -2,6 +2,8 @@
 // These tests check that both optimizations behave like the simulator, which handles one request
 // per step.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { AdmissionQueue } from '../../../src/kvpaxos/server/admission.ts';

@@ -1,5 +1,7 @@
 // Tests that a replica limits each client to the role of its key.
 
+// @module-tag own-process
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Dealer } from 'zeromq';
 import { Authenticator } from '../../../src/kvpaxos/runtime/authenticator.ts';

@@ -1,6 +1,8 @@
 // Crash consistency tests for the file-backed disk. Data that was reported durable must survive a
 // crash or an I/O error at any file operation.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { mixInt, hashToUnitInterval } from '../../../src/base/hash.ts';

@@ -1,6 +1,8 @@
 // Fuzzes recovery with arbitrary file contents. Recovery must report the damage without crashing or
 // hanging.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { crc32c } from '../../../src/base/crc32c.ts';

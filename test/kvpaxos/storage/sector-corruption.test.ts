@@ -1,5 +1,7 @@
 // Recovery of a simulated disk must repair or report every corrupt sector.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { slotAt } from '../../../src/kvpaxos/protocol/ids.ts';

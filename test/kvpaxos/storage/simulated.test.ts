@@ -1,6 +1,8 @@
 // Tests the simulated disk: the order of its events, its crash behavior, and the fast recovery path
 // that skips byte encoding.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { NEWEST_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';

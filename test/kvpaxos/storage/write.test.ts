@@ -1,6 +1,8 @@
 // Tests the on-disk log encoding. A torn write ends the log, but corruption must never be mistaken
 // for its end.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { newWriter } from '../../../src/base/bytes.ts';

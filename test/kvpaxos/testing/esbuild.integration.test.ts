@@ -1,6 +1,8 @@
 // Bundling must still work after the esbuild service process dies, which happens on Ctrl-C in a
 // terminal.
 
+// @module-tag own-process
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { buildWithRestart } from '../../../src/platform/esbuild.ts';

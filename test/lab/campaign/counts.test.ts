@@ -1,5 +1,7 @@
 // Tests the statistics that a campaign collects from its cases.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FaultPeriod, RunOutcome } from '../../../src/lab/run/outcome.ts';

@@ -1,6 +1,8 @@
 // A coverage-guided campaign must give the same result regardless of batch size, completion order
 // and interrupts.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Backend } from '../../../src/lab/campaign/execution/backend.ts';

@@ -1,6 +1,8 @@
 // Tests the detection of a plateau, where a campaign stops finding new coverage. Detection depends
 // only on case numbers, never on elapsed time.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { FirstSeen } from '../../../src/lab/campaign/statistics/plateau.ts';

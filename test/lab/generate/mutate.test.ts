@@ -1,6 +1,8 @@
 // A draft is the raw fast-check value from which a scenario is built. Any sequence of mutations to
 // a draft must produce another valid draft.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';

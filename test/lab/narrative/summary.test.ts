@@ -1,5 +1,7 @@
 // Checks what summaries and timelines blame, on histories with one known wrong response.
 
+// @module-tag sampled
+
 import * as fc from 'fast-check';
 import { kvModel } from 'linlab/porcupine';
 import { expect, it } from 'vitest';

@@ -2,6 +2,7 @@
 // unoptimized search that uses only the model's step function.
 
 // @module-tag slow
+// @module-tag sampled
 
 import { checkOperations, kvModel } from 'porcupine-ts';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,7 @@
 // Tests that scenarios round-trip through JSON and YAML and have one canonical serialization.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';

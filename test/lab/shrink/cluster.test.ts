@@ -1,6 +1,8 @@
 // The shrinker must apply each simplification of the cluster and its clients only if the failure
 // persists.
 
+// @module-tag sampled
+
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag sampled
 
 import { describe, expect, test } from 'vitest';
 import { runs, sampleOf } from '../../../checker/test/trust/runs.ts';

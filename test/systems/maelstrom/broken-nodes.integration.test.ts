@@ -1,5 +1,7 @@
 // Tests that linlab finds bugs in Maelstrom nodes and reproduces them deterministically.
 
+// @module-tag sampled
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';

@@ -1,5 +1,7 @@
 // Tests a compiled Go node, which gets virtual time without any change.
 
+// @module-tag sampled
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

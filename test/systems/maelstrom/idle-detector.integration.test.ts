@@ -1,6 +1,8 @@
 // A process is idle only if none of its threads is runnable. A thread that was just woken and is
 // waiting for a CPU counts as runnable.
 
+// @module-tag sampled
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,6 +1,8 @@
 // Correct Maelstrom nodes must pass, and nodes that violate the protocol must produce a clear
 // error.
 
+// @module-tag sampled
+
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

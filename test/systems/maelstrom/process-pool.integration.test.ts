@@ -1,3 +1,5 @@
+// @module-tag own-process
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Sandbox } from '../../../src/systems/maelstrom/process-pool.ts';
 import { ProcessPool } from '../../../src/systems/maelstrom/process-pool.ts';

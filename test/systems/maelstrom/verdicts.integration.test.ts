@@ -1,5 +1,7 @@
 // Runs `linlab maelstrom` on nodes that Maelstrom accepts and on nodes that it would reject.
 
+// @module-tag sampled
+
 import { afterAll, expect, it } from 'vitest';
 import { deepOnly } from '../../../checker/test/trust/runs.ts';
 import { runInProcess } from '../../../checker/test/cli/run.ts';

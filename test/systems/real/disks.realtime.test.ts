@@ -1,5 +1,7 @@
 // Tests the disk-full fault on real processes.
 
+// @module-tag own-process
+
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,8 @@
 // With network namespaces, faults drop packets of any protocol between nodes, while clients can
 // still reach every node.
 
+// @module-tag own-process
+
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '../../../src/systems/server/cluster.ts';

@@ -1,5 +1,7 @@
 // Tests the power loss fault (`tear`) and the FUSE file system that implements it.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

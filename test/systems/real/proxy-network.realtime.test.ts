@@ -1,6 +1,8 @@
 // Tests the TCP proxies between nodes, which must identify the sender of each connection to apply
 // network faults.
 
+// @module-tag own-process
+
 import { once } from 'node:events';
 import { connect, createServer, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';

@@ -1,6 +1,8 @@
 // Tests a pause with `diskMs` on real processes. Recorded spans order the events, so that no result
 // depends on the machine's speed.
 
+// @module-tag own-process
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { describeUnapplied } from '../../../src/lab/narrative/unapplied.ts';

@@ -1,5 +1,7 @@
 // Runs the ZooKeeper example against real servers.
 
+// @module-tag own-process
+
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';

@@ -1,5 +1,7 @@
 // Tests the checkpoints with which a crash undoes the calls of a blocked process.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';

@@ -2,6 +2,7 @@
 // correct.
 
 // @module-tag slow
+// @module-tag sampled
 
 import { expect, it } from 'vitest';
 import { system as lossyStore } from '../../../examples/hasty-store.ts';

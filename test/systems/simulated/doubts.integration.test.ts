@@ -1,3 +1,5 @@
+// @module-tag own-process
+
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCampaign, testSystem } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';

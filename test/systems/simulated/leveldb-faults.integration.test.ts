@@ -1,5 +1,7 @@
 // Compares the simulated LevelDB with the real addons on a disk that fails and recovers.
 
+// @module-tag sampled
+
 import { writeFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,7 @@
 // LevelDB in simulated nodes: the comparison with the real addons, and the effects of faults.
 
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deepOnly, runs } from '../../../checker/test/trust/runs.ts';

@@ -1,5 +1,7 @@
 // A program that contacts a server outside its cluster never runs on real processes by linlab's advice.
 
+// @module-tag own-process
+
 import { once } from 'node:events';
 import type { AddressInfo, ListenOptions } from 'node:net';
 import { createServer } from 'node:net';

@@ -1,5 +1,7 @@
 // Runs the isolation examples against real PostgreSQL and MariaDB servers.
 
+// @module-tag own-process
+
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startMariadb, startPostgres } from '../../../checker/test/race/services/servers.ts';
 import type { CampaignOptions, Scenario } from '../../../src/index.ts';

@@ -1,5 +1,7 @@
 /** Tests the length of a default search with services, on a clock that only `reset` and the calls advance. */
 
+// @module-tag own-process
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,7 @@
 /** Tests that other users of a server get the same replies and keep the same data as without a race. */
 
+// @module-tag sampled
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import * as fc from 'fast-check';

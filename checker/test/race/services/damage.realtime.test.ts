@@ -1,5 +1,7 @@
 /** Tests that no default, added check or accepted finding hides wrong data. */
 
+// @module-tag own-process
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

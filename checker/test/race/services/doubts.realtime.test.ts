@@ -1,5 +1,7 @@
 /** Tests the damage that the final data does not show: repeated requests, and changes behind `reset`. */
 
+// @module-tag own-process
+
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

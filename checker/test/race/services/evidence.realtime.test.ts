@@ -1,5 +1,7 @@
 /** Tests the experiments that tell generated values and traces of retries from damage. */
 
+// @module-tag sampled
+
 import { createHash, randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';

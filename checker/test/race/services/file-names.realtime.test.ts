@@ -1,5 +1,7 @@
 /** Tests the names of damage to files and keys whose own names are generated. */
 
+// @module-tag own-process
+
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, readdir, unlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

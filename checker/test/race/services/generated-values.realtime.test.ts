@@ -1,5 +1,7 @@
 /** Tests results that depend on chance. Scripted values stand in for unlucky random ones. */
 
+// @module-tag sampled
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

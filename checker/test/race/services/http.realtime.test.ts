@@ -1,5 +1,7 @@
 /** Tests web applications: Express through supertest and `fetch`, HTTP services, and password hashing. */
 
+// @module-tag sampled
+
 import { spawn } from 'node:child_process';
 import { scrypt, subtle } from 'node:crypto';
 import { once } from 'node:events';

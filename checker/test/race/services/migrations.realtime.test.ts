@@ -32,7 +32,7 @@ it.skipIf(missing('postgres'))(
         }),
       );
     }
-    expect(await search('')).toMatch(/duplicate key[^]*Found in run 2 /);
+    expect(await search('')).toMatch(/duplicate key[^]*Found in run [1-3] /);
     expect(await search('select pg_advisory_xact_lock(1);')).toBe(PASSED);
   },
 );

@@ -1,5 +1,7 @@
 /** Tests that rewriting a counter in MariaDB changes neither the failure of its lost update nor the pass of its fix. */
 
+// @module-tag sampled
+
 import mysql from 'mysql2/promise';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';

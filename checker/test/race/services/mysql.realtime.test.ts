@@ -1,5 +1,7 @@
 /** Tests the scheduling of MariaDB's locks, generated values and faults. */
 
+// @module-tag sampled
+
 import type { Pool, PoolConnection, ResultSetHeader, RowDataPacket } from 'mysql2/promise';
 import { createConnection, createPool } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

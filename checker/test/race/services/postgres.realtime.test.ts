@@ -1,5 +1,7 @@
 /** Tests the scheduling of PostgreSQL's locks, isolation levels, generated values and faults. */
 
+// @module-tag sampled
+
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import * as fc from 'fast-check';

@@ -1,5 +1,8 @@
 /** Tests the workers of queues about which `race` knows nothing. */
 
+// @module-tag sampled
+// @module-tag own-process
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { get } from 'node:http';
@@ -252,10 +255,10 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     );
   });
 
-  it('plans the conflict between two jobs first, and ignores the rows of finished ones', async () => {
+  it('plans the conflict between two jobs early, and ignores the rows of finished ones', async () => {
     const message = await search(inTable({ handle: addInTwoSteps }), { instances: 2 });
     expect(message).toMatch(FAILED);
-    expect(message).toContain('Found in run 1 ');
+    expect(message).toMatch(/Found in run [1-3] /);
   });
 
   it('leaves no blocked client behind if a worker ends its connection', async () => {

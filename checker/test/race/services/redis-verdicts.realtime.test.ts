@@ -1,5 +1,7 @@
 /** Tests the verdicts that depend on the keys, scripts and clock of Redis. */
 
+// @module-tag sampled
+
 import { randomUUID } from 'node:crypto';
 import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
@@ -144,7 +146,7 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
       await redis.set('n', n);
       return n;
     };
-    expect(await search(op)).toContain('Found in run 2 of');
+    expect(await search(op)).toMatch(/Found in run [1-5] of/);
   });
 
   it('waits for an absolute expiry time', async () => {

@@ -1,5 +1,7 @@
 /** Tests the scheduling of Redis commands with ioredis and node-redis. */
 
+// @module-tag sampled
+
 import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';

@@ -1,5 +1,7 @@
 /** Counts the executions that confirm and shrink a failure. */
 
+// @module-tag own-process
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,7 @@
 /** Tests what a race with services refuses, hides and restores, and when it is inconclusive. */
 
+// @module-tag sampled
+
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import net from 'node:net';

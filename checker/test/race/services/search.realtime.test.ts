@@ -1,5 +1,7 @@
 /** Tests which states and orders the search with services reaches. */
 
+// @module-tag own-process
+
 import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';

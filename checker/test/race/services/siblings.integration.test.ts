@@ -1,5 +1,7 @@
 /** Tests that the search races two entities that each take several calls to prepare. */
 
+// @module-tag own-process
+
 import * as fc from 'fast-check';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';

@@ -1,6 +1,7 @@
 // Tests that the search hints of the client model never decide a verdict.
 
 // @module-tag slow
+// @module-tag sampled
 
 import fc from 'fast-check';
 import { checkOperations, operationsOf, verifyWitness } from 'linlab/porcupine';

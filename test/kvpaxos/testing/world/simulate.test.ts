@@ -1,3 +1,5 @@
+// @module-tag sampled
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { runs } from '../../../../checker/test/trust/runs.ts';

@@ -91,7 +91,6 @@ describe('a fault that waits for a trigger event', () => {
     };
     const trace = traceWithFaults(crash);
     const faultStart = findFaultStart(trace);
-    const promiseIndex = trace.findIndex((entry) => hasEffect(entry, 1, sends('promise')));
     expect(faultStart).toBeGreaterThan(0);
     // The replica crashed before sending the promise, but the promise was durable, so the restart
     // finds it on disk.
@@ -103,7 +102,10 @@ describe('a fault that waits for a trigger event', () => {
       return entry.kind === 'replica' && entry.replica === 1 && entry.input.kind === 'start';
     });
     expect(JSON.stringify(start)).toContain('"kind":"promise","ballot":{"round":1');
-    expect(promiseIndex === -1 || promiseIndex > faultStart).toBe(true);
+    // Without the crash, the replica sends its promise, so the crash is what prevented it.
+    const undisturbed = traceWithFaults();
+    const sentAt = undisturbed.find((entry) => hasEffect(entry, 1, sends('promise')))?.atMs;
+    expect(sentAt).toBe(trace[faultStart]?.atMs);
   });
 
   test('an "answers" trigger fires when the nth client operation completes', () => {

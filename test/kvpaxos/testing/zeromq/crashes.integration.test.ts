@@ -1,5 +1,7 @@
 // Tests which runs of the lockstep host kill a process for a crash.
 
+// @module-tag own-process
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { RunOptions } from '../../../../src/lab/run/outcome.ts';
 import { CORRECT_STORE } from '../../../../src/kvpaxos/testing/registry.ts';

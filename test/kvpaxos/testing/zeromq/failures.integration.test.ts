@@ -1,6 +1,8 @@
 // Tests infrastructure failures on the `zeromq` host. The current case must fail with the cause,
 // the next case must run, and no process may outlive the host.
 
+// @module-tag own-process
+
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';

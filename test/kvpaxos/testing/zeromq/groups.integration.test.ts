@@ -1,6 +1,8 @@
 // Tests the groups in which the `zeromq` host runs a search. Sharing workers and packets must not
 // change a run, or let it fail because of another.
 
+// @module-tag own-process
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { HostError } from '../../../../src/lab/run/system.ts';
 import { CORRECT_STORE } from '../../../../src/kvpaxos/testing/registry.ts';
