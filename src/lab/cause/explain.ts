@@ -1,10 +1,9 @@
 // Collects the evidence for the cause of a failure, by running its scenario again with small changes.
 
 import { CRASH_KINDS, isLateTurn } from '../faults/fault.ts';
-import { isPass } from '../replay/search.ts';
 import type { Cause, FaultWindow } from '../run/cause.ts';
 import { nameFault, placesAround, placesOf, splitPlace } from '../run/cause.ts';
-import { checkRun, checkVerdict } from '../run/check-run.ts';
+import { checkRun, checkVerdict, isPass } from '../run/check-run.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { FaultPeriod, RunOptions, RunOutcome } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';

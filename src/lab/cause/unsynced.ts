@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import type { Fault } from '../faults/fault.ts';
-import { isPass } from '../replay/search.ts';
+import { isPass } from '../run/check-run.ts';
 import type { CauseStep } from '../run/cause.ts';
 import type { FaultPeriod } from '../run/outcome.ts';
 import type { RecordedStep } from '../run/recording.ts';

@@ -5,7 +5,7 @@ import type { FaultPeriod } from '../run/outcome.ts';
 import type { RecordedStep } from '../run/recording.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { FailedRun } from '../shrink/state.ts';
-import { isPass } from '../replay/search.ts';
+import { isPass } from '../run/check-run.ts';
 import { anchorsOf, withAnchor } from './anchor.ts';
 import { toRow } from './rows.ts';
 import type { RecordedRun, Trail } from './trail.ts';

@@ -2,7 +2,7 @@
 // caught up. Only a write that was acknowledged too early is lost.
 
 import type { Fault } from '../faults/fault.ts';
-import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import { TOTAL_LOSS_SEED } from '../faults/seeds.ts';
 import type { Dice } from './dice.ts';
 import { randomSeed } from './dice.ts';
 import type { Request, RequestSettings } from './one-shot.ts';

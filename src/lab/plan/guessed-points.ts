@@ -9,7 +9,7 @@ import { allowsKind, crashKindsOf, crashOf, DOWN_MS, harshestCrash } from '../ge
 import type { Script } from '../generate/steady-load.ts';
 import { finalRestart, MANY_WRITES, partsOfScript, WARM_MS } from '../generate/steady-load.ts';
 import { withDistinctKeys } from '../generate/write-once.ts';
-import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import { TOTAL_LOSS_SEED } from '../faults/seeds.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';

@@ -9,7 +9,7 @@ import type { Episode } from '../generate/episodes.ts';
 import { endOf, joinEpisodes } from '../generate/episodes.ts';
 import type { Stage } from '../generate/stage.ts';
 import { crashOf, DOWN_MS, firstNodes, harshestCrash, withinDownLimit } from '../generate/stage.ts';
-import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import { TOTAL_LOSS_SEED } from '../faults/seeds.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 

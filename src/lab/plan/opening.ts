@@ -23,7 +23,7 @@ import {
 import type { Script } from '../generate/steady-load.ts';
 import { finalRestart, MANY_WRITES, partsOfScript, WARM_MS } from '../generate/steady-load.ts';
 import { withLastWrite, withWriteOnceKeys, writesOfUnusedKeys } from '../generate/write-once.ts';
-import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import { TOTAL_LOSS_SEED } from '../faults/seeds.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 import {

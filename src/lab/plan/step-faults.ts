@@ -5,7 +5,7 @@ import { cutsPower } from '../faults/fault.ts';
 import { formsOf } from '../generate/forms.ts';
 import type { CrashKind, Stage } from '../generate/stage.ts';
 import { allowsFault, crashKindsOf, crashOf, DOWN_MS } from '../generate/stage.ts';
-import { TOTAL_LOSS_SEED } from '../replay/seeds.ts';
+import { TOTAL_LOSS_SEED } from '../faults/seeds.ts';
 import { isStatementSite } from '../run/activity.ts';
 import type { Durations } from './durations.ts';
 import { SHORT_MS } from './durations.ts';

@@ -10,7 +10,7 @@ import type { ClientOperation, ClientPlan, Scenario } from '../scenario/scenario
 import { withoutProbes } from '../shrink/order.ts';
 import type { Trials } from './points.ts';
 import { callsOfTarget, disarm, familyOf } from './points.ts';
-import { TOTAL_LOSS_SEED } from './seeds.ts';
+import { TOTAL_LOSS_SEED } from '../faults/seeds.ts';
 
 /** The pause before each write, so that the fault is already waiting when the first one starts. */
 const PAUSE_MS = 2;

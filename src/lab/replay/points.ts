@@ -7,7 +7,7 @@ import type { CallSite, SeenCall } from '../run/activity.ts';
 import { CALL_TIMES_MAX } from '../run/activity.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { SUBSTITUTE_SEEDS, TOTAL_LOSS_SEED, withSeed } from './seeds.ts';
+import { SUBSTITUTE_SEEDS, TOTAL_LOSS_SEED, withSeed } from '../faults/seeds.ts';
 
 /** Yields scenarios to run, and receives the outcome of each, or null if the host failed. */
 export type Trials<Result = void> = Generator<Scenario, Result, RunOutcome | null>;

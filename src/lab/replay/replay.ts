@@ -1,7 +1,7 @@
 // Replays a saved scenario, and decides whether its failure is fixed.
 
 import type { Verdict } from '../run/check-run.ts';
-import { downgradeToUnknown } from '../run/check-run.ts';
+import { downgradeToUnknown, isPass } from '../run/check-run.ts';
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import type { RunLog } from '../run/log.ts';
 import type { Rate } from '../run/rate.ts';
@@ -13,7 +13,7 @@ import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from '.
 import type { Scenario } from '../scenario/scenario.ts';
 import { withFullFaults } from './full-faults.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
-import { isPass, isSavedFailure, searchVariations } from './search.ts';
+import { isSavedFailure, searchVariations } from './search.ts';
 import { mayStrikeElsewhere } from './substitutes.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';

@@ -5,8 +5,7 @@
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
-import type { Verdict } from '../run/check-run.ts';
-import { mayBeSameFailure } from '../run/check-run.ts';
+import { mayBeSameFailure, isPass } from '../run/check-run.ts';
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
@@ -99,9 +98,6 @@ const RUNS_AFTER_OTHER_FAILURE = 500;
 const LIVE_REPEATS = { runs: 9, substitutes: 3 } as const;
 
 export const defaultSearchMs = (host: HostName): number => (host === 'live' ? 30_000 : 10_000);
-
-export const isPass = (verdict: Verdict): boolean =>
-  verdict === 'linearizable' || verdict === 'holds';
 
 /**
  * Returns whether a scenario was saved because it failed. A failure recorded in `expected` counts

@@ -13,7 +13,7 @@ import { withoutProbes } from '../shrink/order.ts';
 import { crashInLongerWorkload } from './longer-workload.ts';
 import type { Trials } from './points.ts';
 import { movePoints } from './points.ts';
-import { dependsOnSeed, SUBSTITUTE_SEEDS, withSeed } from './seeds.ts';
+import { dependsOnSeed, SUBSTITUTE_SEEDS, withSeed } from '../faults/seeds.ts';
 
 const START_TIMES_MAX = 12;
 /** These runs are likely to affect each message of a shrunk scenario on its own. */

@@ -16,7 +16,7 @@ import { MS_MAX } from '../scenario/schema-parts.ts';
 import type { Span } from '../scenario/span.ts';
 import { spanOf } from '../scenario/span.ts';
 import { createChooser } from '../shrink/schedule.ts';
-import { withSeed } from './seeds.ts';
+import { withSeed } from '../faults/seeds.ts';
 
 /** Observations of the current version of the system, which guide the variations. */
 export interface Baseline {

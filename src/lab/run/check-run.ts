@@ -37,6 +37,9 @@ import type { CustomViolation } from './custom-violation.ts';
  */
 export type Verdict = 'linearizable' | 'holds' | 'violation' | 'unknown';
 
+export const isPass = (verdict: Verdict): boolean =>
+  verdict === 'linearizable' || verdict === 'holds';
+
 /** The result of checking a run: the verdict and the evidence for it. */
 export interface RunCheckResult {
   readonly verdict: Verdict;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SUBSTITUTE_SEEDS, TOTAL_LOSS_SEED } from '../../../src/lab/replay/seeds.ts';
+import { SUBSTITUTE_SEEDS, TOTAL_LOSS_SEED } from '../../../src/lab/faults/seeds.ts';
 import { variationOf } from '../../../src/lab/replay/variation.ts';
 import { createRandom } from '../../../src/systems/server/disk/content.ts';
 import { scenarioWith } from '../../systems/simulated/systems.ts';

@@ -1,7 +1,7 @@
 // A seed selects writes and messages by their position, so after an edit it selects different ones.
 
-import type { Fault } from '../faults/fault.ts';
-import { cutsPower } from '../faults/fault.ts';
+import type { Fault } from './fault.ts';
+import { cutsPower } from './fault.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
 /** With this `seed`, a server loses every unsynced write, whatever files it has. */
