@@ -3,6 +3,8 @@ name: CI
 on:
   push: { branches: [main] }
   pull_request:
+  # Runs the whole deep tier every week, with new seeds.
+  schedule: [{ cron: '17 3 * * 0' }]
   workflow_dispatch:
     inputs:
       deep-share:
@@ -10,14 +12,14 @@ on:
 permissions:
   contents: read
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 defaults:
   run: { shell: bash }
 
 jobs:
   linux:
-    name: ${{ matrix.job }}
+    name: ${{ matrix.job }} ${{ matrix.share }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
@@ -27,7 +29,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [unit, check, integration, newest-node, deep]
+        job: ${{ fromJSON(github.event.schedule && '["deep"]' || '["unit", "check", "integration", "newest-node", "deep"]') }}
+        share: ${{ fromJSON(github.event.schedule && '["1/8", "2/8", "3/8", "4/8", "5/8", "6/8", "7/8", "8/8"]' || '[""]') }}
     steps:
       - uses: actions/checkout@v4
         with: { persist-credentials: false }
@@ -41,7 +44,8 @@ jobs:
       - run: npm install --global npm@11.19.1
       - run: bash .ci/run ${{ matrix.job }}
         env:
-          DEEP_SHARE: ${{ inputs.deep-share }}
+          DEEP_SHARE: ${{ matrix.share || inputs.deep-share }}
+          TEST_ROUND: ${{ github.event.schedule && github.run_number || '' }}
 
   smoke:
     name: smoke on ${{ matrix.os }} (untested)
