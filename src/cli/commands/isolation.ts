@@ -21,7 +21,7 @@ export interface IsolationFlags {
 const LEGEND: Readonly<Record<Cell['result'], readonly [label: string, meaning: string]>> = {
   occurs: ['yes', 'the anomaly occurred'],
   'occurs-with-writes': ['writes', 'it occurred only if the observing transaction also wrote'],
-  prevented: ['no', 'the database prevented it in every probe'],
+  prevented: ['no', 'the database prevented it in every interleaving'],
   unknown: ['?', 'no result'],
 };
 

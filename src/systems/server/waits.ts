@@ -235,7 +235,7 @@ export const WAITS = {
     phase: 'recover',
     subject: 'the cluster to finish its recovery',
     formula:
-      "The scenario's `quietMs`. [Some cases](plan.md#quiet-endings) set it to `settleMs`, or else to 5 × `failoverMs` and at least 5 s",
+      "The scenario's `quietMs`. [Some cases](../guides/plan.md#quiet-endings) set it to `settleMs`, or else to 5 × `failoverMs` and at least 5 s",
     atLimit: 'The final checks start.',
     ms: (settings) => settings.settleMs ?? recoveryMs(settings),
   },
@@ -349,7 +349,7 @@ export const WAITS = {
     subject: 'a system that does not answer, before it suspects a stall',
     formula: 'The longest of 3 s, 5 × `failoverMs` and 2 × `timeoutMs`',
     atLimit:
-      'linlab announces the [suspicion](../guides/checks.md#suspected-stalls), which decides no verdict.',
+      'linlab announces the [suspicion](../guides/liveness.md#suspected-stalls), which decides no verdict.',
     ms: ({ failoverMs, timeoutMs }) => Math.max(3 * SECOND, 5 * failoverMs, 2 * timeoutMs),
   },
   afterViolation: {

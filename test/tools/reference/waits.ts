@@ -16,7 +16,7 @@ function defaultOf(name: WaitName): string {
 export const waitsPage = (): string =>
   paragraphs(
     '# How long linlab waits',
-    'A case on servers passes through these phases, both in the simulator and on real processes:',
+    '[The guide](../guides/liveness.md#how-long-a-test-waits) explains the waits that matter most. A case on servers passes through these phases, both in the simulator and on real processes:',
     table(
       ['Phase', 'Work'],
       [
@@ -27,7 +27,7 @@ export const waitsPage = (): string =>
         ['check', 'Read every key, let the system settle, and check rules and liveness.'],
         [
           'turns',
-          'Repeat the checks while [some nodes stay out](../guides/checks.md#tolerated-failures).',
+          'Repeat the checks while [some nodes stay out](../guides/liveness.md#keep-serving-while-a-node-is-out).',
         ],
         ['stop', 'Take the last samples of `state`, and close the connections.'],
       ],

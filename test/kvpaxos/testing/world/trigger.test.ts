@@ -102,7 +102,7 @@ describe('a fault that waits for a trigger event', () => {
       return entry.kind === 'replica' && entry.replica === 1 && entry.input.kind === 'start';
     });
     expect(JSON.stringify(start)).toContain('"kind":"promise","ballot":{"round":1');
-    // Without the crash, the replica sends its promise, so the crash is what prevented it.
+    // Without the crash, the replica sends its promise at that very moment.
     const undisturbed = traceWithFaults();
     const sentAt = undisturbed.find((entry) => hasEffect(entry, 1, sends('promise')))?.atMs;
     expect(sentAt).toBe(trace[faultStart]?.atMs);

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { FAMILIES } from '../../src/lab/plan/families.ts';
+import { readPage } from './markdown.ts';
+
+test('the reference lists every family of the plan with its shares', () => {
+  const [, table = ''] =
+    /## Kinds of case([^]*?)\n## /.exec(readPage('docs/reference/plan.md')) ?? [];
+  const listed = Array.from(table.matchAll(/^\| \[(.+?)\].*/gm), ([row, name = '']) => [
+    name.toLowerCase(),
+    ...row.split('|').slice(3, -1).map(Number),
+  ]);
+  expect(listed).toEqual(FAMILIES.map(({ name, shares }) => [name, ...Object.values(shares)]));
+});
