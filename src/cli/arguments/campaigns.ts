@@ -97,7 +97,7 @@ function addRun(program: Command, context: Context): void {
     .addOption(checkBudgetFlag())
     .option('--no-shrink', 'save each failure as generated; `linlab shrink` can shrink it later')
     .optionsGroup('Stop conditions:')
-    .addOption(describeDefault(timeFlag(), '60, unless a case, time or plateau limit is set'))
+    .addOption(describeDefault(timeFlag(), '60, unless a case, time, plateau or plan limit is set'))
     .addOption(casesFlag())
     .addOption(describeDefault(findingsFlag(), 'no limit'))
     .addOption(untilFlag())

@@ -331,7 +331,8 @@ export interface ProcessDefinition<
   /**
    * States that these nodes exit on purpose and rely on a supervisor. `true` permits every exit that a
    * fault may explain. A list, such as `['disk-full']`, permits exits at any time after those faults.
-   * Aborts and uncaught exceptions remain findings. Default: `false`.
+   * Aborts and uncaught exceptions remain findings, except after a disk fault and in some restarts.
+   * Default: `false`.
    */
   readonly exitsOnPurpose?: boolean | readonly (ProcessFault | 'custom')[];
   /** The name of those nodes in reports, which append each node's ID. Default: `n`. */
@@ -453,7 +454,7 @@ export interface ProcessDefinition<
   >;
   /**
    * After all faults have ended, a read and a write must succeed within this many milliseconds.
-   * Default: no liveness check.
+   * Default: the much longer wait of a strict test, and no liveness check without `strict`.
    */
   readonly progressWithinMs?: number;
   /**
