@@ -182,14 +182,17 @@ function executeAll(all: readonly Draft[]): { executions: Execution[]; log: LogE
   return { executions, log };
 }
 
-/** A watch reports its initial state, and then the changes until it returns. */
+/**
+ * A watch reports its initial state, and then the changes before it returns. The history may order a call
+ * in the same millisecond after the response.
+ */
 function outputOf(execution: Execution, log: readonly LogEntry[]): unknown {
   const { input: call } = execution.draft;
   const { revision, result, toMs } = execution;
   if (call.kind !== 'watch-keys') return result;
   const changes = log.flatMap(({ atMs, writes }, index) => {
     const entries = entriesOf(writes, call.prefix);
-    const isReported = index >= revision && atMs <= toMs && entries.length > 0;
+    const isReported = index >= revision && atMs < toMs && entries.length > 0;
     return isReported ? [{ kind: 'change', revision: index + 1, entries }] : [];
   });
   return { after: null, events: [{ kind: 'state', revision, entries: result }, ...changes] };

@@ -53,6 +53,21 @@ test('searches with and without hints accept every history of a correct store', 
   fc.assert(property, { numRuns: runs(10_000) });
 });
 
+test('a watch of a correct store omits a write that is called in the millisecond of its response', () => {
+  const draft = {
+    client: 0,
+    beforeMs: 0,
+    expiring: [],
+    outcome: 'answered',
+    mistake: 'none',
+  } as const;
+  const history = historyOf([
+    { ...draft, input: { kind: 'watch-keys', prefix: '', forMs: 1 }, gapMs: 10, afterMs: 35 },
+    { ...draft, input: { kind: 'put', key: 'x', value: 'a' }, gapMs: 35, afterMs: 0 },
+  ]);
+  expect(agreedVerdict(history)).toBe('linearizable');
+});
+
 test('searches with and without hints agree on the histories of a store that makes mistakes', () => {
   const numRuns = runs(10_000);
   let violations = 0;
