@@ -1,7 +1,7 @@
 async-lock-57:
   budget: 10
   linlab:
-    seconds: 1.44
+    seconds: 1.18
     verdict: found
   loop:
     seconds: 1.07
@@ -9,10 +9,10 @@ async-lock-57:
 async-mutex-27:
   budget: 10
   fixed:
-    seconds: 1.63
+    seconds: 1.01
     verdict: passes
   linlab:
-    seconds: 1.5
+    seconds: 1.18
     verdict: found
   loop:
     seconds: 1.29
@@ -20,10 +20,10 @@ async-mutex-27:
 async-mutex-52:
   budget: 10
   fixed:
-    seconds: 1.4
+    seconds: 1.1
     verdict: passes
   linlab:
-    seconds: 1.65
+    seconds: 1.41
     verdict: found
   loop:
     seconds: 1.17
@@ -31,8 +31,8 @@ async-mutex-52:
 auctions-first-deposit:
   budget: 60
   linlab:
-    seconds: 2.97
-    shrinkSeconds: 0.36
+    seconds: 3.83
+    shrinkSeconds: 0.55
     verdict: found
   loop:
     seconds: 3.54
@@ -40,8 +40,8 @@ auctions-first-deposit:
 auctions-history:
   budget: 60
   linlab:
-    seconds: 4.74
-    shrinkSeconds: 2.06
+    seconds: 5.7
+    shrinkSeconds: 2.57
     verdict: found
   loop:
     seconds: 60.12
@@ -49,8 +49,8 @@ auctions-history:
 auctions-leader-lock:
   budget: 60
   linlab:
-    seconds: 9.94
-    shrinkSeconds: 4.92
+    seconds: 12.82
+    shrinkSeconds: 6.16
     verdict: found
   loop:
     seconds: 60.32
@@ -58,8 +58,8 @@ auctions-leader-lock:
 auctions-shared-lock:
   budget: 60
   linlab:
-    seconds: 5.06
-    shrinkSeconds: 1.65
+    seconds: 6.27
+    shrinkSeconds: 2.28
     verdict: found
   loop:
     seconds: 21.8
@@ -67,8 +67,8 @@ auctions-shared-lock:
 auctions-shared-read:
   budget: 60
   linlab:
-    seconds: 2.45
-    shrinkSeconds: 2.53
+    seconds: 3.57
+    shrinkSeconds: 2.02
     verdict: found
   loop:
     seconds: 60.08
@@ -76,8 +76,8 @@ auctions-shared-read:
 auctions-skip-locked:
   budget: 60
   linlab:
-    seconds: 7.79
-    shrinkSeconds: 1.56
+    seconds: 8.89
+    shrinkSeconds: 1.89
     verdict: found
   loop:
     seconds: 32.81
@@ -85,8 +85,8 @@ auctions-skip-locked:
 auctions-subquery:
   budget: 60
   linlab:
-    seconds: 4.03
-    shrinkSeconds: 2.41
+    seconds: 4.88
+    shrinkSeconds: 2.92
     verdict: found
   loop:
     seconds: 60.46
@@ -94,7 +94,7 @@ auctions-subquery:
 auctions-unchanged:
   budget: 60
   linlab:
-    seconds: 19.27
+    seconds: 28.09
     verdict: passes
   loop:
     seconds: 60.26
@@ -102,7 +102,7 @@ auctions-unchanged:
 auctions-withdrawal:
   budget: 60
   linlab:
-    seconds: 1.71
+    seconds: 2.39
     verdict: found
   loop:
     seconds: 11.5
@@ -110,10 +110,10 @@ auctions-withdrawal:
 better-auth-9154:
   budget: 10
   fixed:
-    seconds: 10.41
+    seconds: 10.3
     verdict: passes
   linlab:
-    seconds: 4.62
+    seconds: 2.87
     verdict: found
   loop:
     seconds: 2.69
@@ -121,24 +121,25 @@ better-auth-9154:
 bullmq-2988:
   budget: 10
   fixed:
-    seconds: 10.09
+    seconds: 10.39
     verdict: passes
   fixed-loop:
     seconds: 10.04
     verdict: passes
   linlab:
-    seconds: 10.04
-    verdict: missed
+    seconds: 7.34
+    shrinkSeconds: 3.23
+    verdict: found
   loop:
     seconds: 1.97
     verdict: found
 cache-manager-417:
   budget: 10
   fixed:
-    seconds: 1.48
+    seconds: 1.16
     verdict: passes
   linlab:
-    seconds: 1
+    seconds: 0.8
     verdict: found
   loop:
     seconds: 1.11
@@ -146,10 +147,10 @@ cache-manager-417:
 cache-manager-742:
   budget: 10
   fixed:
-    seconds: 1.65
+    seconds: 1.38
     verdict: passes
   linlab:
-    seconds: 1.08
+    seconds: 0.83
     verdict: found
   loop:
     seconds: 1.34
@@ -157,10 +158,10 @@ cache-manager-742:
 cacheable-888:
   budget: 10
   fixed:
-    seconds: 1.94
+    seconds: 1.18
     verdict: passes
   linlab:
-    seconds: 1.09
+    seconds: 0.79
     verdict: found
   loop:
     seconds: 0.77
@@ -168,14 +169,13 @@ cacheable-888:
 connect-redis-328:
   budget: 10
   fixed:
-    seconds: 10.15
+    seconds: 10.23
     verdict: passes
   fixed-loop:
     seconds: 10.15
     verdict: passes
   linlab:
-    seconds: 3.12
-    shrinkSeconds: 1.73
+    seconds: 4.07
     verdict: found
   loop:
     seconds: 5.48
@@ -183,14 +183,14 @@ connect-redis-328:
 connect-redis-75:
   budget: 10
   fixed:
-    seconds: 10.46
+    seconds: 10.03
     verdict: passes
   fixed-loop:
     seconds: 10.3
     verdict: passes
   linlab:
-    seconds: 4.66
-    shrinkSeconds: 3.16
+    seconds: 3.7
+    shrinkSeconds: 2.22
     verdict: found
   loop:
     seconds: 6.77
@@ -198,8 +198,8 @@ connect-redis-75:
 courses-course-lock:
   budget: 30
   linlab:
-    seconds: 4.24
-    shrinkSeconds: 2.87
+    seconds: 5.61
+    shrinkSeconds: 3.79
     verdict: found
   loop:
     seconds: 30.18
@@ -207,8 +207,8 @@ courses-course-lock:
 courses-lock-order:
   budget: 30
   linlab:
-    seconds: 10.52
-    shrinkSeconds: 2.11
+    seconds: 14.87
+    shrinkSeconds: 2.8
     verdict: found
   loop:
     seconds: 30.08
@@ -216,8 +216,8 @@ courses-lock-order:
 courses-seats:
   budget: 30
   linlab:
-    seconds: 2.71
-    shrinkSeconds: 0.61
+    seconds: 3.6
+    shrinkSeconds: 1.01
     verdict: found
   loop:
     seconds: 14.35
@@ -225,8 +225,8 @@ courses-seats:
 courses-snapshot:
   budget: 30
   linlab:
-    seconds: 7.18
-    shrinkSeconds: 2.3
+    seconds: 10.17
+    shrinkSeconds: 3.11
     verdict: found
   loop:
     seconds: 30.14
@@ -234,8 +234,8 @@ courses-snapshot:
 courses-student-lock:
   budget: 30
   linlab:
-    seconds: 3.85
-    shrinkSeconds: 3.7
+    seconds: 4.22
+    shrinkSeconds: 3.95
     verdict: found
   loop:
     seconds: 30.24
@@ -243,7 +243,7 @@ courses-student-lock:
 courses-transaction:
   budget: 30
   linlab:
-    seconds: 3
+    seconds: 3.36
     verdict: found
   loop:
     seconds: 16.94
@@ -251,7 +251,7 @@ courses-transaction:
 courses-unchanged:
   budget: 30
   linlab:
-    seconds: 38.6
+    seconds: 30.54
     verdict: passes
   loop:
     seconds: 30.25
@@ -259,10 +259,10 @@ courses-unchanged:
 drizzle-orm-874:
   budget: 10
   fixed:
-    seconds: 10.18
+    seconds: 10.1
     verdict: passes
   linlab:
-    seconds: 3.5
+    seconds: 2.78
     verdict: found
   loop:
     seconds: 1.06
@@ -270,7 +270,7 @@ drizzle-orm-874:
 etcd-no-fsync:
   budget: 45
   linlab:
-    seconds: 16.22
+    seconds: 12.89
     verdict: found
   loop:
     seconds: 45.93
@@ -278,7 +278,7 @@ etcd-no-fsync:
 etcd-single-14370:
   budget: 45
   linlab:
-    seconds: 2.84
+    seconds: 5.94
     verdict: found
   loop:
     seconds: 45.14
@@ -286,7 +286,7 @@ etcd-single-14370:
 etcd-single-unchanged:
   budget: 45
   linlab:
-    seconds: 46.02
+    seconds: 45.25
     verdict: passes
   loop:
     seconds: 45.13
@@ -294,7 +294,7 @@ etcd-single-unchanged:
 etcd-unchanged:
   budget: 45
   linlab:
-    seconds: 51.35
+    seconds: 45.45
     verdict: passes
   loop:
     seconds: 45.79
@@ -302,7 +302,7 @@ etcd-unchanged:
 express-brute-46:
   budget: 10
   linlab:
-    seconds: 2.6
+    seconds: 2.04
     verdict: found
   loop:
     seconds: 1.4
@@ -310,11 +310,11 @@ express-brute-46:
 graphile-worker-496:
   budget: 10
   fixed:
-    seconds: 10.44
+    seconds: 10.21
     verdict: passes
   linlab:
-    seconds: 6.08
-    shrinkSeconds: 12.8
+    seconds: 4.62
+    shrinkSeconds: 9.34
     verdict: found
   loop:
     seconds: 1.75
@@ -322,15 +322,15 @@ graphile-worker-496:
 hocuspocus-344:
   budget: null
   fixed:
-    seconds: 58.3
+    seconds: 41.16
     verdict: passes
   linlab:
-    seconds: 10.49
+    seconds: 8.71
     verdict: found
 lobby-inbox:
   budget: 30
   linlab:
-    seconds: 1.56
+    seconds: 2.1
     verdict: found
   loop:
     seconds: 3.27
@@ -338,7 +338,7 @@ lobby-inbox:
 lobby-player-watch:
   budget: 30
   linlab:
-    seconds: 1.69
+    seconds: 2.33
     verdict: found
   loop:
     seconds: 10.88
@@ -346,7 +346,7 @@ lobby-player-watch:
 lobby-retry:
   budget: 30
   linlab:
-    seconds: 1.65
+    seconds: 2.2
     verdict: found
   loop:
     seconds: 2.48
@@ -354,8 +354,8 @@ lobby-retry:
 lobby-room-watch:
   budget: 30
   linlab:
-    seconds: 2.72
-    shrinkSeconds: 0.99
+    seconds: 3.72
+    shrinkSeconds: 1.59
     verdict: found
   loop:
     seconds: 2.12
@@ -363,7 +363,7 @@ lobby-room-watch:
 lobby-score:
   budget: 30
   linlab:
-    seconds: 1.19
+    seconds: 1.64
     verdict: found
   loop:
     seconds: 6.23
@@ -371,7 +371,7 @@ lobby-score:
 lobby-unchanged:
   budget: 30
   linlab:
-    seconds: 8.73
+    seconds: 13.71
     verdict: passes
   loop:
     seconds: 30.12
@@ -379,20 +379,20 @@ lobby-unchanged:
 lokijs-509:
   budget: null
   fixed:
-    seconds: 8.87
+    seconds: 6.09
     verdict: fails
   linlab:
-    seconds: 3.63
+    seconds: 2.48
     verdict: found
 lowdb-549:
   budget: null
   linlab:
-    seconds: 4.51
+    seconds: 2.88
     verdict: other failure
 mongodb-unchanged:
   budget: 45
   linlab:
-    seconds: 47.17
+    seconds: 46.24
     verdict: passes
   loop:
     seconds: 45.99
@@ -400,7 +400,7 @@ mongodb-unchanged:
 mongodb-w1:
   budget: 45
   linlab:
-    seconds: 17.28
+    seconds: 10.6
     verdict: found
   loop:
     seconds: 45.84
@@ -408,10 +408,10 @@ mongodb-w1:
 mongoose-10128:
   budget: 10
   fixed:
-    seconds: 10.1
+    seconds: 10.15
     verdict: passes
   linlab:
-    seconds: 3.25
+    seconds: 2.14
     verdict: found
   loop:
     seconds: 6.97
@@ -419,10 +419,10 @@ mongoose-10128:
 mongoose-4004:
   budget: 10
   fixed:
-    seconds: 10.05
+    seconds: 10.51
     verdict: passes
   linlab:
-    seconds: 4.03
+    seconds: 2.39
     verdict: found
   loop:
     seconds: 1.95
@@ -430,35 +430,35 @@ mongoose-4004:
 nedb-265:
   budget: null
   fixed:
-    seconds: 20.48
+    seconds: 15.97
     verdict: passes
   linlab:
-    seconds: 13.58
+    seconds: 8.58
     verdict: found
 nedb-92:
   budget: null
   fixed:
-    seconds: 22.44
+    seconds: 16.26
     verdict: passes
   linlab:
-    seconds: 7.47
+    seconds: 4.71
     verdict: other failure
 node-json-db-24:
   budget: null
   fixed:
-    seconds: 3.86
+    seconds: 3.11
     verdict: fails
   linlab:
-    seconds: 5.52
+    seconds: 4.38
     verdict: found
 node-json-db-484:
   budget: 10
   fixed:
-    seconds: 5.96
+    seconds: 4.79
     verdict: passes
   linlab:
-    seconds: 4.29
-    shrinkSeconds: 1.92
+    seconds: 3.22
+    shrinkSeconds: 1.43
     verdict: found
   loop:
     seconds: 1.1
@@ -466,10 +466,10 @@ node-json-db-484:
 node-persist-108:
   budget: 10
   fixed:
-    seconds: 5.9
+    seconds: 4.18
     verdict: passes
   linlab:
-    seconds: 1.4
+    seconds: 1.17
     verdict: found
   loop:
     seconds: 1.44
@@ -477,15 +477,15 @@ node-persist-108:
 node-persist-94:
   budget: null
   linlab:
-    seconds: 9.11
+    seconds: 8.37
     verdict: found
 p-memoize-43:
   budget: 10
   fixed:
-    seconds: 1.34
+    seconds: 1.09
     verdict: passes
   linlab:
-    seconds: 1.12
+    seconds: 0.76
     verdict: found
   loop:
     seconds: 0.76
@@ -493,7 +493,7 @@ p-memoize-43:
 p-memoize-55:
   budget: 10
   linlab:
-    seconds: 1.98
+    seconds: 1.48
     verdict: found
   loop:
     seconds: 0.73
@@ -501,10 +501,10 @@ p-memoize-55:
 passport-306:
   budget: 10
   fixed:
-    seconds: 10.39
+    seconds: 10.4
     verdict: passes
   linlab:
-    seconds: 1.68
+    seconds: 1.3
     verdict: found
   loop:
     seconds: 2.19
@@ -512,7 +512,7 @@ passport-306:
 payouts-cursor:
   budget: 60
   linlab:
-    seconds: 45.29
+    seconds: 58.46
     verdict: found
   loop:
     seconds: 60.73
@@ -520,7 +520,7 @@ payouts-cursor:
 payouts-early-event:
   budget: 60
   linlab:
-    seconds: 40
+    seconds: 36.48
     verdict: found
   loop:
     seconds: 64.01
@@ -528,7 +528,7 @@ payouts-early-event:
 payouts-fencing:
   budget: 60
   linlab:
-    seconds: 29.63
+    seconds: 36.66
     verdict: found
   loop:
     seconds: 63.44
@@ -536,7 +536,7 @@ payouts-fencing:
 payouts-late-write:
   budget: 60
   linlab:
-    seconds: 41.83
+    seconds: 52
     verdict: found
   loop:
     seconds: 60.42
@@ -544,7 +544,7 @@ payouts-late-write:
 payouts-reclaim:
   budget: 60
   linlab:
-    seconds: 37.89
+    seconds: 45.06
     verdict: found
   loop:
     seconds: 60.88
@@ -552,15 +552,15 @@ payouts-reclaim:
 payouts-release:
   budget: 60
   linlab:
-    seconds: 56
-    verdict: found
+    seconds: 61.22
+    verdict: missed
   loop:
     seconds: 60.87
     verdict: missed
 payouts-requeue:
   budget: 60
   linlab:
-    seconds: 36.86
+    seconds: 36.4
     verdict: found
   loop:
     seconds: 62.92
@@ -568,7 +568,7 @@ payouts-requeue:
 payouts-unchanged:
   budget: 60
   linlab:
-    seconds: 64.27
+    seconds: 61.04
     verdict: passes
   loop:
     seconds: 61.05
@@ -576,7 +576,7 @@ payouts-unchanged:
 payouts-void-await:
   budget: 60
   linlab:
-    seconds: 36.41
+    seconds: 43.78
     verdict: found
   loop:
     seconds: 63.04
@@ -584,10 +584,10 @@ payouts-void-await:
 pg-pool-109:
   budget: 10
   fixed:
-    seconds: 1.36
+    seconds: 1.16
     verdict: passes
   linlab:
-    seconds: 1.43
+    seconds: 1.22
     verdict: found
   loop:
     seconds: 1.2
@@ -595,10 +595,10 @@ pg-pool-109:
 pg-pool-85:
   budget: 10
   fixed:
-    seconds: 1.31
+    seconds: 1.07
     verdict: passes
   linlab:
-    seconds: 1.89
+    seconds: 1.49
     verdict: found
   loop:
     seconds: 10
@@ -606,10 +606,10 @@ pg-pool-85:
 postgres-migrations-23:
   budget: 10
   fixed:
-    seconds: 10.33
+    seconds: 10.07
     verdict: passes
   linlab:
-    seconds: 9.13
+    seconds: 5.14
     verdict: found
   loop:
     seconds: 5.5
@@ -617,7 +617,7 @@ postgres-migrations-23:
 raft-local-read:
   budget: 45
   linlab:
-    seconds: 3.78
+    seconds: 4.46
     verdict: found
   loop:
     seconds: 45.51
@@ -625,7 +625,7 @@ raft-local-read:
 raft-log-not-saved:
   budget: 45
   linlab:
-    seconds: 5.9
+    seconds: 5.57
     verdict: found
   loop:
     seconds: 3.65
@@ -633,7 +633,7 @@ raft-log-not-saved:
 raft-no-dedupe:
   budget: 45
   linlab:
-    seconds: 20.79
+    seconds: 8.79
     verdict: found
   loop:
     seconds: 6.21
@@ -641,7 +641,7 @@ raft-no-dedupe:
 raft-no-log-check:
   budget: 45
   linlab:
-    seconds: 13.49
+    seconds: 8.39
     verdict: found
   loop:
     seconds: 12.73
@@ -649,7 +649,7 @@ raft-no-log-check:
 raft-no-prev-term:
   budget: 45
   linlab:
-    seconds: 9.41
+    seconds: 6.47
     verdict: found
   loop:
     seconds: 45.34
@@ -657,7 +657,7 @@ raft-no-prev-term:
 raft-old-votes:
   budget: 45
   linlab:
-    seconds: 8.33
+    seconds: 8.56
     verdict: found
   loop:
     seconds: 45.87
@@ -665,7 +665,7 @@ raft-old-votes:
 raft-reply-by-index:
   budget: 45
   linlab:
-    seconds: 9.77
+    seconds: 8.37
     verdict: found
   loop:
     seconds: 10.94
@@ -673,7 +673,7 @@ raft-reply-by-index:
 raft-snapshot-without-ids:
   budget: 45
   linlab:
-    seconds: 18.69
+    seconds: 7.22
     verdict: found
   loop:
     seconds: 45.34
@@ -681,7 +681,7 @@ raft-snapshot-without-ids:
 raft-unchanged:
   budget: 45
   linlab:
-    seconds: 45.54
+    seconds: 45.09
     verdict: passes
   loop:
     seconds: 45.73
@@ -689,7 +689,7 @@ raft-unchanged:
 raft-vote-by-length:
   budget: 45
   linlab:
-    seconds: 25.15
+    seconds: 21.65
     verdict: found
   loop:
     seconds: 46.08
@@ -697,7 +697,7 @@ raft-vote-by-length:
 raft-vote-not-saved:
   budget: 45
   linlab:
-    seconds: 4.84
+    seconds: 5
     verdict: found
   loop:
     seconds: 7.79
@@ -705,7 +705,7 @@ raft-vote-not-saved:
 redis-cluster:
   budget: 45
   linlab:
-    seconds: 5.53
+    seconds: 3.82
     verdict: found
   loop:
     seconds: 5.58
@@ -713,13 +713,13 @@ redis-cluster:
 redis-semaphore-206:
   budget: 10
   fixed:
-    seconds: 10.38
+    seconds: 10.34
     verdict: passes
   fixed-loop:
     seconds: 10
     verdict: passes
   linlab:
-    seconds: 2.16
+    seconds: 1.75
     verdict: found
   loop:
     seconds: 0.93
@@ -727,10 +727,10 @@ redis-semaphore-206:
 redlock-299:
   budget: 10
   fixed:
-    seconds: 10.05
+    seconds: 10.46
     verdict: passes
   linlab:
-    seconds: 2.61
+    seconds: 2.12
     verdict: found
   loop:
     seconds: 1.62
@@ -738,7 +738,7 @@ redlock-299:
 registry-commit:
   budget: 60
   linlab:
-    seconds: 8.86
+    seconds: 7.4
     verdict: found
   loop:
     seconds: 60.63
@@ -746,7 +746,7 @@ registry-commit:
 registry-compaction:
   budget: 60
   linlab:
-    seconds: 49.44
+    seconds: 6.51
     verdict: found
   loop:
     seconds: 60.45
@@ -754,7 +754,7 @@ registry-compaction:
 registry-log-sync:
   budget: 60
   linlab:
-    seconds: 6.67
+    seconds: 4.85
     verdict: found
   loop:
     seconds: 61.11
@@ -762,7 +762,7 @@ registry-log-sync:
 registry-promise-snapshot:
   budget: 60
   linlab:
-    seconds: 9.41
+    seconds: 6.63
     verdict: found
   loop:
     seconds: 18.09
@@ -770,7 +770,7 @@ registry-promise-snapshot:
 registry-read-round:
   budget: 60
   linlab:
-    seconds: 38.14
+    seconds: 15.29
     verdict: found
   loop:
     seconds: 60.6
@@ -778,7 +778,7 @@ registry-read-round:
 registry-recovery:
   budget: 60
   linlab:
-    seconds: 8.63
+    seconds: 7.85
     verdict: found
   loop:
     seconds: 60.74
@@ -786,7 +786,7 @@ registry-recovery:
 registry-snapshot-ids:
   budget: 60
   linlab:
-    seconds: 8.96
+    seconds: 7.06
     verdict: found
   loop:
     seconds: 12.54
@@ -794,7 +794,7 @@ registry-snapshot-ids:
 registry-step-down:
   budget: 60
   linlab:
-    seconds: 9.65
+    seconds: 6.58
     verdict: found
   loop:
     seconds: 60.34
@@ -802,7 +802,7 @@ registry-step-down:
 registry-unchanged:
   budget: 60
   linlab:
-    seconds: 60.77
+    seconds: 60.72
     verdict: passes
   loop:
     seconds: 60.89
@@ -810,7 +810,7 @@ registry-unchanged:
 sandboxes-early-ack:
   budget: 45
   linlab:
-    seconds: 10.63
+    seconds: 8.15
     verdict: found
   loop:
     seconds: 9.85
@@ -818,7 +818,7 @@ sandboxes-early-ack:
 sandboxes-early-reply:
   budget: 45
   linlab:
-    seconds: 11.36
+    seconds: 12.33
     verdict: found
   loop:
     seconds: 12.17
@@ -826,7 +826,7 @@ sandboxes-early-reply:
 sandboxes-job-order:
   budget: 45
   linlab:
-    seconds: 17.06
+    seconds: 13.1
     verdict: found
   loop:
     seconds: 8.13
@@ -834,7 +834,7 @@ sandboxes-job-order:
 sandboxes-key:
   budget: 45
   linlab:
-    seconds: 12.78
+    seconds: 12.23
     verdict: found
   loop:
     seconds: 8.73
@@ -842,7 +842,7 @@ sandboxes-key:
 sandboxes-pool-error:
   budget: 45
   linlab:
-    seconds: 11.33
+    seconds: 10.85
     verdict: found
   loop:
     seconds: 6.99
@@ -850,7 +850,7 @@ sandboxes-pool-error:
 sandboxes-transaction:
   budget: 45
   linlab:
-    seconds: 9.34
+    seconds: 8.06
     verdict: found
   loop:
     seconds: 33.12
@@ -858,7 +858,7 @@ sandboxes-transaction:
 sandboxes-unchanged:
   budget: 45
   linlab:
-    seconds: 47.64
+    seconds: 45.58
     verdict: passes
   loop:
     seconds: 46.96
@@ -866,10 +866,10 @@ sandboxes-unchanged:
 sequelize-7941:
   budget: 10
   fixed:
-    seconds: 10.45
+    seconds: 8.53
     verdict: passes
   linlab:
-    seconds: 4.2
+    seconds: 2.9
     verdict: found
   loop:
     seconds: 1.67
@@ -877,10 +877,10 @@ sequelize-7941:
 sequelize-9245:
   budget: 10
   fixed:
-    seconds: 10.31
+    seconds: 10.12
     verdict: passes
   linlab:
-    seconds: 3.27
+    seconds: 2.64
     verdict: found
   loop:
     seconds: 1.96
@@ -888,18 +888,18 @@ sequelize-9245:
 sharedb-327:
   budget: null
   fixed:
-    seconds: 26.43
+    seconds: 21.37
     verdict: passes
   linlab:
-    seconds: 7.56
+    seconds: 7.27
     verdict: found
 tanstack-query-8060:
   budget: 10
   fixed:
-    seconds: 1.84
+    seconds: 1.53
     verdict: passes
   linlab:
-    seconds: 2.6
+    seconds: 2.36
     verdict: found
   loop:
     seconds: 1.03
@@ -907,10 +907,10 @@ tanstack-query-8060:
 tanstack-query-8530:
   budget: 10
   fixed:
-    seconds: 2.09
+    seconds: 1.71
     verdict: passes
   linlab:
-    seconds: 2.73
+    seconds: 2.16
     verdict: found
   loop:
     seconds: 1.58
@@ -918,10 +918,10 @@ tanstack-query-8530:
 typeorm-1884:
   budget: 10
   fixed:
-    seconds: 3.9
+    seconds: 2.85
     verdict: passes
   linlab:
-    seconds: 2.91
+    seconds: 2.3
     verdict: found
   loop:
     seconds: 2.69
@@ -929,10 +929,10 @@ typeorm-1884:
 typeorm-3608:
   budget: 10
   fixed:
-    seconds: 9.5
+    seconds: 6.83
     verdict: passes
   linlab:
-    seconds: 3.28
+    seconds: 2.44
     verdict: found
   loop:
     seconds: 1.97
@@ -940,7 +940,7 @@ typeorm-3608:
 wiki-edit-ids:
   budget: 45
   linlab:
-    seconds: 11.55
+    seconds: 14.39
     verdict: found
   loop:
     seconds: 11.24
@@ -948,7 +948,7 @@ wiki-edit-ids:
 wiki-journal-sync:
   budget: 45
   linlab:
-    seconds: 4.49
+    seconds: 7.33
     verdict: found
   loop:
     seconds: 45.35
@@ -956,7 +956,7 @@ wiki-journal-sync:
 wiki-replay:
   budget: 45
   linlab:
-    seconds: 12.31
+    seconds: 14.52
     verdict: found
   loop:
     seconds: 42.19
@@ -964,7 +964,7 @@ wiki-replay:
 wiki-snapshot-sync:
   budget: 45
   linlab:
-    seconds: 3.95
+    seconds: 4.03
     verdict: found
   loop:
     seconds: 45.54
@@ -972,7 +972,7 @@ wiki-snapshot-sync:
 wiki-torn-record:
   budget: 45
   linlab:
-    seconds: 7.61
+    seconds: 8.96
     verdict: found
   loop:
     seconds: 45.45
@@ -980,7 +980,7 @@ wiki-torn-record:
 wiki-unchanged:
   budget: 45
   linlab:
-    seconds: 45.47
+    seconds: 45.21
     verdict: passes
   loop:
     seconds: 45.67
@@ -988,8 +988,8 @@ wiki-unchanged:
 write-file-atomic-64:
   budget: null
   fixed:
-    seconds: 20.61
+    seconds: 14.6
     verdict: passes
   linlab:
-    seconds: 3.77
+    seconds: 2.97
     verdict: found
