@@ -59,14 +59,14 @@ const SIMULATOR_FILES = sharableFilesIn(
 const SHARED_FILES = [
   /^checker\/test\/(cli|formats|page|transactions)\//,
   /^test\/(cli|kvpaxos|lab\/campaign|report|schemas|systems\/maelstrom)\//,
-  /^test\/(tools\/|released\/(commands|files|outputs|programs|routes|settings|store)\.)/,
+  /^test\/(tools\/|stored\/(commands|files|outputs|programs|routes|settings|store)\.)/,
 ].flatMap((directories) => sharableFilesIn(directories));
 
 /** The tests of services need real timers, but mostly compute. They also share the same drivers. */
 const SERVICE_FILES = sharableFilesIn(/^checker\/test\/race\/services\//, '.realtime');
 
 /** These tests start replicas, servers and workers, whose programs each process bundles once. */
-const SERVER_FILES = sharableFilesIn(/^test\/(cli|kvpaxos|released|systems)\//, '.realtime');
+const SERVER_FILES = sharableFilesIn(/^test\/(cli|kvpaxos|stored|systems)\//, '.realtime');
 
 const NODE_SHARE = process.env['LINLAB_NODE_SHARE'];
 

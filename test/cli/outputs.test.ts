@@ -40,7 +40,7 @@ beforeAll(async () => {
   const onGithub = { env: { GITHUB_ACTIONS: 'true' } };
   githubResult = await cli.runWith(onGithub, ...argv, ...mutant, '--out', 'mutant');
   cli.write('risky.yaml', FORMULA_SCENARIO);
-  copyFileSync(join(ROOT, 'test/released/0.3.0/files/zoo.json'), join(cli.folder, 'zoo.json'));
+  copyFileSync(join(ROOT, 'test/stored/0.3.0/files/zoo.json'), join(cli.folder, 'zoo.json'));
 });
 
 describe('linlab compare', () => {

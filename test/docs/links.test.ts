@@ -10,7 +10,7 @@ const PAGES = new Set([
   ...['src', 'checker/src', 'test/kvpaxos', 'test/systems'].flatMap((directory) =>
     pagesIn(directory),
   ),
-  'test/released/README.md',
+  'test/stored/README.md',
 ]);
 
 const proseOf = (page: string): string => readPage(page).replaceAll(CODE_BLOCK, '');

@@ -1,2 +1,0 @@
-declare function printable(text: string): string;
-export { printable };

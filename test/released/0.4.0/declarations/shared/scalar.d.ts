@@ -1,2 +1,0 @@
-type Scalar = string | number | boolean;
-export type { Scalar };
