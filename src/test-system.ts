@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { formatDuration, pluralize } from './base/numbers.ts';
 import { formatScenario } from './builtin/formats.ts';
 import { screenOf } from './builtin/reports.ts';
-import { withDefaultWorkload, KNOWN_FAULTS } from './builtin/systems.ts';
+import { KNOWN_FAULTS } from './builtin/systems.ts';
 import { withHandover } from './lab/run/handover.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
 import { campaignVerdict, describePartialPass, doubtsOf } from './lab/campaign/verdict.ts';
@@ -27,7 +27,7 @@ import type { CampaignStrategy } from './lab/generate/strategies.ts';
 import { describeRate } from './lab/run/rate.ts';
 import type { RunRecord } from './lab/run/record.ts';
 import type { HostName, SystemUnderTest } from './lab/run/system.ts';
-import { defaultHost, hasPlan } from './lab/run/system.ts';
+import { defaultHost, hasPlan, isSystem } from './lab/run/system.ts';
 import { warnIgnoredOption, warnUnknownOptions, warnOfDoubts } from './lab/run/warnings.ts';
 import type { Guarantee } from './lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from './lab/scenario/guarantee.ts';
@@ -122,7 +122,7 @@ const OPTIONS = Object.keys({
 const REAL_TIME_REPLAYS = 10;
 
 function validate(system: SystemUnderTest, options: TestOptions): void {
-  if (typeof system?.start !== 'function')
+  if (!isSystem(system))
     throw new TypeError(
       `testSystem: expected a system from defineSystem() or httpSystem(), but received ${inspect(system, { depth: 0 })}`,
     );
@@ -370,7 +370,7 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
   const request = await attend({ activity: 'starting', print }, () =>
     resolveOptions(
       {
-        system: withDefaultWorkload(system),
+        system,
         host,
         seed,
         casesMax: cases,

@@ -4,7 +4,7 @@
 
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../kvpaxos/plain-cases.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 
 const [cases = '500', seed = '1'] = process.argv.slice(2);

@@ -14,7 +14,7 @@ import type { RunningSystem } from '../../src/lab/run/system.ts';
 import { formatScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { partsOf, sizeOf } from '../../src/lab/shrink/parts.ts';
-import { shrink } from '../../src/kvpaxos/testing/shrink/shrinking.ts';
+import { shrink } from '../kvpaxos/store-shrinker.ts';
 import { normalizedFormOf, countRemovableParts } from '../../src/lab/benchmark/shrink-quality.ts';
 import { mutantScenarios } from '../saved-scenarios.ts';
 import type { KvpaxosSystem } from '../../src/kvpaxos/testing/system.ts';

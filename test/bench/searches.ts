@@ -4,10 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import type { Generator } from '../../src/lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
-import {
-  newGenerator,
-  EXTENDED_STORE_CASES,
-} from '../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../kvpaxos/plain-cases.ts';
 import type { CampaignStrategy } from '../../src/lab/generate/strategies.ts';
 import { NOVELTY, PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
@@ -32,7 +30,7 @@ export function generatorFor(system: SystemUnderTest, strategySet: string): Gene
   const replicas = Math.max(3, system.replicas ?? 0);
   return newGenerator({
     ...DEFAULT_LIMITS,
-    ...EXTENDED_STORE_CASES,
+    ...STORE_CASES,
     replicas,
     faults: FAULT_KINDS,
     strategies,

@@ -4,7 +4,7 @@
 import { fork } from 'node:child_process';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../kvpaxos/plain-cases.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 
 const [cases = '10000', role = 'parent'] = process.argv.slice(2);

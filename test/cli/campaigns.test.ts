@@ -279,7 +279,9 @@ describe('loading a user-defined system', () => {
   it('lists the missing properties of an incomplete system', async () => {
     const result = await cli.run('run', ...SIM, '--system', fixture('incomplete-system.ts'));
     expect(result.code).toBe(254);
-    expect(result.stderr).toContain('is missing description (string), expected (string)');
+    expect(result.stderr).toContain(
+      'is not a system of this version of linlab; create it with defineSystem',
+    );
   });
 
   it('reports the position of a syntax error in the module', async () => {

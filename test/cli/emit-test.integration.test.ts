@@ -81,9 +81,10 @@ export const system = kvpaxos({ name: 'mine', description: 'sound', expected: 'l
     const module = join(outputDirectory, 'busy.ts');
     writeFileSync(
       module,
-      `import { kvpaxos, simulate, SOUND_CODE } from 'linlab';
-const { operations, cases, shrinking, ...store } = kvpaxos({ name: 'busy', description: 'busy', expected: 'linearizable' });
-const execute = async (scenario) => ({ ...simulate(scenario, SOUND_CODE), traceHash: null, undecided: 'it answered late' });
+      `import { kvpaxos } from 'linlab';
+const store = kvpaxos({ name: 'busy', description: 'busy', expected: 'linearizable' });
+const simulator = await store.start('sim');
+const execute = async (scenario) => ({ ...(await simulator.execute(scenario)), traceHash: null, undecided: 'it answered late' });
 export const system = { ...store, code: null, hosts: ['live'], start: async () => ({ execute, stop: async () => {} }) };
 `,
     );

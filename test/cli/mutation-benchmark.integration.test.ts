@@ -7,7 +7,7 @@ import { measureFalseAlarms } from '../../src/cli/mutants/correct-variants.ts';
 import type { Io } from '../../src/cli/io/io.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../kvpaxos/plain-cases.ts';
 import { PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import type { Trial, MutantSummary } from '../../src/lab/benchmark/mutation-benchmark.ts';

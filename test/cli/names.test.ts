@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../kvpaxos/plain-cases.ts';
 import { STRATEGIES } from '../../src/lab/generate/strategies.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';

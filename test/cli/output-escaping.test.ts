@@ -17,6 +17,7 @@ import type { CliResult } from './cli-harness.ts';
 import type { RunningSystem, SystemUnderTest } from '../../src/lab/run/system.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { createCliHarness } from './cli-harness.ts';
+import { STORE_STAND_IN } from './fixtures/stable-cases.ts';
 import { createStoreCli } from './store/cli-harness.ts';
 
 const cli = createCliHarness();
@@ -32,6 +33,7 @@ afterAll(() => {
  */
 const SYSTEM_MODULE = 'own.mjs';
 const failingSystem: SystemUnderTest = {
+  ...STORE_STAND_IN,
   name: HOSTILE_LINE,
   description: HOSTILE_LINE,
   expected: 'violation',

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../kvpaxos/plain-cases.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { Expectation, Scenario } from '../../src/lab/scenario/scenario.ts';

@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from 'node:util';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { readApi } from '../tools/reference/api-model.ts';
-import { audiencePage, AUDIENCES, ENTRY_POINTS, ROOT } from '../tools/reference/entry-points.ts';
+import { ENTRY_POINTS, ROOT } from '../tools/reference/entry-points.ts';
 import { GENERATED_DIRECTORIES, referencePages } from '../tools/reference/pages.ts';
 
 /** Declares the names that examples use without defining them. */
@@ -15,11 +15,7 @@ const PLACEHOLDERS = join(import.meta.dirname, 'fixtures/example-placeholders.ts
 const api = await readApi();
 const pages = referencePages(api);
 
-/** Returns the text of all pages of an entry point. */
-const textOf = (page: string): string =>
-  [page, ...(page.endsWith('/linlab.md') ? Object.keys(AUDIENCES).map(audiencePage) : [])]
-    .map((path) => pages.get(path))
-    .join('\n');
+const textOf = (page: string): string => pages.get(page) ?? '';
 
 /** The programs share their files with TypeDoc, so that each is parsed only once. */
 const sourceFiles = new Map<string, ts.SourceFile | undefined>(
@@ -46,14 +42,11 @@ function compile(files: readonly string[], inMemory = new Map<string, string>())
 const program = compile([PLACEHOLDERS, ...ENTRY_POINTS.map(({ source }) => source)]);
 const checker = program.getTypeChecker();
 
-/** Lists the exports of a file, except for deprecated aliases. */
 function exportsOf(file: string): ts.Symbol[] {
   const source = program.getSourceFile(file);
   const module = source && checker.getSymbolAtLocation(source);
   if (!module) throw new Error(`${file} is not a module.`);
-  return checker
-    .getExportsOfModule(module)
-    .filter((symbol) => !symbol.getJsDocTags().some(({ name }) => name === 'deprecated'));
+  return checker.getExportsOfModule(module);
 }
 
 function hasDocComment(symbol: ts.Symbol): boolean {
@@ -102,7 +95,7 @@ describe('the generated reference', () => {
     },
   );
 
-  it('every example type-checks without deprecated names', () => {
+  it('every example type-checks', () => {
     const sources = ENTRY_POINTS.map(({ source }) => source);
     const examples = ENTRY_POINTS.flatMap(({ source, page }) =>
       [...textOf(page).matchAll(/^```ts\n(.*?)^```/gms)].map(([, example = '']) =>

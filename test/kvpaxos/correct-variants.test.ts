@@ -12,7 +12,7 @@ import { CORRECT_CODE } from '../../src/kvpaxos/testing/protocol-rules.ts';
 import { withRuleComparison } from '../../src/kvpaxos/testing/sim/compare-rules.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from './plain-cases.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
-import { EXTENDED_STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { KVPAXOS_DIRECTORY } from '../bench/protocol-mutants/mutant.ts';
@@ -14,7 +14,7 @@ import { searchMutants } from '../bench/protocol-mutants/searcher.ts';
 
 function divergenceCase(replicas: number, seed: number, index: number) {
   const faults = [...FAULT_KINDS, 'diverge'] as const;
-  const generator = newGenerator({ ...DEFAULT_LIMITS, ...EXTENDED_STORE_CASES, replicas, faults });
+  const generator = newGenerator({ ...DEFAULT_LIMITS, ...STORE_CASES, replicas, faults });
   return generateScenario(generator, seed, index);
 }
 

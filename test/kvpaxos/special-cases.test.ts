@@ -10,7 +10,7 @@ import { runs } from '../../checker/test/trust/runs.ts';
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
-import { EXTENDED_STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import type { SpecialCase } from '../../src/kvpaxos/testing/generate/special-cases.ts';
 import { selectSpecialCase } from '../../src/kvpaxos/testing/generate/special-cases.ts';
 import { CORRECT_CODE } from '../../src/kvpaxos/testing/protocol-rules.ts';
@@ -18,7 +18,7 @@ import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 
 const SEED = 77;
 const limits = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };
-const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
+const generator = newGenerator({ ...limits, ...STORE_CASES });
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const indices = range(runs(8000));
 

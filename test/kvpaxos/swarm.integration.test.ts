@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
-import { EXTENDED_STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import type { Mutant } from '../bench/protocol-mutants/mutant.ts';
 import { KVPAXOS_DIRECTORY, listMutants } from '../bench/protocol-mutants/mutant.ts';
 import { searchMutants } from '../bench/protocol-mutants/searcher.ts';
@@ -247,7 +247,7 @@ it('cases with listings, watches and broken connections have the same trace over
     ...DEFAULT_LIMITS,
     replicas: 3,
     faults: FAULT_KINDS,
-    ...EXTENDED_STORE_CASES,
+    ...STORE_CASES,
   });
   const scenarios = Array.from({ length: 600 }, (_, index) =>
     generateScenario(generator, 52, index),

@@ -8,16 +8,19 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runs } from '../../checker/test/trust/runs.ts';
-import { formatRun, narrateRun, parseRun, runRecord } from '../../src/index.ts';
+import { formatRun } from '../../src/schemas/run.ts';
+import { narrateRun } from '../../src/builtin/reports.ts';
+import { parseRun } from '../../src/builtin/formats.ts';
+import { runRecord } from '../../src/lab/run/record.ts';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
-import { EXTENDED_STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 
 const limits = { ...DEFAULT_LIMITS, replicas: 3, faults: CORRECT_STORE.faults };
-const generator = newGenerator({ ...limits, ...EXTENDED_STORE_CASES });
+const generator = newGenerator({ ...limits, ...STORE_CASES });
 const scenarios = Array.from({ length: runs(6000) }, (_, index) =>
   generateScenario(generator, 52, index),
 );

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { runs } from '../../checker/test/trust/runs.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../kvpaxos/plain-cases.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 

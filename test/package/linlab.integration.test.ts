@@ -87,17 +87,6 @@ describe('the package', () => {
     expect(filesIn(installed('dist'))).toEqual(expect.arrayContaining(built));
   });
 
-  it.each(['runtime/client/connect', 'runtime/start-replica', 'testing/registry'])(
-    'keeps the released path of %s',
-    async (module) => {
-      const load = (store: string) => `await import('./${INSTALLED}/dist/${store}/${module}.js')`;
-      const sources = `const [old, moved] = [${load('systems/kvpaxos')}, ${load('kvpaxos')}]`;
-      await project.run(
-        `node --input-type=module -e "${sources}; assert.deepStrictEqual({ ...old }, { ...moved })"`,
-      );
-    },
-  );
-
   it('contains the schemas and the page scripts', async () => {
     for (const [name, text] of publishedSchemas()) {
       expect(project.read(`${INSTALLED}/dist/schemas/${name}`)).toBe(text);

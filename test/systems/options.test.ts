@@ -1,4 +1,5 @@
-import { DEFAULT_LIMITS, runCampaign } from 'linlab';
+import { runCampaign } from 'linlab';
+import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import { expect, it, vi } from 'vitest';
 import { mapSystem, requestFor } from '../lab/campaign/map-system.ts';
 

@@ -12,7 +12,7 @@ import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { sizeOf } from '../../src/lab/shrink/parts.ts';
-import { shrink } from '../../src/kvpaxos/testing/shrink/shrinking.ts';
+import { shrink } from '../kvpaxos/store-shrinker.ts';
 import { PROTOCOL_VERSION } from '../../src/kvpaxos/protocol/version.ts';
 import { MUTANTS } from '../../src/kvpaxos/testing/mutants/mutants.ts';
 import type { KvpaxosSystem } from '../../src/kvpaxos/testing/system.ts';

@@ -17,9 +17,8 @@ import { warnUnknownOptions } from '../../lab/run/warnings.ts';
 import { PROTOCOL_VERSION } from '../protocol/version.ts';
 import { COVERAGE_POINTS } from '../replica/coverage-points.ts';
 import { simulate } from './sim/simulate.ts';
-import type { GenerationHooks } from '../../lab/generate/interpreter-types.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
-import { HostError } from '../../lab/run/system.ts';
+import { HostError, IS_SYSTEM } from '../../lab/run/system.ts';
 import { STORE_VOCABULARY } from './vocabulary.ts';
 import { rejectSlowDisks } from '../../lab/run/slow-disks.ts';
 
@@ -110,22 +109,7 @@ async function startProcessHost(
 }
 
 /**
- * The kvpaxos case generator and shrinker. They are imported on demand because replica processes do
- * not need them.
- */
-export const STORE_SCENARIO_LOADERS: Required<Pick<SystemUnderTest, 'cases' | 'shrinking'>> = {
-  cases: async () => (await import('./generate/generator.ts')).STORE_CASES,
-  shrinking: async () => (await import('./shrink/shrinking.ts')).KVPAXOS_SHRINK_HOOKS,
-};
-
-const loadExtendedCases = async (): Promise<GenerationHooks> =>
-  (await import('./generate/generator.ts')).EXTENDED_STORE_CASES;
-
-/**
  * Creates a system under test from kvpaxos, optionally with some of its rules replaced.
- *
- * A copy of the system that replaces `start` receives only the single-key operations of
- * `KvOperation`. To receive all operations, also give the copy `cases: () => original.cases!()`.
  *
  * @example
  * ```ts
@@ -153,12 +137,11 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     host === 'sim'
       ? Promise.resolve(startSimulator(code))
       : startProcessHost(host, module, variant.name, code);
-  // User code that wraps `start` sees the scenarios, and its types promise single-key operations.
-  const isWrapped = (system?: SystemUnderTest): boolean => (system?.start ?? start) !== start;
   return {
     name: variant.name,
     description: variant.description,
     expected: variant.expected,
+    [IS_SYSTEM]: true,
     hosts: ['sim', 'zeromq', 'live'],
     capabilities: {
       sim: { allowsWorkers: true, allowsAnyDelay: true, confirmsOn: 'zeromq' },
@@ -181,10 +164,9 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     twinOf: variant.twinOf ?? null,
     ...(variant.replicas === undefined ? {} : { replicas: variant.replicas }),
     module,
-    ...STORE_SCENARIO_LOADERS,
-    cases() {
-      return isWrapped(this) ? STORE_SCENARIO_LOADERS.cases() : loadExtendedCases();
-    },
+    // These are imported on demand, because replica processes do not need them.
+    cases: async () => (await import('./generate/generator.ts')).STORE_CASES,
+    shrinking: async () => (await import('./shrink/shrinking.ts')).KVPAXOS_SHRINK_HOOKS,
     start: Object.assign(start, { code }),
   };
 }

@@ -54,6 +54,11 @@ export function withUndecidedCases(result: CampaignResult): CampaignResult {
 
 const LIMITS = [...Object.keys(DEFAULT_LIMITS), 'strategies', 'faults', 'knobs'];
 
+/**
+ * Runs a test campaign and resolves to its result, including any violations. Rejects if the system
+ * cannot start. Rejects with an `InconclusiveError` if the campaign did not exercise the system
+ * enough to count as a pass. In a test, prefer `testSystem`, which also rejects on a violation.
+ */
 export const runLibraryCampaign = (options: CampaignOptions): Promise<CampaignResult> =>
   withHandover(() => resolveAndRun(options));
 

@@ -6,44 +6,16 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findClosestName } from 'linlab/porcupine/text';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
-import { HostError, reachesOutside, withStart } from '../../lab/run/system.ts';
+import { HostError, isSystem, reachesOutside, withStart } from '../../lab/run/system.ts';
 import { isMaelstromCommand, maelstromSystem } from '../../systems/maelstrom/load.ts';
 import { CliError } from '../errors.ts';
 import type { Workspace } from '../workspace.ts';
 import type { Exports } from './import-module.ts';
 import { importModule } from './import-module.ts';
 import { expectUncaughtErrors, withUncaughtError } from './uncaught.ts';
-import {
-  adoptVariant,
-  BUILT_IN_SYSTEMS,
-  loadBuiltInSystem,
-  withDefaultWorkload,
-} from '../../builtin/systems.ts';
+import { adoptVariant, BUILT_IN_SYSTEMS, loadBuiltInSystem } from '../../builtin/systems.ts';
 
 const MODULE_EXTENSION = /\.[cm]?[jt]s$/;
-
-/** The required fields of a system and their `typeof` types. */
-const REQUIRED_FIELDS = [
-  ['name', 'string'],
-  ['description', 'string'],
-  ['hosts', 'object'],
-  ['expected', 'string'],
-  ['faults', 'object'],
-  ['start', 'function'],
-] as const satisfies readonly (readonly [keyof SystemUnderTest, string])[];
-
-function checkFields(value: unknown, file: string): asserts value is SystemUnderTest {
-  const shape = typeof value === 'object' && value !== null ? (value as Exports) : {};
-  const missing = REQUIRED_FIELDS.filter(([field, type]) => typeof shape[field] !== type);
-  if (missing.length === 0) return;
-  const names = missing.map(([field, type]) => `${field} (${type})`).join(', ');
-  const hint = "create the system with defineSystem({ … }) from 'linlab'";
-  throw new CliError(
-    'system',
-    `the \`system\` export of ${file} is missing ${names}; ${hint}`,
-    file,
-  );
-}
 
 /**
  * Converts a HostError from another copy of linlab, which a user's module may have loaded, so that
@@ -73,7 +45,7 @@ function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
       stop: () => inner.stop(),
     };
   };
-  return withDefaultWorkload(withStart(system, (...args) => wrapRunning(system.start(...args))));
+  return withStart(system, (...args) => wrapRunning(system.start(...args)));
 }
 
 async function importSystem(io: Pick<Workspace, 'cwd'>, file: string): Promise<SystemUnderTest> {
@@ -95,7 +67,12 @@ async function importSystem(io: Pick<Workspace, 'cwd'>, file: string): Promise<S
     const text = `${file} has no export named \`system\`${exportList}; add: export const system = defineSystem({ … })`;
     throw new CliError('system', text, file);
   }
-  checkFields(system, file);
+  if (!isSystem(system))
+    throw new CliError(
+      'system',
+      `the \`system\` export of ${file} is not a system of this version of linlab; create it with defineSystem({ … }) from 'linlab'`,
+      file,
+    );
   return adoptVariant(system, url) ?? wrapUserSystem(system);
 }
 

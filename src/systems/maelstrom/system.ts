@@ -6,7 +6,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import { isLinearizable } from '../../lab/run/check-run.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
-import { HostError } from '../../lab/run/system.ts';
+import { HostError, IS_SYSTEM } from '../../lab/run/system.ts';
 import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { DEFAULT_SHRINK_HOOKS } from '../../lab/shrink/hooks.ts';
 import { BunError, isBun } from '../../platform/host.ts';
@@ -135,6 +135,7 @@ export function maelstromSystem(definition: MaelstromDefinition): SystemUnderTes
     name,
     description: 'nodes that implement the Maelstrom protocol',
     expected: 'linearizable',
+    [IS_SYSTEM]: true,
     hosts: ['sim'],
     capabilities: {
       sim: { isExpensive: true, allowsWorkers: true, openingCases: settings.fullTests },

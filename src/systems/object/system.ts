@@ -4,7 +4,7 @@ import { COMMON_FAULTS } from '../../lab/faults/common.ts';
 import { SERVER_FAULTS } from '../../lab/faults/server-faults.ts';
 import type { AnyModel, Operations } from '../../lab/run/operations.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
-import { HostError } from '../../lab/run/system.ts';
+import { HostError, IS_SYSTEM } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { BunError, isBun } from '../../platform/host.ts';
 import type { AnyObject } from './definition.ts';
@@ -61,6 +61,7 @@ export function createObjectSystem(
   const { name } = definition;
   return {
     ...definition,
+    [IS_SYSTEM]: true,
     hosts: ['sim'],
     capabilities: { sim: { allowsWorkers: true } },
     faults: object.faults,

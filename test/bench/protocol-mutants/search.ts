@@ -7,17 +7,15 @@ import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/gene
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
-import {
-  newGenerator,
-  EXTENDED_STORE_CASES,
-} from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { SearchResponse, SearchWorkerData, SearchRequest } from './worker-messages.ts';
 
 const SEED = 700_000;
 const code = { ...CORRECT_CODE, hasForerunners: true };
-const limits = { ...DEFAULT_LIMITS, ...EXTENDED_STORE_CASES, replicas: 3, faults: FAULT_KINDS };
+const limits = { ...DEFAULT_LIMITS, ...STORE_CASES, replicas: 3, faults: FAULT_KINDS };
 
 const { startedCases: begun, saved } = workerData as SearchWorkerData;
 const reachedDuringLoad = [...reachedSites];

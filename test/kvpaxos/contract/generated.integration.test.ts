@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../plain-cases.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { CORRECT_STORE, findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 import { runs } from '../../../checker/test/trust/runs.ts';

@@ -5,7 +5,7 @@ import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import type { TraceEntry } from '../../../src/lab/run/outcome.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../plain-cases.ts';
 import type { Rules } from '../../../src/kvpaxos/paxos/rules.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import type { Ballot } from '../../../src/kvpaxos/protocol/ballot.ts';

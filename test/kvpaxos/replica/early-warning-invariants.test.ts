@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../plain-cases.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { newKvStore, restoreEntry } from '../../../src/kvpaxos/kv/apply.ts';

@@ -5,7 +5,7 @@ import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../plain-cases.ts';
 import type { Rules } from '../../../src/kvpaxos/paxos/rules.ts';
 import type { Configuration } from '../../../src/kvpaxos/protocol/configuration.ts';
 import { firstConfiguration } from '../../../src/kvpaxos/protocol/configuration.ts';

@@ -5,7 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../plain-cases.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { faultsOn, HostError } from '../../../src/lab/run/system.ts';

@@ -12,10 +12,8 @@ import type {
 } from '../../../src/lab/campaign/campaign.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
-import {
-  newGenerator,
-  EXTENDED_STORE_CASES,
-} from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import { parseProgress } from '../../../src/builtin/formats.ts';
 import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
@@ -23,7 +21,7 @@ import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 /** Without faults, coverage reaches a plateau after a few cases. */
 const { faultsOn: _faultsOn, ...store } = CORRECT_STORE;
 const FAULT_FREE_STORE: SystemUnderTest = { ...store, hosts: ['sim'], faults: [] };
-const GENERATOR_SETTINGS = { ...DEFAULT_LIMITS, ...EXTENDED_STORE_CASES, replicas: 3, faults: [] };
+const GENERATOR_SETTINGS = { ...DEFAULT_LIMITS, ...STORE_CASES, replicas: 3, faults: [] };
 const SEED = 5;
 
 async function runTestCampaign(changes: Partial<CampaignRequest> = {}): Promise<CampaignResult> {

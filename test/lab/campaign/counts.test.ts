@@ -24,7 +24,7 @@ import {
 } from '../../../src/lab/campaign/statistics/service-stats.ts';
 import { summarizeCounts } from '../../../src/lab/campaign/statistics/summary.ts';
 import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 import { formatCounts, parseCounts } from '../../../src/schemas/counts.ts';

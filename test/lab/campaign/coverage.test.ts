@@ -10,7 +10,7 @@ import {
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 import { EMPTY_SUM } from '../../../src/lab/campaign/execution/batch.ts';

@@ -3,7 +3,9 @@
 // @module-tag slow
 
 import { join } from 'node:path';
-import type { CampaignRequest, Finding, RunOutcome, SystemUnderTest } from 'linlab';
+import type { Finding, SystemUnderTest } from 'linlab';
+import type { CampaignRequest } from '../../../src/lab/campaign/campaign.ts';
+import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { runCampaign, testSystem } from 'linlab';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { clientChecksFor } from '../../../src/kvpaxos/testing/model-override.ts';

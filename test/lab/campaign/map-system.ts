@@ -1,15 +1,11 @@
 // An in-memory store and a campaign request with defaults, for tests that vary one detail.
 
 import fc from 'fast-check';
-import type {
-  CampaignRequest,
-  RunOptions,
-  RunOutcome,
-  Scenario,
-  SystemUnderTest,
-  Tools,
-} from 'linlab';
-import { DEFAULT_LIMITS, defineSystem, fresh } from 'linlab';
+import type { Scenario, SystemUnderTest, Tools } from 'linlab';
+import type { CampaignRequest } from '../../../src/lab/campaign/campaign.ts';
+import type { RunOptions, RunOutcome } from '../../../src/lab/run/outcome.ts';
+import { defineSystem, fresh } from 'linlab';
+import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { kvModel } from 'linlab/porcupine';
 
 export const key = fc.constantFrom('x', 'y');

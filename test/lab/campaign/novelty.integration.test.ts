@@ -29,7 +29,7 @@ import {
   defaultPlan,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import type { Plan } from '../../../src/lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../../src/lab/generate/strategies.ts';
 import { CAMPAIGN_STRATEGIES, NOVELTY, PORTFOLIO } from '../../../src/lab/generate/strategies.ts';

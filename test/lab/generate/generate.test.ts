@@ -5,18 +5,15 @@ import {
   FIRST_FAULT_KINDS,
   FOLDER_FAULTS,
 } from '../../../src/kvpaxos/testing/faults.ts';
-import { draftArbitrary as genericDraftArbitrary } from '../../../src/lab/generate/draft-arbitrary.ts';
+import { draftArbitrary } from '../../../src/lab/generate/draft-arbitrary.ts';
 import {
   DEFAULT_LIMITS,
   generateDraft,
   generateCase,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import {
-  draftArbitrary,
-  newGenerator,
-  EXTENDED_STORE_CASES,
-} from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { STORE_CASES } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { CLUSTER_KNOBS_MAX } from '../../../src/kvpaxos/testing/generate/knobs.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import type { GeneratorSettings } from '../../../src/lab/generate/generate.ts';
@@ -43,12 +40,12 @@ function fractionWhere(predicate: (scenario: Scenario) => boolean): number {
 }
 
 test('generating system-specific cluster settings does not change the other random choices of a case', () => {
-  const genericDraft = generateDraft(
-    { settings, arbitrary: genericDraftArbitrary(DEFAULT_LIMITS) },
+  const genericDraft = generateDraft({ settings, arbitrary: draftArbitrary(DEFAULT_LIMITS) }, 1, 7);
+  const kvpaxosDraft = generateDraft(
+    { settings, arbitrary: newGenerator(settings).arbitrary },
     1,
     7,
   );
-  const kvpaxosDraft = generateDraft({ settings, arbitrary: draftArbitrary(DEFAULT_LIMITS) }, 1, 7);
   expect(kvpaxosDraft).toStrictEqual(generateDraft(generator, 1, 7));
   expect(Object.keys(kvpaxosDraft.knobs.cluster)).toStrictEqual(Object.keys(CLUSTER_KNOBS_MAX));
   expect(genericDraft).toEqual({ ...kvpaxosDraft, knobs: { ...kvpaxosDraft.knobs, cluster: {} } });
@@ -93,7 +90,7 @@ describe('the scenario generator', () => {
   });
 
   test.each(FOLDER_FAULTS)(
-    'generates the fault %s only with EXTENDED_STORE_CASES or when it is explicitly selected',
+    'generates the fault %s only with STORE_CASES or when it is explicitly selected',
     { tags: 'slow' },
     (kind) => {
       const fractionWith = (overrides: Partial<GeneratorSettings>): number => {
@@ -107,7 +104,7 @@ describe('the scenario generator', () => {
         );
       };
       expect(fractionWith({})).toBe(0);
-      const extended = newGenerator({ ...settings, ...EXTENDED_STORE_CASES });
+      const extended = newGenerator({ ...settings, ...STORE_CASES });
       const hasFault = (_: unknown, index: number): boolean =>
         generateScenario(extended, 1, index).faults.some((fault) => fault.kind === kind);
       expect(Array.from({ length: 2000 }).some(hasFault)).toBe(true);

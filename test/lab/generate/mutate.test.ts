@@ -14,7 +14,7 @@ import {
   generateCase,
   scenarioFrom,
 } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { STRATEGIES } from '../../../src/lab/generate/strategies.ts';
 import type { KeyedRandom } from '../../../src/lab/generate/mutate.ts';

@@ -7,7 +7,7 @@ import {
   generateCase,
   generateScenario,
 } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { hasTriggers, PORTFOLIO, STRATEGIES } from '../../../src/lab/generate/strategies.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';

@@ -2,7 +2,8 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { DEFAULT_LIMITS, defineSystem, fresh, resultOf } from '../../../src/index.ts';
+import { defineSystem, fresh, resultOf } from '../../../src/index.ts';
+import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { newGenerator } from '../../../src/lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { observe } from '../../../src/lab/plan/observation.ts';

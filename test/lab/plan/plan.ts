@@ -2,7 +2,8 @@
 
 import { kvModel } from 'porcupine-ts';
 import type { Scenario } from '../../../src/index.ts';
-import { DEFAULT_LIMITS, defineSystem, fc, fresh } from '../../../src/index.ts';
+import { defineSystem, fc, fresh } from '../../../src/index.ts';
+import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { CRASH_KINDS, targetOf } from '../../../src/lab/faults/fault.ts';
 import { generateScenario, newGenerator } from '../../../src/lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';

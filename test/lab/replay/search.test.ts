@@ -1,15 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { RunningSystem, Scenario, SystemUnderTest } from '../../../src/index.ts';
-import {
-  formatScenario,
-  HostError,
-  parseScenario,
-  searchVariations,
-  simulate,
-  CORRECT_CODE,
-  CORRECT_STORE,
-} from '../../../src/index.ts';
+import type { Scenario, SystemUnderTest } from '../../../src/index.ts';
+import type { RunningSystem } from '../../../src/lab/run/system.ts';
+import { formatScenario, parseScenario, searchVariations } from '../../../src/index.ts';
+import { HostError } from '../../../src/lab/run/system.ts';
+import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
+import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
+import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 import type { Baseline } from '../../../src/lab/replay/variation.ts';
 import { variationOf } from '../../../src/lab/replay/variation.ts';
 import { mutantScenarios } from '../../saved-scenarios.ts';

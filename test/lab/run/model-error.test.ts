@@ -1,4 +1,4 @@
-import type { RunOutcome } from 'linlab';
+import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { kvModel } from 'linlab/porcupine';
 import { expect, it } from 'vitest';
 import { checkRun } from '../../../src/lab/run/check-run.ts';

@@ -6,7 +6,7 @@ import { operationsOf } from 'porcupine-ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { KvOperation, KvResult } from '../../../src/kvpaxos/kv/operation.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 
 export type KvHistory = readonly Operation<KvOperation, KvResult>[];

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import { readJson } from '../../../checker/src/text/json-parser.ts';
 import { anyScenario } from './arbitrary.ts';

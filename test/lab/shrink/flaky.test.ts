@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { FlakyShrinkRequest, FlakyShrinkResult } from '../../../src/lab/shrink/flaky.ts';
-import { shrinkFlaky } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
+import { shrinkFlaky } from '../../kvpaxos/store-shrinker.ts';
 import { sizeOf } from '../../../src/lab/shrink/parts.ts';
 import {
   createSequentialTest,

@@ -8,11 +8,11 @@ import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { GeneratedCase } from '../../../src/lab/generate/generate.ts';
 import { DEFAULT_LIMITS, generateCase } from '../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { shrink } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
+import { shrink } from '../../kvpaxos/store-shrinker.ts';
 import type { StandardSetup } from '../../../src/kvpaxos/testing/shrink/standards.ts';
 import {
   withOneFault,

@@ -1,6 +1,8 @@
 // Helpers for building scenarios for in-process objects and inspecting their histories.
 
-import type { PlannedOperation, RunOutcome, Scenario } from 'linlab';
+import type { Scenario } from 'linlab';
+import type { PlannedOperation } from '../../../src/lab/scenario/scenario.ts';
+import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 
 type TimedOperation = readonly [afterMs: number, operation: { readonly kind: string }];
 

@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { narrateRun, renderRunReport } from '../../../src/builtin/reports.ts';
-import { Refused, runRecord } from '../../../src/index.ts';
+import { Refused } from '../../../src/index.ts';
+import { runRecord } from '../../../src/lab/run/record.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
 import { withFollowUps } from '../../../src/systems/server/rules/follow-up.ts';

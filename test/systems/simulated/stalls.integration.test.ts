@@ -1,7 +1,8 @@
 // Tests the cost and the verdicts of simulated servers that stall, recover slowly or have already failed.
 
 import { describe, expect, it } from 'vitest';
-import type { RunOutcome, Scenario, SystemUnderTest } from '../../../src/index.ts';
+import type { Scenario, SystemUnderTest } from '../../../src/index.ts';
+import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { Aborted, checkRun } from '../../../src/index.ts';
 import type { InternalRequest } from '../../../src/lab/campaign/request.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';

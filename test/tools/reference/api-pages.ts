@@ -9,14 +9,7 @@ import { blockTags, renderDeclaration, renderOutline } from './api-declaration.t
 import type { ApiModel } from './api-model.ts';
 import { byText } from './api-model.ts';
 import type { EntryPoint } from './entry-points.ts';
-import {
-  audienceOf,
-  audiencePage,
-  AUDIENCES,
-  deprecatedAliases,
-  ENTRY_POINTS,
-  reexportedPackages,
-} from './entry-points.ts';
+import { ENTRY_POINTS, reexportedPackages } from './entry-points.ts';
 import { code, paragraphs, section } from './markdown.ts';
 
 const TYPES = ReflectionKind.Interface | ReflectionKind.TypeAlias;
@@ -31,16 +24,23 @@ const GROUPS = {
 const SUPPORTING_DEPTH = 2;
 
 /**
- * The pages for advanced users list the members of only these types, which users write or which the
- * manual links to. Their other types would repeat the declaration files.
+ * Of the types of the lab and of kvpaxos, the reference lists the members of only these, which users
+ * write or which the manual links to. The others would repeat the declaration files.
  */
 const DETAILED_TYPES =
-  /Options$|^(CampaignResult|Configuration|HostName|PlannedClient|PlannedOperation|Rules|Scenario|Settings|SystemUnderTest)$/;
+  /Options$|^(CampaignResult|ClientPlan|HostName|PlannedOperation|Rules|Scenario|Settings|Variant|VariationResult|VariationSearch)$/;
+
+const isDetailed = (declaration: DeclarationReflection, { entry }: Page): boolean =>
+  entry.name !== 'linlab' ||
+  !declaration.kindOf(TYPES) ||
+  DETAILED_TYPES.test(declaration.name) ||
+  !/src\/(lab|kvpaxos)\//.test(
+    declaration.project.getSymbolIdFromReflection(declaration)?.packagePath ?? '',
+  );
 
 interface Page {
   readonly entry: EntryPoint;
-  /** Null on a further page of an entry point. */
-  readonly module: Reflection | null;
+  readonly module: Reflection;
   /** The declarations in the order of their headings. */
   readonly declarations: DeclarationReflection[];
 }
@@ -53,31 +53,16 @@ function documentedAs(declaration: DeclarationReflection): DeclarationReflection
   return (declaration.children ?? []).flatMap(({ children = [] }) => children);
 }
 
-function pagesOf({ project, exported }: ApiModel, entry: EntryPoint): Page[] {
+function pageOf({ project, exported }: ApiModel, entry: EntryPoint): Page {
   const module = project.children?.find(({ name }) => name === entry.name);
   if (!module) throw new Error(`TypeDoc found no module for ${entry.name}.`);
-  const deprecated = new Map(deprecatedAliases(entry));
   const current = (module.children ?? [])
-    .filter((child) => exported.has(child) && !deprecated.has(child.name))
+    .filter((child) => exported.has(child))
     .flatMap(documentedAs);
   const declarations = Object.values(GROUPS).flatMap((kind) =>
     current.filter((declaration) => declaration.kindOf(kind)),
   );
-  if (entry.name !== 'linlab') return [{ entry, module, declarations }];
-  const declarationsFor = (audience: string | null): DeclarationReflection[] =>
-    declarations.filter(
-      (declaration) =>
-        audienceOf(project.getSymbolIdFromReflection(declaration)?.packagePath ?? '') === audience,
-    );
-  const further = Object.entries(AUDIENCES).map(([audience, summary]) => {
-    const name = `linlab (${audience})`;
-    return {
-      entry: { ...entry, name, linlabName: name, summary, page: audiencePage(audience) },
-      module: null,
-      declarations: declarationsFor(audience),
-    };
-  });
-  return [{ entry, module, declarations: declarationsFor(null) }, ...further];
+  return { entry, module, declarations };
 }
 
 /**
@@ -106,9 +91,9 @@ function renderPage(context: MarkdownThemeContext, page: Page, pages: readonly P
     return anchor(extended, target);
   };
   const render = (declaration: DeclarationReflection): string =>
-    module === null && declaration.kindOf(TYPES) && !DETAILED_TYPES.test(declaration.name)
-      ? renderOutline(declaration)
-      : renderDeclaration(context.partials, declaration);
+    isDetailed(declaration, page)
+      ? renderDeclaration(context.partials, declaration)
+      : renderOutline(declaration);
   const groups = Object.entries(GROUPS).map(([title, kind]) => {
     const members = exports.filter((declaration) => declaration.kindOf(kind));
     const links = members.map((member) => `[${code(member.name)}](${anchor(page, member)})`);
@@ -124,15 +109,14 @@ function renderPage(context: MarkdownThemeContext, page: Page, pages: readonly P
     entry.name === entry.linlabName
       ? ''
       : `If you installed linlab, import ${code(entry.linlabName)} instead.`,
-    module
-      ? blockTags(module)
-      : 'Most types have only a summary here. The declarations in `node_modules/linlab/dist` document their members, and your editor shows them.',
+    entry.name === 'linlab'
+      ? 'Some types of results have only a summary here. Your editor shows their members.'
+      : '',
+    blockTags(module),
     ...groups,
     section(
       '## Re-exported packages',
-      ...(module ? reexportedPackages(entry) : []).map(([name, text]) =>
-        section(`### ${name}`, text),
-      ),
+      ...reexportedPackages(entry).map(([name, text]) => section(`### ${name}`, text)),
     ),
     section(
       '## Supporting types\n\nThe API refers to these types, but this entry point does not export them.',
@@ -159,6 +143,6 @@ export function apiPages(model: ApiModel): [path: string, text: string][] {
   app.renderer.router.buildPages(project);
   const context = new MarkdownTheme(app.renderer).getRenderContext(new MarkdownPageEvent(project));
   sortLiteralUnions(context);
-  const pages = ENTRY_POINTS.flatMap((entry) => pagesOf(model, entry));
+  const pages = ENTRY_POINTS.map((entry) => pageOf(model, entry));
   return pages.map((page) => [page.entry.page, renderPage(context, page, pages)]);
 }

@@ -39,7 +39,7 @@ const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as
 
 export const ENTRY_POINTS = Object.entries(manifest.exports).flatMap(
   ([subpath, { '@linlab/source': source }]): EntryPoint[] => {
-    if (source === undefined) return [];
+    if (source === undefined || subpath.endsWith('/internal')) return [];
     const linlabName = posix.join('linlab', subpath);
     const name = linlabName.replace('linlab/porcupine', 'porcupine-ts');
     const summary = SUMMARIES[name];
@@ -48,34 +48,6 @@ export const ENTRY_POINTS = Object.entries(manifest.exports).flatMap(
     return [{ name, linlabName, summary, source: join(ROOT, source), page }];
   },
 );
-
-/** The exports of `linlab` that most users never need have pages of their own. */
-export const AUDIENCES = {
-  advanced: 'Build your own tools that generate, run, shrink and report cases.',
-  kvpaxos: 'Simulate kvpaxos and replace its protocol rules.',
-} as const;
-
-export const DEPRECATED_PAGE = 'deprecated.md';
-
-export const audiencePage = (audience: string): string => `${LINLAB_API}/${audience}.md`;
-
-/** Selects the page of an export of `linlab` by the file that declares it. Null is the main page. */
-export function audienceOf(file: string): keyof typeof AUDIENCES | null {
-  if (file.includes('src/kvpaxos/')) return 'kvpaxos';
-  return /src\/(?:systems\/|test-system|lab\/campaign\/library)/.test(file) ? null : 'advanced';
-}
-
-/** Lists the deprecated exports, each with the replacement that its `@deprecated` tag names. */
-export function deprecatedAliases({ source }: EntryPoint): [alias: string, replacement: string][] {
-  const text = readFileSync(source, 'utf8');
-  const matches = [...text.matchAll(/@deprecated Use `(\w+)`\. \*\/\s+(?:\w+ as )?(\w+),/g)];
-  if (matches.length !== text.split('@deprecated').length - 1) {
-    throw new Error(
-      `${source}: write each deprecation as "@deprecated Use \`name\`." in an export list.`,
-    );
-  }
-  return matches.map(([, replacement = '', alias = '']) => [alias, replacement]);
-}
 
 /**
  * Lists each `export * as name` with its doc comment, because TypeDoc omits re-exports of other

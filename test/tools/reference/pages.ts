@@ -6,16 +6,8 @@ import type { ApiModel } from './api-model.ts';
 import { apiPages } from './api-pages.ts';
 import { checkerCliPage, kvpaxosCliPage, linlabCliPage } from './cli-pages.ts';
 import type { EntryPoint } from './entry-points.ts';
-import {
-  audiencePage,
-  AUDIENCES,
-  CHECKER_API,
-  DEPRECATED_PAGE,
-  deprecatedAliases,
-  ENTRY_POINTS,
-  LINLAB_API,
-} from './entry-points.ts';
-import { code, paragraphs, section, table } from './markdown.ts';
+import { CHECKER_API, ENTRY_POINTS, LINLAB_API } from './entry-points.ts';
+import { code, paragraphs, table } from './markdown.ts';
 import { raceCodesPage } from './race-codes.ts';
 import { waitsPage } from './waits.ts';
 
@@ -35,7 +27,7 @@ const markAsGenerated = (text: string): string =>
 const link = (text: string, directory: string, page: string): string =>
   `[${text}](${posix.relative(directory, page)})`;
 
-const INDEX_NOTE = `A \`?\` marks an optional property or parameter. [Deprecated names](${DEPRECATED_PAGE}) still work.`;
+const INDEX_NOTE = 'A `?` marks an optional property or parameter.';
 
 const checkerIndex = (entries: readonly EntryPoint[]): string =>
   paragraphs(
@@ -51,52 +43,16 @@ const checkerIndex = (entries: readonly EntryPoint[]): string =>
     ),
   );
 
-function groupOf({ linlabName }: EntryPoint): string {
-  if (/client|replica/.test(linlabName)) return 'kvpaxos';
-  return /formats|generate|page|text/.test(linlabName) ? 'advanced' : 'testing';
-}
-
-function linlabIndex(): string {
-  const rows = [
-    ...ENTRY_POINTS.map((entry) => ({ ...entry, group: groupOf(entry) })),
-    ...Object.entries(AUDIENCES).map(([group, summary]) => ({
-      group,
-      summary,
-      linlabName: 'linlab',
-      page: audiencePage(group),
-    })),
-  ];
-  const titles = { testing: 'Testing your system', advanced: 'Advanced', kvpaxos: 'kvpaxos' };
-  return paragraphs(
+const linlabIndex = (): string =>
+  paragraphs(
     '# API reference',
     `Most tests need only the [ten essential names](../essentials.md). ${INDEX_NOTE}`,
-    ...Object.entries(titles).flatMap(([name, title]) => [
-      `## ${title}`,
-      table(
-        ['Import from', 'Purpose'],
-        rows
-          .filter(({ group }) => group === name)
-          .map(({ linlabName, page, summary }) => [
-            link(code(linlabName), LINLAB_API, page),
-            summary,
-          ]),
-      ),
-    ]),
-  );
-}
-
-const deprecatedPage = (entries: readonly EntryPoint[], spelling: 'name' | 'linlabName'): string =>
-  paragraphs(
-    '# Deprecated names',
-    'These aliases keep programs for earlier releases working.',
-    ...entries.map((entry) =>
-      section(
-        `## ${entry[spelling]}`,
-        table(
-          ['Alias', 'Use instead'],
-          deprecatedAliases(entry).map((names) => names.map(code)),
-        ),
-      ),
+    table(
+      ['Import from', 'Purpose'],
+      ENTRY_POINTS.map(({ linlabName, page, summary }) => [
+        link(code(linlabName), LINLAB_API, page),
+        summary,
+      ]),
     ),
   );
 
@@ -107,8 +63,6 @@ export function referencePages(model: ApiModel): Map<string, string> {
     ...apiPages(model),
     [`${LINLAB_API}/README.md`, linlabIndex()],
     [`${CHECKER_API}/README.md`, checkerIndex(checkerEntries)],
-    [`${LINLAB_API}/${DEPRECATED_PAGE}`, deprecatedPage(ENTRY_POINTS, 'linlabName')],
-    [`${CHECKER_API}/${DEPRECATED_PAGE}`, deprecatedPage(checkerEntries, 'name')],
     [`${CLI}/linlab.md`, linlabCliPage()],
     [`${CLI}/kvpaxos.md`, kvpaxosCliPage()],
 

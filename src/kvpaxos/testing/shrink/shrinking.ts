@@ -1,11 +1,7 @@
 // The shrinking hooks for kvpaxos, and the public shrink functions that use them by default.
 
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
-import type { FlakyShrinkRequest, FlakyShrinkResult } from '../../../lab/shrink/flaky.ts';
-import { shrinkFlaky as shrinkFlakyOf } from '../../../lab/shrink/flaky.ts';
 import type { ShrinkHooks } from '../../../lab/shrink/hooks.ts';
-import type { ShrinkRequest, ShrinkResult } from '../../../lab/shrink/shrink.ts';
-import { shrink as shrinkOf } from '../../../lab/shrink/shrink.ts';
 import { STORE_FAULTS } from '../fault-descriptors.ts';
 import { FOLDER_FAULTS } from '../faults.ts';
 import { resetClusterOptions, normalizeCluster } from './cluster.ts';
@@ -41,29 +37,3 @@ export const KVPAXOS_SHRINK_HOOKS: ShrinkHooks = {
   },
   firstLeader: ['election-jitter'],
 };
-
-/**
- * Shrinks a failing scenario while preserving its failure signature. Shrinking is deterministic and
- * limited by `runsMax`. Use `shrinkFlaky` if the scenario fails only in some runs.
- *
- * @example
- * ```ts
- * const result = await shrink({
- *   scenario,
- *   signature,
- *   execute: async (candidate, options) => simulate(candidate, CORRECT_CODE, options),
- * });
- * console.log(formatScenario(result.scenario));
- * ```
- */
-export function shrink(request: ShrinkRequest): Promise<ShrinkResult> {
-  return shrinkOf({ shrinking: KVPAXOS_SHRINK_HOOKS, ...request });
-}
-
-/**
- * Shrinks a scenario that fails only in some runs, by running each candidate up to `times` times.
- * Returns the shrunk scenario with its failure rate, or null if the failure does not reproduce.
- */
-export function shrinkFlaky(request: FlakyShrinkRequest): Promise<FlakyShrinkResult | null> {
-  return shrinkFlakyOf({ shrinking: KVPAXOS_SHRINK_HOOKS, ...request });
-}

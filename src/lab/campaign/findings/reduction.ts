@@ -40,11 +40,11 @@ const FULL_WAIT_SHARE = 0.7;
 
 /** Compares a few more runs with a slow one, and measures a failure rate only if they differ. */
 function repeatSlowly(failure: Failure, scenario: Scenario, run: RunOutcome): Promise<Repetition> {
-  const { isServer, roleNodes } = failure.system;
+  const { system } = failure;
   // A supporting role may be a real database, which draws random values. A runaway is too slow to repeat.
   const ignoresTime =
-    isServer === true &&
-    roleNodes?.length !== 0 &&
+    capabilitiesOf(system, 'sim').runsServers === true &&
+    system.roleNodes?.length !== 0 &&
     run.failures.length === 0 &&
     !run.complaint &&
     !run.isCutShort;

@@ -6,7 +6,7 @@ import { runs } from '../../../../checker/test/trust/runs.ts';
 import { FAULT_KINDS } from '../../../../src/kvpaxos/testing/faults.ts';
 import { simulate } from '../../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../../src/lab/generate/generate.ts';
-import { newGenerator } from '../../../../src/kvpaxos/testing/generate/generator.ts';
+import { newGenerator } from '../../plain-cases.ts';
 import { checkRun } from '../../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../../src/lab/scenario/scenario.ts';
 import { CORRECT_CODE } from '../../../../src/kvpaxos/testing/protocol-rules.ts';
