@@ -3,8 +3,8 @@
 import { checkOperations, kv, models } from '../src/index.ts';
 import type { CheckOptions, CheckResult, Model, Operation } from '../src/index.ts';
 import { checkable } from '../src/formats/index.ts';
-import { generate } from '../src/generate/index.ts';
-import type { ClassName, GenerateOptions } from '../src/generate/index.ts';
+import { generate } from '../test/generate/generate.ts';
+import type { ClassName, GenerateOptions } from '../test/generate/generate.ts';
 import { etcdLogs, kvText, linHistNames, recordedHistory } from '../test/recorded.ts';
 import { unpartitionedKv } from '../test/search/unpartitioned-kv.ts';
 

@@ -7,8 +7,8 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { checkOperations, models } from '../src/index.ts';
 import type { Model } from '../src/index.ts';
-import { generate } from '../src/generate/index.ts';
-import type { ClassName } from '../src/generate/index.ts';
+import { generate } from '../test/generate/generate.ts';
+import type { ClassName } from '../test/generate/generate.ts';
 
 const SIZES: readonly (readonly [ClassName, number, number])[] = [
   ['register-unique', 100_000, 50],

@@ -9,7 +9,7 @@
 import { deserialize, serialize } from 'node:v8';
 import { checkOperations, keyed, kvModel, models } from '../src/index.ts';
 import type { Model, Operation } from '../src/index.ts';
-import { generate } from '../src/generate/index.ts';
+import { generate } from '../test/generate/generate.ts';
 
 interface Case {
   readonly name: string;

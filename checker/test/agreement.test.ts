@@ -9,14 +9,9 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  casRegisterModel,
-  checkOperations,
-  kvModel,
-  minimalCore,
-  registerModel,
-  verifyWitness,
-} from '../src/index.ts';
+import { casRegisterModel } from '../src/models/cas-register.ts';
+import { checkOperations, kvModel, registerModel, verifyWitness } from '../src/index.ts';
+import { minimalCore } from '../src/explain/core.ts';
 import type { Model, Operation } from '../src/index.ts';
 import { runs } from './trust/runs.ts';
 import { casInput, history, kvInput, registerInput } from './arbitrary.ts';

@@ -4,17 +4,12 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { checkOperations, kvModel as fastKv, minimalCore, models } from '../src/index.ts';
-import type {
-  CasRegisterInput,
-  CasRegisterOutput,
-  CheckProgress,
-  KvInput,
-  KvModel,
-  KvOutput,
-  Operation,
-  RegisterValue,
-} from '../src/index.ts';
+import { checkOperations, kvModel as fastKv, models } from '../src/index.ts';
+import { minimalCore } from '../src/explain/core.ts';
+import type { CasRegisterInput, KvInput, KvModel, KvOutput, Operation } from '../src/index.ts';
+import type { CasRegisterOutput } from '../src/models/cas-register.ts';
+import type { CheckProgress } from '../src/result.ts';
+import type { RegisterValue } from '../src/models/register.ts';
 import type { InputGenerator } from './inputs.ts';
 import { parseKv } from './notation.ts';
 import { sequentialCas } from './oracle.ts';

@@ -1,7 +1,9 @@
 /** Tests textbook histories for their verdict, core size and anomaly name. */
 
 import { describe, expect, it } from 'vitest';
-import { checkOperations, classifyKv, kv, kvModel, minimalCore, models } from '../src/index.ts';
+import { checkOperations, kv, kvModel, models } from '../src/index.ts';
+import { classifyKv } from '../src/explain/anomaly.ts';
+import { minimalCore } from '../src/explain/core.ts';
 import { parseKv } from './notation.ts';
 
 const LINEARIZABLE_CASES: readonly (readonly [name: string, text: string])[] = [

@@ -6,10 +6,11 @@ import {
   checkEvents,
   checkOperations,
   operationsOf,
-  pairEvents,
   registerModel,
 } from '../src/index.ts';
-import type { HistoryEvent, RegisterInput, RegisterOutput } from '../src/index.ts';
+import { pairEvents } from '../src/history.ts';
+import type { HistoryEvent, RegisterInput } from '../src/index.ts';
+import type { RegisterOutput } from '../src/models/register.ts';
 
 type Event = HistoryEvent<RegisterInput, RegisterOutput>;
 

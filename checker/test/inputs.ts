@@ -13,12 +13,12 @@ import type {
   PqueueInput,
   QueueInput,
   RegisterInput,
-  RegisterValue,
-  Scalar,
   SetAllInput,
   SetInput,
   StackInput,
 } from '../src/index.ts';
+import type { RegisterValue } from '../src/models/register.ts';
+import type { Scalar } from '../src/models/scalar.ts';
 
 /** Returns a random integer from 0 (inclusive) to `end` (exclusive). */
 export type RandomInt = (end: number) => number;

@@ -5,33 +5,32 @@
 
 import type {
   CasRegisterInput,
-  CasRegisterOutput,
   CounterInput,
-  CounterOutput,
   KvInput,
   KvOutput,
   MultiRegisterInput,
-  MultiRegisterOutput,
   MutexInput,
-  MutexOutput,
   Operation,
   PqueueInput,
-  PqueueOutput,
   QueueInput,
-  QueueOutput,
   RegisterInput,
-  RegisterOutput,
-  RegisterValue,
-  Scalar,
   SetAllInput,
-  SetAllOutput,
   SetInput,
-  SetOutput,
   StackInput,
-  StackOutput,
   TransactionStep,
-  VersionedOutput,
 } from '../src/index.ts';
+import type { CasRegisterOutput } from '../src/models/cas-register.ts';
+import type { CounterOutput } from '../src/models/counter.ts';
+import type { MultiRegisterOutput } from '../src/models/multi-register.ts';
+import type { MutexOutput } from '../src/models/mutex.ts';
+import type { PqueueOutput } from '../src/models/pqueue.ts';
+import type { QueueOutput } from '../src/models/queue.ts';
+import type { RegisterOutput, RegisterValue } from '../src/models/register.ts';
+import type { Scalar } from '../src/models/scalar.ts';
+import type { SetAllOutput } from '../src/models/setall.ts';
+import type { SetOutput } from '../src/models/set.ts';
+import type { StackOutput } from '../src/models/stack.ts';
+import type { VersionedOutput } from '../src/models/kv-versions.ts';
 
 /** The sequential specification of a data type. */
 export interface Sequential<S, I, O> {

@@ -8,7 +8,8 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { readHistory } from '../src/formats/index.ts';
-import type { HistoryFile, HistoryOf, ModelName, ReadOptions } from '../src/formats/index.ts';
+import type { HistoryFile, ReadOptions } from '../src/formats/index.ts';
+import type { HistoryOf, ModelName } from '../src/formats/history-file.ts';
 
 type Operations<M extends ModelName> = HistoryOf<M>['operations'];
 

@@ -3,18 +3,12 @@
  * models.
  */
 
-import type {
-  Balances,
-  BankInput,
-  BankOutput,
-  JobInput,
-  MutexOutput,
-  ReentrantMutexInput,
-  RegisterValue,
-  Scalar,
-  SemaphoreInput,
-  SwapRegisterInput,
-} from '../src/index.ts';
+import type { Balances, BankOutput } from '../src/models/bank.ts';
+import type { BankInput, JobInput, SemaphoreInput, SwapRegisterInput } from '../src/index.ts';
+import type { MutexOutput } from '../src/models/mutex.ts';
+import type { ReentrantMutexInput } from '../src/models/reentrant-mutex.ts';
+import type { RegisterValue } from '../src/models/register.ts';
+import type { Scalar } from '../src/models/scalar.ts';
 import { pick } from './inputs.ts';
 import type { RandomInt, InputGenerators } from './inputs.ts';
 import type { Sequential } from './oracle.ts';

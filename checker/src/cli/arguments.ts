@@ -4,24 +4,13 @@
  */
 
 import { parseArgs } from 'node:util';
-import {
-  FORMATS,
-  MODEL_NAMES,
-  ORDERS,
-  OUTPUT_FORMATS,
-  parseOutcomes,
-  parseRename,
-} from '../formats/index.ts';
-import type {
-  FormatName,
-  ModelName,
-  PlainValue,
-  ReadOptions,
-  OutputFormat,
-} from '../formats/index.ts';
-import { ISOLATION_LEVELS } from '../index.ts';
+import { FORMATS, MODEL_NAMES, ORDERS, OUTPUT_FORMATS, parseRename } from '../internal/formats.ts';
+import { parseOutcomes } from '../formats/index.ts';
+import type { FormatName, ModelName, PlainValue, OutputFormat } from '../internal/formats.ts';
+import type { ReadOptions } from '../formats/index.ts';
+import { ISOLATION_LEVELS } from '../internal/index.ts';
 import type { IsolationLevel } from '../index.ts';
-import { parseExactly } from '../text/index.ts';
+import { parseExactly } from '../internal/text.ts';
 import { didYouMean } from './spelling.ts';
 import { Refusal } from './errors.ts';
 

@@ -14,23 +14,16 @@ import {
 import type {
   FileCheck,
   HistoryFile,
-  InvariantCheck,
-  Note,
   ReadOptions,
   Source,
   VerdictDoubt,
 } from '../formats/index.ts';
+import type { InvariantCheck, Note } from '../internal/formats.ts';
 import { headOf, positionIn } from '../formats/syntax/streamed-source.ts';
 import { evidenceOfOperations, UNKNOWN } from '../index.ts';
-import type {
-  CheckOptions,
-  CheckResult,
-  Evidence,
-  HistoryEvidence,
-  Model,
-  Operation,
-} from '../index.ts';
-import { isRaceFile } from '../page/index.ts';
+import type { CheckOptions, CheckResult, HistoryEvidence, Model, Operation } from '../index.ts';
+import type { Evidence } from '../internal/index.ts';
+import { isRaceFile } from '../internal/page.ts';
 import type { Limits } from './arguments.ts';
 import { checkEventualFile, readEventualSources } from './eventual.ts';
 import { suggestEventual } from '../formats/verdict/hints.ts';

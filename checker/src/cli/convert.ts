@@ -2,8 +2,8 @@
  * Implements `porcupine-ts convert`, which reads a history in one format and writes it in another.
  */
 
-import { OUTPUT_FORMATS } from '../formats/index.ts';
-import { textChunks } from '../text/index.ts';
+import { OUTPUT_FORMATS } from '../internal/formats.ts';
+import { textChunks } from '../internal/text.ts';
 import type { Arguments } from './arguments.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';

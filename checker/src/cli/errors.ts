@@ -3,7 +3,8 @@
  * code.
  */
 
-import { FormatError, InitialValueError } from '../formats/index.ts';
+import { FormatError } from '../formats/index.ts';
+import { InitialValueError } from '../internal/formats.ts';
 import { HistoryError } from '../index.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';

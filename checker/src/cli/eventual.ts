@@ -1,9 +1,11 @@
 /** Implements `check --eventual` for a parsed history, one independent key at a time. */
 
 import { FormatError, readSources } from '../formats/index.ts';
-import type { HistoryFile, Note, ReadOptions, Source } from '../formats/index.ts';
+import type { HistoryFile, ReadOptions, Source } from '../formats/index.ts';
+import type { Note } from '../internal/formats.ts';
 import { checkEventualCounter, checkEventualSet } from '../index.ts';
-import type { EventualOptions, EventualResult, Operation, PendingOperation } from '../index.ts';
+import type { EventualOptions, EventualResult, Operation } from '../index.ts';
+import type { PendingOperation } from '../internal/index.ts';
 import { Refusal } from './errors.ts';
 import { groupByKey } from '../formats/verdict/invariants.ts';
 

@@ -1,7 +1,7 @@
 /** The text printed by `--help` and by the `models` command. */
 
-import { FORMATS, OUTPUT_FORMATS } from '../formats/index.ts';
-import type { ModelName } from '../formats/index.ts';
+import { FORMATS, OUTPUT_FORMATS } from '../internal/formats.ts';
+import type { ModelName } from '../internal/formats.ts';
 
 export const HELP = `porcupine-ts: check histories of concurrent operations for linearizability and explain violations
 

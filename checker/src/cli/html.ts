@@ -1,6 +1,7 @@
 /** Renders the HTML report for `check --html`. */
 
-import type { Fault, VerdictDoubt } from '../formats/index.ts';
+import type { Fault } from '../internal/formats.ts';
+import type { VerdictDoubt } from '../formats/index.ts';
 import { partialLinearizations } from '../index.ts';
 import type { CheckOptions, CheckResult, Model, Operation } from '../index.ts';
 import { renderPage } from '../page/index.ts';

@@ -3,7 +3,7 @@
  * the entry point accesses `process`.
  */
 
-import { printable } from '../text/index.ts';
+import { printable } from '../internal/text.ts';
 
 export interface OutputStream {
   readonly isTTY?: boolean;

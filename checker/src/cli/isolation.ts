@@ -1,7 +1,9 @@
 /** Implements `porcupine-ts check --isolation`, which checks histories of transactions. */
 
-import type { IsolationLevel, IsolationVerdict } from '../index.ts';
-import { ISOLATION_LEVELS, formatTransactionAnomaly } from '../index.ts';
+import type { IsolationLevel } from '../index.ts';
+import type { IsolationVerdict } from '../internal/index.ts';
+import { ISOLATION_LEVELS } from '../internal/index.ts';
+import { formatTransactionAnomaly } from '../index.ts';
 import { renderIsolationPage } from '../page/index.ts';
 import type { Arguments } from './arguments.ts';
 import { Refusal, toErrorOutput } from './errors.ts';

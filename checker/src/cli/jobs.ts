@@ -1,8 +1,10 @@
 /** The work of the commands that have no partial result. A job's input and output are plain data. */
 
-import type { Note, OutputFormat, ReadOptions } from '../formats/index.ts';
-import { readSources, streamHistory } from '../formats/index.ts';
-import { isRaceFile, parseRaceFile, renderRace } from '../page/index.ts';
+import type { Note, OutputFormat } from '../internal/formats.ts';
+import type { ReadOptions } from '../formats/index.ts';
+import { readSources } from '../formats/index.ts';
+import { streamHistory } from '../internal/formats.ts';
+import { isRaceFile, parseRaceFile, renderRace } from '../internal/page.ts';
 import type { Content } from '../text/content.ts';
 import { collect } from '../text/content.ts';
 import { Refusal } from './errors.ts';

@@ -9,7 +9,7 @@ import type { Source } from '../formats/index.ts';
 import { openSource } from '../formats/syntax/streamed-source.ts';
 import type { Content } from '../text/content.ts';
 import { openContent, textChunks } from '../text/content.ts';
-import { TextError } from '../text/index.ts';
+import { TextError } from '../internal/text.ts';
 import type { Io } from './io.ts';
 import { Refusal } from './errors.ts';
 import { CLIENT_FILE, findHistoryFiles } from './find-history.ts';

@@ -1,7 +1,7 @@
 /** Parses the command line, runs the selected command and reports errors. */
 
 import { readFileSync } from 'node:fs';
-import { MODEL_NAMES } from '../formats/index.ts';
+import { MODEL_NAMES } from '../internal/formats.ts';
 import { readArguments } from './arguments.ts';
 import type { Arguments } from './arguments.ts';
 import { checkCommand } from './check.ts';

@@ -3,7 +3,7 @@
  * file.
  */
 
-import { textChunks } from '../text/index.ts';
+import { textChunks } from '../internal/text.ts';
 import type { Arguments } from './arguments.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';

@@ -3,7 +3,7 @@
  * explanation follows when ready.
  */
 
-import { describeEvidence } from '../index.ts';
+import { describeEvidence } from '../internal/index.ts';
 import { drawTimeline } from './draw-timeline.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';

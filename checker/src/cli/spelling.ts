@@ -1,6 +1,6 @@
 /** Suggests corrections for mistyped flags, commands, models and formats. */
 
-import { findClosestName } from '../text/index.ts';
+import { findClosestName } from '../internal/text.ts';
 
 /** Returns ` (did you mean ...?)`, or an empty string if no candidate is close. */
 export function didYouMean(input: string, candidates: readonly string[]): string {

@@ -3,8 +3,10 @@
  * register or cas-register in real-time order.
  */
 
-import { HistoryError, pairEvents } from '../index.ts';
-import type { HistoryEvent, PairedOperation } from '../index.ts';
+import { HistoryError } from '../index.ts';
+import { pairEvents } from '../internal/index.ts';
+import type { HistoryEvent } from '../index.ts';
+import type { PairedOperation } from '../internal/index.ts';
 import { buildHistory } from './operations/build.ts';
 import type { ParsedOperation } from './operations/build.ts';
 import { digitsOf } from '../text/json-token.ts';

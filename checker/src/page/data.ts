@@ -4,7 +4,8 @@
  */
 
 import { UNKNOWN } from '../index.ts';
-import type { Model, Operation, PartitionKey } from '../index.ts';
+import type { Model, Operation } from '../index.ts';
+import type { PartitionKey } from '../internal/index.ts';
 
 /**
  * A history in columnar form, sorted by call time. `id` is the operation's index in the user's

@@ -1,7 +1,12 @@
 /** Renders the result of `checkTransactions` as a self-contained HTML page. */
 
-import type { Dependency, IsolationResult, TransactionAnomaly } from '../index.ts';
-import { ISOLATION_LEVELS, formatMicroOperation, formatTransactionName } from '../index.ts';
+import type { Dependency } from '../internal/index.ts';
+import type { IsolationResult, TransactionAnomaly } from '../index.ts';
+import {
+  ISOLATION_LEVELS,
+  formatMicroOperation,
+  formatTransactionName,
+} from '../internal/index.ts';
 import { escapeHtml } from './markup.ts';
 import { STYLE } from './style.ts';
 

@@ -3,7 +3,8 @@
  * test.
  */
 
-import type { Evidence, UNKNOWN } from '../index.ts';
+import type { Evidence } from '../internal/index.ts';
+import type { UNKNOWN } from '../index.ts';
 import type { Arbitrary, ResultArbitrary } from './arbitrary.ts';
 import type { Slow } from './engine/slow.ts';
 

@@ -3,7 +3,8 @@
  * that can be checked for linearizability.
  */
 
-import type { EventType, History, HistoryEvent } from '../index.ts';
+import type { EventType } from '../internal/index.ts';
+import type { History, HistoryEvent } from '../index.ts';
 
 /** The options of `record()`. */
 export interface RecordOptions {

@@ -17,8 +17,8 @@ import {
   evidenceOfOperations,
   explain,
   operationsOf,
-  formatOperation,
 } from '../index.ts';
+import { formatOperation } from '../internal/index.ts';
 import type { ExplainOptions, Explanation, History, Model, Operation } from '../index.ts';
 
 /** The options of `toBeLinearizable`. */

@@ -3,14 +3,15 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   checkEvents,
-  checkEventsAsync,
   checkOperations,
   checkOperationsAsync,
   HistoryError,
   kvModel,
   models,
 } from '../../src/index.ts';
-import type { CounterInput, CounterOutput, Operation } from '../../src/index.ts';
+import { checkEventsAsync } from '../../src/async/check-async.ts';
+import type { CounterInput, Operation } from '../../src/index.ts';
+import type { CounterOutput } from '../../src/models/counter.ts';
 import { parseKv } from '../notation.ts';
 import { kvInputs } from '../inputs.ts';
 import { sequentialKv } from '../oracle.ts';

@@ -2,7 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models } from '../../src/index.ts';
-import type { CheckResult, Monitor, Operation, SetInput, SetOutput } from '../../src/index.ts';
+import type { CheckResult, Operation, SetInput } from '../../src/index.ts';
+import type { Monitor } from '../../src/monitors/monitor.ts';
+import type { SetOutput } from '../../src/models/set.ts';
 import { setRules } from '../../src/proof/rules/set.ts';
 import { withoutMonitor } from '../trust/compare-with-oracle.ts';
 

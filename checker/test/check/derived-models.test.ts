@@ -14,13 +14,8 @@ import {
   models,
   register,
 } from '../../src/index.ts';
-import type {
-  CasRegisterInput,
-  Model,
-  RegisterInput,
-  RegisterValue,
-  SetInput,
-} from '../../src/index.ts';
+import type { CasRegisterInput, Model, RegisterInput, SetInput } from '../../src/index.ts';
+import type { RegisterValue } from '../../src/models/register.ts';
 
 const read = (output: number | null) =>
   [{ process: 0, input: { kind: 'read' as const }, output, call: 0, return: 1 }] as const;

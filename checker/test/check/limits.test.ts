@@ -5,7 +5,8 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { checkOperations, kvModel, partialLinearizations } from '../../src/index.ts';
-import type { CheckProgress, KvInput, KvOutput, Model, Operation } from '../../src/index.ts';
+import type { CheckProgress } from '../../src/result.ts';
+import type { KvInput, KvOutput, Model, Operation } from '../../src/index.ts';
 import type { MonitorResult } from '../../src/monitors/monitor.ts';
 import { parseKv } from '../notation.ts';
 import { withoutHooks, withoutMonitor } from '../trust/compare-with-oracle.ts';

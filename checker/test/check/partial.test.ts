@@ -4,14 +4,10 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  ILLEGAL,
-  casRegisterModel,
-  kvModel,
-  partialLinearizations,
-  UNKNOWN,
-} from '../../src/index.ts';
-import type { CasRegisterInput, CasRegisterOutput, Model, Operation } from '../../src/index.ts';
+import { ILLEGAL, kvModel, partialLinearizations, UNKNOWN } from '../../src/index.ts';
+import { casRegisterModel } from '../../src/models/cas-register.ts';
+import type { CasRegisterInput, Model, Operation } from '../../src/index.ts';
+import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
 import { casInput, history } from '../arbitrary.ts';
 import { parseKv } from '../notation.ts';
 import { sequentialCas } from '../oracle.ts';

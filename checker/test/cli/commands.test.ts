@@ -11,7 +11,7 @@ import { mostSevereExitCode } from '../../src/cli/exit-codes.ts';
 import { colorize, print } from '../../src/cli/io.ts';
 import type { Io } from '../../src/cli/io.ts';
 import { main } from '../../src/cli/main.ts';
-import { MODEL_NAMES } from '../../src/formats/index.ts';
+import { MODEL_NAMES } from '../../src/formats/history-file.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'porcupine-ts-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { classifyKv } from '../../src/index.ts';
+import { classifyKv } from '../../src/explain/anomaly.ts';
 import type { KvInput, KvOutput, Operation } from '../../src/index.ts';
 import { parseKv } from '../notation.ts';
 

@@ -2,13 +2,8 @@
 
 import { expect, it } from 'vitest';
 import type { KvInput, KvOutput, Model, Operation } from '../../src/index.ts';
-import {
-  checkSequential,
-  checkSessionGuarantees,
-  classifyKv,
-  explain,
-  ILLEGAL,
-} from '../../src/index.ts';
+import { checkSequential, checkSessionGuarantees, explain, ILLEGAL } from '../../src/index.ts';
+import { classifyKv } from '../../src/explain/anomaly.ts';
 
 const inSequence = <I, O>(calls: readonly (readonly [I, O])[]): Operation<I, O>[] =>
   calls.map(([input, output], nth) => ({

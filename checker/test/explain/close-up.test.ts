@@ -5,8 +5,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { findCloseUp } from '../../src/explain/close-up.ts';
-import { checkOperations, explain, kvModel, models, formatOperation } from '../../src/index.ts';
-import type { MutexInput, MutexOutput, Operation, SetInput, SetOutput } from '../../src/index.ts';
+import { checkOperations, explain, kvModel, models } from '../../src/index.ts';
+import { formatOperation } from '../../src/explain/format-operation.ts';
+import type { MutexInput, Operation, SetInput } from '../../src/index.ts';
+import type { MutexOutput } from '../../src/models/mutex.ts';
+import type { SetOutput } from '../../src/models/set.ts';
 import { parseKv } from '../notation.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { Sequential } from '../oracle.ts';

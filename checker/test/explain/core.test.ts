@@ -4,8 +4,10 @@
  */
 
 import { describe, expect, it, vi } from 'vitest';
-import { checkOperations, explain, minimalCore, models } from '../../src/index.ts';
-import type { Model, Operation, RegisterInput, RegisterOutput } from '../../src/index.ts';
+import { checkOperations, explain, models } from '../../src/index.ts';
+import { minimalCore } from '../../src/explain/core.ts';
+import type { Model, Operation, RegisterInput } from '../../src/index.ts';
+import type { RegisterOutput } from '../../src/models/register.ts';
 import { relax } from './verify-explanations.ts';
 
 type RegisterOperation = Operation<RegisterInput, RegisterOutput>;

@@ -4,7 +4,8 @@
  */
 
 import { expect, it } from 'vitest';
-import type { CompletedOperation, Model } from '../../src/index.ts';
+import type { CompletedOperation } from '../../src/history.ts';
+import type { Model } from '../../src/index.ts';
 import { explain, queue, register, stack } from '../../src/index.ts';
 
 /**

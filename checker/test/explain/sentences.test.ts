@@ -4,8 +4,10 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { explain, models, formatOperation } from '../../src/index.ts';
-import type { CoreView, Model, Operation } from '../../src/index.ts';
+import { explain, models } from '../../src/index.ts';
+import { formatOperation } from '../../src/explain/format-operation.ts';
+import type { CoreView } from '../../src/explain/view.ts';
+import type { Model, Operation } from '../../src/index.ts';
 import { parseKv } from '../notation.ts';
 
 type Classification = ReturnType<NonNullable<Model<unknown, unknown, unknown>['classify']>>;

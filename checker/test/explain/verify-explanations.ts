@@ -6,8 +6,10 @@
  * Statements about timing are parsed from the text and compared with the history.
  */
 
-import { checkOperations, explain, formatOperation } from '../../src/index.ts';
-import type { CoreView, Model, Operation } from '../../src/index.ts';
+import { checkOperations, explain } from '../../src/index.ts';
+import { formatOperation } from '../../src/explain/format-operation.ts';
+import type { CoreView } from '../../src/explain/view.ts';
+import type { Model, Operation } from '../../src/index.ts';
 import type { RandomInt } from '../inputs.ts';
 import { isLinearizable } from '../oracle.ts';
 import { generateHistory, seededRandom } from '../trust/random.ts';

@@ -2,17 +2,13 @@
 
 import { describe, expect, it } from 'vitest';
 import { collectHints } from '../../src/formats/verdict/hints.ts';
-import {
-  checkable,
-  detectFormat,
-  nilWarnings,
-  readHistory,
-  writeHistory,
-} from '../../src/formats/index.ts';
+import { checkable, nilWarnings, readHistory } from '../../src/formats/index.ts';
+import { detectFormat } from '../../src/formats/read.ts';
+import { writeHistory } from '../../src/formats/write.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
-import { generate } from '../../src/generate/index.ts';
+import { generate } from '../generate/generate.ts';
 import { checkOperations, checkSessionGuarantees } from '../../src/index.ts';
-import { isRaceFile } from '../../src/page/index.ts';
+import { isRaceFile } from '../../src/page/race-file.ts';
 
 const edn = (f: string, argument: string, response = argument, type = 'ok'): string =>
   `{:process 0 :type :invoke :f :${f} :value ${argument}} {:process 0 :type :${type} :f :${f} :value ${response}}\n`;

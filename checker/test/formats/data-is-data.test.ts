@@ -3,8 +3,8 @@
 // @module-tag sampled
 
 import { expect, it } from 'vitest';
-import { createRandomInt } from '../../src/generate/random.ts';
-import type { RandomInt } from '../../src/generate/random.ts';
+import { createRandomInt } from '../generate/random.ts';
+import type { RandomInt } from '../generate/random.ts';
 import { runs } from '../trust/runs.ts';
 import { call, rows, table, verdictOf } from './verdict.ts';
 

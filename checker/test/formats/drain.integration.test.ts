@@ -3,7 +3,7 @@
 // @module-tag sampled
 
 import { expect, it } from 'vitest';
-import { createRandomInt } from '../../src/generate/random.ts';
+import { createRandomInt } from '../generate/random.ts';
 import { runs } from '../trust/runs.ts';
 import { call, verdictOf } from './verdict.ts';
 

@@ -7,9 +7,13 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkable, FormatError, FORMATS, InitialValueError } from '../../src/formats/index.ts';
-import { MODEL_NAMES, readHistory } from '../../src/formats/index.ts';
-import type { FormatName, ReadOptions } from '../../src/formats/index.ts';
+import { checkable, FormatError } from '../../src/formats/index.ts';
+import { FORMATS } from '../../src/formats/history-file.ts';
+import { InitialValueError } from '../../src/formats/verdict/checkable.ts';
+import { MODEL_NAMES } from '../../src/formats/history-file.ts';
+import { readHistory } from '../../src/formats/index.ts';
+import type { FormatName } from '../../src/formats/history-file.ts';
+import type { ReadOptions } from '../../src/formats/index.ts';
 import { checkOperations, HistoryError } from '../../src/index.ts';
 import { recordedDir, recordedText } from '../recorded.ts';
 

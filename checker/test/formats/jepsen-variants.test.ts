@@ -1,7 +1,8 @@
 /** Tests Jepsen histories as text, logs and JSON, as well as queue drains and model inference. */
 
 import { describe, expect, it } from 'vitest';
-import { checkable, detectFormat, readHistory } from '../../src/formats/index.ts';
+import { checkable, readHistory } from '../../src/formats/index.ts';
+import { detectFormat } from '../../src/formats/read.ts';
 import type { HistoryFile, ReadOptions } from '../../src/formats/index.ts';
 import { explain } from '../../src/index.ts';
 

@@ -7,10 +7,11 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkable, FormatError, readHistory, writeHistory } from '../../src/formats/index.ts';
+import { checkable, FormatError, readHistory } from '../../src/formats/index.ts';
+import { writeHistory } from '../../src/formats/write.ts';
 import type { HistoryFile } from '../../src/formats/index.ts';
 import { checkOperations } from '../../src/index.ts';
-import { exactNumber, parseExactly } from '../../src/text/index.ts';
+import { exactNumber, parseExactly } from '../../src/text/json-token.ts';
 
 const [BIG, NEXT] = ['1589367458073308289', '1589367458073308290'];
 

@@ -1,7 +1,8 @@
 /** Tests the etcd-log, lin-hist and linlab readers, and format detection. */
 
 import { describe, expect, it } from 'vitest';
-import { checkable, detectFormat, FormatError, readHistory } from '../../src/formats/index.ts';
+import { checkable, FormatError, readHistory } from '../../src/formats/index.ts';
+import { detectFormat } from '../../src/formats/read.ts';
 import type { HistoryFile, ReadOptions } from '../../src/formats/index.ts';
 import { checkOperations, explain } from '../../src/index.ts';
 

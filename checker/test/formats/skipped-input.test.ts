@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkTransactionText } from '../../src/formats/verdict/check-stream.ts';
-import type { Note } from '../../src/formats/index.ts';
+import type { Note } from '../../src/formats/history-file.ts';
 import { readHistory, readTransactions } from '../../src/formats/index.ts';
 import { checkTransactions } from '../../src/index.ts';
 

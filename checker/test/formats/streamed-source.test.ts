@@ -2,8 +2,9 @@
 
 import { expect, it } from 'vitest';
 import type { Source } from '../../src/formats/index.ts';
-import { openSource, positionAt, readSources } from '../../src/formats/index.ts';
-import { readJson } from '../../src/text/index.ts';
+import { openSource, readSources } from '../../src/formats/index.ts';
+import { positionAt } from '../../src/formats/format-error.ts';
+import { readJson } from '../../src/text/json-parser.ts';
 
 const VALUE = String.raw`"a \"}] long enough to span chunks \u00e9"`;
 const events = (format: (type: string) => string): string[] => ['invoke', 'ok'].map(format);

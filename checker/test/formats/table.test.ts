@@ -1,7 +1,8 @@
 /** Tests CSV and JSON tables, and the `rename` option. */
 
 import { describe, expect, it } from 'vitest';
-import { checkable, parseRename, readHistory } from '../../src/formats/index.ts';
+import { checkable, readHistory } from '../../src/formats/index.ts';
+import { parseRename } from '../../src/formats/operations/rename.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
 import { checkOperations } from '../../src/index.ts';
 

@@ -4,7 +4,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkable, readHistory, writeHistory } from '../../src/formats/index.ts';
+import { checkable, readHistory } from '../../src/formats/index.ts';
+import { writeHistory } from '../../src/formats/write.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
 import { checkOperations, explain } from '../../src/index.ts';
 import type { Operation } from '../../src/index.ts';

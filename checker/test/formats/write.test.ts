@@ -7,11 +7,14 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkable, FormatError, readHistory, writeHistory } from '../../src/formats/index.ts';
-import type { HistoryFile, ModelName, ReadOptions, OutputFormat } from '../../src/formats/index.ts';
+import { checkable, FormatError, readHistory } from '../../src/formats/index.ts';
+import { writeHistory } from '../../src/formats/write.ts';
+import type { HistoryFile, ReadOptions } from '../../src/formats/index.ts';
+import type { ModelName } from '../../src/formats/history-file.ts';
+import type { OutputFormat } from '../../src/formats/write.ts';
 import { checkOperations } from '../../src/index.ts';
 import type { Operation } from '../../src/index.ts';
-import { generate } from '../../src/generate/index.ts';
+import { generate } from '../generate/generate.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
 type Exchange = readonly [input: unknown, output: unknown];

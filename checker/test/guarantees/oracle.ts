@@ -4,7 +4,7 @@
  * writes with every set of visible writes.
  */
 
-import type { SessionGuarantee } from '../../src/index.ts';
+import type { SessionGuarantee } from '../../src/guarantees/guarantee.ts';
 import { sequentialKv } from '../oracle.ts';
 import type { KvOperation } from './notation.ts';
 

@@ -5,7 +5,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations, checkSequential, kvModel, queue } from '../../src/index.ts';
-import type { Operation, QueueInput, QueueOutput } from '../../src/index.ts';
+import type { Operation, QueueInput } from '../../src/index.ts';
+import type { QueueOutput } from '../../src/models/queue.ts';
 import { sessionHistory } from './random-history.ts';
 import { isSequential } from './oracle.ts';
 import type { KvOperation } from './notation.ts';

@@ -4,13 +4,10 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  checkSequential,
-  checkSessionGuarantees,
-  kvModel,
-  SESSION_GUARANTEES,
-} from '../../src/index.ts';
-import type { KvInput, SessionGuarantee } from '../../src/index.ts';
+import { checkSequential, checkSessionGuarantees, kvModel } from '../../src/index.ts';
+import { SESSION_GUARANTEES } from '../../src/guarantees/guarantee.ts';
+import type { KvInput } from '../../src/index.ts';
+import type { SessionGuarantee } from '../../src/guarantees/guarantee.ts';
 import { runs } from '../trust/runs.ts';
 import { sessionHistory } from './random-history.ts';
 import { holdTogether } from './oracle.ts';

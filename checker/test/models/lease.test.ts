@@ -7,7 +7,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models, verifyWitness } from '../../src/index.ts';
-import type { LeaseInput, MutexOutput, Operation } from '../../src/index.ts';
+import type { LeaseInput, Operation } from '../../src/index.ts';
+import type { MutexOutput } from '../../src/models/mutex.ts';
 import { pick } from '../inputs.ts';
 import type { RandomInt } from '../inputs.ts';
 import { seededRandom } from '../trust/random.ts';

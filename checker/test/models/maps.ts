@@ -4,7 +4,8 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { KvCommitsOutput, KvExpiringInput, KvInput } from '../../src/index.ts';
+import type { KvCommitsOutput } from '../../src/models/kv-commits.ts';
+import type { KvExpiringInput, KvInput } from '../../src/index.ts';
 import type { InputGenerator } from '../inputs.ts';
 import type { Sequential } from '../oracle.ts';
 import { sequentialKv } from '../oracle.ts';

@@ -13,15 +13,10 @@ import {
   multiRegister,
   nondeterministic,
 } from '../../src/index.ts';
-import type {
-  KvCommitsInput,
-  KvCommitsOutput,
-  KvExpiringInput,
-  KvValues,
-  MultiRegisterInput,
-  MultiRegisterOutput,
-  Scalar,
-} from '../../src/index.ts';
+import type { KvCommitsInput, KvExpiringInput, MultiRegisterInput } from '../../src/index.ts';
+import type { KvCommitsOutput, KvValues } from '../../src/models/kv-commits.ts';
+import type { MultiRegisterOutput } from '../../src/models/multi-register.ts';
+import type { Scalar } from '../../src/models/scalar.ts';
 import type { Sequential } from '../oracle.ts';
 import { sequentialMutex } from '../oracle.ts';
 import { mutexInputs } from '../inputs.ts';

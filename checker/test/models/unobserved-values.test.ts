@@ -15,7 +15,8 @@ import {
   kvModel,
   versionedKv,
 } from '../../src/index.ts';
-import type { KvCommitsOutput, KvExpiringInput, Model, Operation } from '../../src/index.ts';
+import type { KvCommitsOutput } from '../../src/models/kv-commits.ts';
+import type { KvExpiringInput, Model, Operation } from '../../src/index.ts';
 import { isLinearizable, sequentialVersions } from '../oracle.ts';
 import { generateHistory, simulateClients, seededRandom } from '../trust/random.ts';
 import { runs } from '../trust/runs.ts';

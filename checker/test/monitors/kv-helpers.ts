@@ -5,14 +5,11 @@
 
 import fc from 'fast-check';
 import { verifyCertificate, verifyWitness } from '../../src/index.ts';
-import type {
-  Certificate,
-  KvInput,
-  CertificateStep,
-  Model,
-  MonitorResult,
-} from '../../src/index.ts';
-import type { Monitor, Operation } from '../../src/index.ts';
+import type { Certificate, KvInput, Model } from '../../src/index.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { MonitorResult } from '../../src/monitors/monitor.ts';
+import type { Monitor } from '../../src/monitors/monitor.ts';
+import type { Operation } from '../../src/index.ts';
 import { UNDECIDED } from '../../src/monitors/monitor.ts';
 import { buildTimeline } from '../../src/timeline.ts';
 import { isLinearizable } from '../oracle.ts';

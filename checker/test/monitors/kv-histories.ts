@@ -4,7 +4,8 @@
  */
 
 import fc from 'fast-check';
-import type { KvInput, KvOutput, Operation, VersionedOutput } from '../../src/index.ts';
+import type { KvInput, KvOutput, Operation } from '../../src/index.ts';
+import type { VersionedOutput } from '../../src/models/kv-versions.ts';
 import type { Sequential } from '../oracle.ts';
 
 export type KvOperation = Operation<KvInput, KvOutput>;

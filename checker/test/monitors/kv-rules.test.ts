@@ -5,7 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { kv } from '../../src/index.ts';
-import type { CertificateStep } from '../../src/index.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
 import { isLinearizable } from '../oracle.ts';
 import { findCertificateError } from './kv-helpers.ts';
 import { parse, sequentialKey } from './kv-histories.ts';

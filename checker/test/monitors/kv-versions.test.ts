@@ -5,7 +5,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ILLEGAL, UNKNOWN, checkOperations, versionedKv, verifyWitness } from '../../src/index.ts';
-import type { KvInput, Versioned, VersionedOutput } from '../../src/index.ts';
+import type { KvInput } from '../../src/index.ts';
+import type { Versioned, VersionedOutput } from '../../src/models/kv-versions.ts';
 import { isLinearizable } from '../oracle.ts';
 import { runs } from '../trust/runs.ts';
 import {

@@ -8,7 +8,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations, kv } from '../../src/index.ts';
-import type { CompletedOperation, KvInput } from '../../src/index.ts';
+import type { CompletedOperation } from '../../src/history.ts';
+import type { KvInput } from '../../src/index.ts';
 import { isLinearizable } from '../oracle.ts';
 import { kvText, linHist, linHistKv, linHistNames, recordedDir } from '../recorded.ts';
 import { runs } from '../trust/runs.ts';

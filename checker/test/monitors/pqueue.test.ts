@@ -7,7 +7,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, pqueue, verifyCertificate } from '../../src/index.ts';
-import type { CompletedOperation, Operation, PqueueInput, PqueueOutput } from '../../src/index.ts';
+import type { CompletedOperation } from '../../src/history.ts';
+import type { Operation, PqueueInput } from '../../src/index.ts';
+import type { PqueueOutput } from '../../src/models/pqueue.ts';
 import { runs } from '../trust/runs.ts';
 import {
   compareWithPendingRemovals,

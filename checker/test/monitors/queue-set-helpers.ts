@@ -3,14 +3,9 @@
  * certificates are rejected for linearizable histories.
  */
 
-import type {
-  Certificate,
-  Claim,
-  CertificateStep,
-  Model,
-  Monitor,
-  Operation,
-} from '../../src/index.ts';
+import type { Certificate, Claim, Model, Operation } from '../../src/index.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { Monitor } from '../../src/monitors/monitor.ts';
 import { checkOperations, verifyCertificate } from '../../src/index.ts';
 import type { RandomInt, InputGenerator } from '../inputs.ts';
 import { isLinearizable } from '../oracle.ts';

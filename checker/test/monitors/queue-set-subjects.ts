@@ -4,18 +4,11 @@
  */
 
 import { models } from '../../src/index.ts';
-import type {
-  Operation,
-  QueueInput,
-  QueueOutput,
-  Scalar,
-  SetAllInput,
-  SetAllOutput,
-  SetAllState,
-  SetInput,
-  SetOutput,
-  QueueState,
-} from '../../src/index.ts';
+import type { Operation, QueueInput, SetAllInput, SetInput } from '../../src/index.ts';
+import type { QueueOutput, QueueState } from '../../src/models/queue.ts';
+import type { Scalar } from '../../src/models/scalar.ts';
+import type { SetAllOutput, SetAllState } from '../../src/models/setall.ts';
+import type { SetOutput } from '../../src/models/set.ts';
 import type { RandomInt } from '../inputs.ts';
 import { sequentialQueue, sequentialSet, sequentialSetAll } from '../oracle.ts';
 import type { MonitorSubject } from './queue-set-helpers.ts';

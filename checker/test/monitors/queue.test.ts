@@ -4,7 +4,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models } from '../../src/index.ts';
-import type { Operation, QueueInput, QueueOutput } from '../../src/index.ts';
+import type { Operation, QueueInput } from '../../src/index.ts';
+import type { QueueOutput } from '../../src/models/queue.ts';
 import { checkable } from '../../src/formats/index.ts';
 import { filesIn, recordedDir, recordedHistory } from '../recorded.ts';
 import { runs } from '../trust/runs.ts';

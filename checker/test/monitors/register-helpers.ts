@@ -3,21 +3,13 @@
  * and parse a one-line history notation.
  */
 
-import {
-  casRegister,
-  casRegisterModel,
-  verifyCertificate,
-  verifyWitness,
-} from '../../src/index.ts';
-import type {
-  CasRegisterInput,
-  CasRegisterOutput,
-  Certificate,
-  CertificateStep,
-  MonitorResult,
-  Operation,
-  RegisterValue,
-} from '../../src/index.ts';
+import { casRegister, verifyCertificate, verifyWitness } from '../../src/index.ts';
+import { casRegisterModel } from '../../src/models/cas-register.ts';
+import type { CasRegisterInput, Certificate, Operation } from '../../src/index.ts';
+import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { MonitorResult } from '../../src/monitors/monitor.ts';
+import type { RegisterValue } from '../../src/models/register.ts';
 import { UNDECIDED } from '../../src/monitors/monitor.ts';
 import { registerMonitor } from '../../src/monitors/register.ts';
 import { buildTimeline } from '../../src/timeline.ts';

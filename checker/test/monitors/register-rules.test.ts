@@ -1,7 +1,7 @@
 // Tests the proof rules that verify certificates of register violations.
 
 import { describe, expect, it } from 'vitest';
-import type { CertificateStep } from '../../src/index.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
 import { parse, findCertificateError } from './register-helpers.ts';
 
 describe('register proof rules', () => {

@@ -6,7 +6,8 @@
 // @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
-import { casRegisterModel, checkOperations } from '../../src/index.ts';
+import { casRegisterModel } from '../../src/models/cas-register.ts';
+import { checkOperations } from '../../src/index.ts';
 import { casInputs } from '../inputs.ts';
 import { sequentialCas } from '../oracle.ts';
 import { linHist, linHistNames, linHistRegister, recordedDir } from '../recorded.ts';

@@ -4,7 +4,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models, verifyCertificate } from '../../src/index.ts';
-import type { Operation, SetInput, SetOutput } from '../../src/index.ts';
+import type { Operation, SetInput } from '../../src/index.ts';
+import type { SetOutput } from '../../src/models/set.ts';
 import { checkable } from '../../src/formats/index.ts';
 import { filesIn, recordedDir, recordedHistory } from '../recorded.ts';
 import { setMonitor } from '../../src/monitors/set.ts';

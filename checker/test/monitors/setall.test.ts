@@ -6,7 +6,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, models } from '../../src/index.ts';
-import type { Operation, SetAllInput, SetAllOutput } from '../../src/index.ts';
+import type { Operation, SetAllInput } from '../../src/index.ts';
+import type { SetAllOutput } from '../../src/models/setall.ts';
 import { checkable } from '../../src/formats/index.ts';
 import { filesIn, recordedDir, recordedHistory } from '../recorded.ts';
 import { runs } from '../trust/runs.ts';

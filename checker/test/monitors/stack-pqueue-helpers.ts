@@ -10,17 +10,11 @@ import {
   verifyCertificate,
   verifyWitness,
 } from '../../src/index.ts';
-import type {
-  Certificate,
-  CertificateStep,
-  Model,
-  Operation,
-  PqueueInput,
-  PqueueOutput,
-  Scalar,
-  StackInput,
-  StackOutput,
-} from '../../src/index.ts';
+import type { Certificate, Model, Operation, PqueueInput, StackInput } from '../../src/index.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { PqueueOutput } from '../../src/models/pqueue.ts';
+import type { Scalar } from '../../src/models/scalar.ts';
+import type { StackOutput } from '../../src/models/stack.ts';
 import type { PqueueState } from '../../src/models/pqueue.ts';
 import type { StackState } from '../../src/models/stack.ts';
 import { buildTimeline } from '../../src/timeline.ts';

@@ -7,7 +7,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations, ILLEGAL, stack, verifyCertificate } from '../../src/index.ts';
-import type { Operation, StackInput, StackOutput } from '../../src/index.ts';
+import type { Operation, StackInput } from '../../src/index.ts';
+import type { StackOutput } from '../../src/models/stack.ts';
 import type { StackState } from '../../src/models/stack.ts';
 import { runs } from '../trust/runs.ts';
 import {

@@ -2,8 +2,8 @@
 
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { ObservedCall } from '../../src/index.ts';
-import { EvidenceCounter } from '../../src/index.ts';
+import type { ObservedCall } from '../../src/check/evidence.ts';
+import { EvidenceCounter } from '../../src/check/evidence.ts';
 import type { RaceOptions, Slow } from '../../src/race/index.ts';
 import { InconclusiveError, race } from '../../src/race/index.ts';
 import { Counter, SHORT_SEARCH, racyIncrement, sleep } from './counter.ts';

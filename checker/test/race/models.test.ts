@@ -7,7 +7,8 @@
 
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bank, job, lease, reentrantMutex, semaphore, swapRegister } from '../../src/index.ts';
+import { bank, job, lease, semaphore, swapRegister } from '../../src/index.ts';
+import { reentrantMutex } from '../../src/models/reentrant-mutex.ts';
 import { race } from '../../src/race/index.ts';
 import type { Slow } from '../../src/race/index.ts';
 import { messageOf } from './message-of.ts';

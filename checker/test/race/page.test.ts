@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CachedStore, raceOf } from '../../examples/races/cache.ts';
-import { parseRaceFile } from '../../src/page/index.ts';
+import { parseRaceFile } from '../../src/page/race-file.ts';
 import { runInProcess } from '../cli/run.ts';
 import { messageOf } from './message-of.ts';
 

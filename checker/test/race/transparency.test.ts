@@ -9,7 +9,8 @@ import { promisify } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SlowOptions } from '../../src/race/index.ts';
-import { inVirtualTime, race } from '../../src/race/index.ts';
+import { inVirtualTime } from '../../src/race/engine/virtual.ts';
+import { race } from '../../src/race/index.ts';
 import { createRandomSchedule } from '../../src/race/engine/schedules.ts';
 
 const context = new AsyncLocalStorage<number>();

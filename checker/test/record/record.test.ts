@@ -1,8 +1,10 @@
 /** Tests how the history recorder handles results, errors and overlapping calls. */
 
 import { describe, expect, it } from 'vitest';
-import { checkEvents, kvModel, pairEvents, registerModel } from '../../src/index.ts';
-import type { KvInput, KvOutput, RegisterInput, RegisterOutput } from '../../src/index.ts';
+import { checkEvents, kvModel, registerModel } from '../../src/index.ts';
+import { pairEvents } from '../../src/history.ts';
+import type { KvInput, KvOutput, RegisterInput } from '../../src/index.ts';
+import type { RegisterOutput } from '../../src/models/register.ts';
 import { record } from '../../src/record/index.ts';
 
 const READ = { kind: 'read' } as const;

@@ -4,8 +4,10 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { casRegisterModel, checkOperations, kv, setall } from '../../src/index.ts';
-import type { Model, Operation, SetAllInput, SetAllOutput } from '../../src/index.ts';
+import { casRegisterModel } from '../../src/models/cas-register.ts';
+import { checkOperations, kv, setall } from '../../src/index.ts';
+import type { Model, Operation, SetAllInput } from '../../src/index.ts';
+import type { SetAllOutput } from '../../src/models/setall.ts';
 import { etcdLogs, kvText, recordedDir } from '../recorded.ts';
 import { unpartitionedKv } from './unpartitioned-kv.ts';
 

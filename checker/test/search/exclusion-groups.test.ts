@@ -8,7 +8,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { casRegister } from '../../src/index.ts';
-import type { CasRegisterInput, CasRegisterOutput, Operation } from '../../src/index.ts';
+import type { CasRegisterInput, Operation } from '../../src/index.ts';
+import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
 import { isLinearizable, sequentialCas } from '../oracle.ts';
 import { searchHistory, SEARCH_MODES } from './run-search.ts';
 

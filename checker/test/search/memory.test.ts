@@ -4,13 +4,10 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { casRegisterModel } from '../../src/index.ts';
-import type {
-  CasRegisterInput,
-  CasRegisterOutput,
-  Operation,
-  RegisterValue,
-} from '../../src/index.ts';
+import { casRegisterModel } from '../../src/models/cas-register.ts';
+import type { CasRegisterInput, Operation } from '../../src/index.ts';
+import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
+import type { RegisterValue } from '../../src/models/register.ts';
 import { configBytes } from '../../src/search/config-set.ts';
 import { endSearch, runSearch, searchBytes, startSearch } from '../../src/search/search.ts';
 import type { Search } from '../../src/search/search.ts';

@@ -5,7 +5,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { registerModel } from '../../src/index.ts';
-import type { Operation, RegisterInput, RegisterOutput } from '../../src/index.ts';
+import type { Operation, RegisterInput } from '../../src/index.ts';
+import type { RegisterOutput } from '../../src/models/register.ts';
 import { activeLength, fillPlan, newPlan } from '../../src/search/plan.ts';
 import type { Plan } from '../../src/search/plan.ts';
 import { buildTimeline } from '../../src/timeline.ts';

@@ -4,7 +4,8 @@
  */
 
 import { ILLEGAL } from '../../src/index.ts';
-import type { KvInput, KvModel, KvOutput, KvState, Model } from '../../src/index.ts';
+import type { KvInput, KvModel, KvOutput, Model } from '../../src/index.ts';
+import type { KvState } from '../../src/models/kv.ts';
 
 export type MapState = ReadonlyMap<string, string>;
 

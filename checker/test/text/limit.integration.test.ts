@@ -8,7 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { bytesOfFile, bytesOfStream, TEXT_MAX, decodeText } from '../../src/text/index.ts';
+import { bytesOfFile, bytesOfStream } from '../../src/text/read-bytes.ts';
+import { TEXT_MAX } from '../../src/text/limit.ts';
+import { decodeText } from '../../src/text/decode.ts';
 
 const CHUNK = Buffer.alloc(1 << 26, ' ');
 /** The smallest number of chunks that exceeds the limit. */

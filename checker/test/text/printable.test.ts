@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { printable } from '../../src/index.ts';
+import { printable } from '../../src/text/printable.ts';
 import { HOSTILE_TEXT, findControlSequences, READABLE } from '../hostile-text.ts';
 
 /** Generates strings from fragments of terminal escapes and CI commands. */

@@ -3,7 +3,9 @@
 import { gzipSync } from 'node:zlib';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { bytesOfStream, TextError, decodeText } from '../../src/text/index.ts';
+import { bytesOfStream } from '../../src/text/read-bytes.ts';
+import { TextError } from '../../src/text/text-error.ts';
+import { decodeText } from '../../src/text/decode.ts';
 
 const TEXT = '{:process 0, :value "Grüße, 你好 \u{1f600}"}\r\n';
 

@@ -7,9 +7,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readTransactions } from '../../src/formats/index.ts';
-import type { IsolationLevel, MicroOperation, TransactionEvent } from '../../src/index.ts';
+import type { IsolationLevel, TransactionEvent } from '../../src/index.ts';
+import type { MicroOperation } from '../../src/transactions/types.ts';
 import { checkTransactions } from '../../src/index.ts';
-import { bytesOfFile, decodeText } from '../../src/text/index.ts';
+import { bytesOfFile } from '../../src/text/read-bytes.ts';
+import { decodeText } from '../../src/text/decode.ts';
 import { recordedDir } from '../recorded.ts';
 
 /** In AWDIT's format, a line of `=` ends a session and a line of `-` ends a transaction. */

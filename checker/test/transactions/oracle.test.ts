@@ -3,7 +3,8 @@
 // @module-tag sampled
 
 import { expect, it } from 'vitest';
-import { ISOLATION_LEVELS, checkTransactions } from '../../src/index.ts';
+import { ISOLATION_LEVELS } from '../../src/transactions/levels.ts';
+import { checkTransactions } from '../../src/index.ts';
 import { satisfies } from './oracle.ts';
 import { simulate } from './simulate.ts';
 import { runs } from '../trust/runs.ts';

@@ -1,6 +1,7 @@
 /** Decides each isolation level by trying every execution of a small history. */
 
-import type { IsolationLevel, MicroOperation, TransactionEvent } from '../../src/index.ts';
+import type { IsolationLevel, TransactionEvent } from '../../src/index.ts';
+import type { MicroOperation } from '../../src/transactions/types.ts';
 
 interface Txn {
   readonly process: unknown;

@@ -3,7 +3,8 @@
 // @module-tag sampled
 
 import { expect, it } from 'vitest';
-import type { IsolationLevel, Transaction, TransactionEvent } from '../../src/index.ts';
+import type { IsolationLevel, TransactionEvent } from '../../src/index.ts';
+import type { Transaction } from '../../src/transactions/types.ts';
 import { checkTransactions } from '../../src/index.ts';
 import { createRng } from '../../src/race/engine/rng.ts';
 import { ORDER } from '../../src/transactions/graph.ts';

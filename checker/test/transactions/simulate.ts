@@ -1,6 +1,7 @@
 /** Records histories of a simulated database, which can be told to misbehave. */
 
-import type { MicroOperation, TransactionEvent } from '../../src/index.ts';
+import type { MicroOperation } from '../../src/transactions/types.ts';
+import type { TransactionEvent } from '../../src/index.ts';
 import { createRng } from '../../src/race/engine/rng.ts';
 
 export interface Simulation {

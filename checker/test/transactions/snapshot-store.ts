@@ -1,6 +1,7 @@
 /** Records register histories of a multi-version store, whose responses arrive some time after the commit. */
 
-import type { MicroOperation, TransactionEvent } from '../../src/index.ts';
+import type { MicroOperation } from '../../src/transactions/types.ts';
+import type { TransactionEvent } from '../../src/index.ts';
 import { createRng } from '../../src/race/engine/rng.ts';
 
 export interface StoreOptions {

@@ -3,9 +3,10 @@
 // @module-tag sampled
 
 import { expect, it } from 'vitest';
-import { createRandomInt } from '../../src/generate/random.ts';
+import { createRandomInt } from '../generate/random.ts';
 import { checkTransactions } from '../../src/index.ts';
-import type { MicroOperation, TransactionEvent } from '../../src/index.ts';
+import type { MicroOperation } from '../../src/transactions/types.ts';
+import type { TransactionEvent } from '../../src/index.ts';
 import { runs } from '../trust/runs.ts';
 
 const ORDERS = ['012', '021', '102', '120', '201', '210'];

@@ -4,8 +4,10 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { START, verifyCertificate } from '../../src/index.ts';
-import type { CertificateStep, Operation } from '../../src/index.ts';
+import { START } from '../../src/proof/certificate.ts';
+import { verifyCertificate } from '../../src/index.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { Operation } from '../../src/index.ts';
 
 const operations: readonly Operation<string, string>[] = [
   { process: 0, input: 'a', output: '', call: 0, return: 1 },

@@ -7,14 +7,11 @@
 // @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
-import { checkOperations, isInPartition, verifyCertificate } from '../../src/index.ts';
-import type {
-  Certificate,
-  CertificateStep,
-  Model,
-  Operation,
-  PartitionKey,
-} from '../../src/index.ts';
+import { checkOperations, verifyCertificate } from '../../src/index.ts';
+import { isInPartition } from '../../src/model.ts';
+import type { Certificate, Model, Operation } from '../../src/index.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { PartitionKey } from '../../src/model.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { RandomInt } from '../inputs.ts';
 import { makePending, shuffle, widenIntervals } from './transformations.ts';

@@ -10,7 +10,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../../src/index.ts';
-import type { CompletedOperation, Operation } from '../../src/index.ts';
+import type { CompletedOperation } from '../../src/history.ts';
+import type { Operation } from '../../src/index.ts';
 import type { RandomInt } from '../inputs.ts';
 import {
   truncateHistory,

@@ -3,7 +3,8 @@
  * samples. Use `shrinkHistory` to reduce a failing history.
  */
 
-import type { CompletedOperation, Operation } from '../../src/index.ts';
+import type { CompletedOperation } from '../../src/history.ts';
+import type { Operation } from '../../src/index.ts';
 import { EXCHANGES, OUTCOMES, buildHistory, SHIFTS } from '../arbitrary.ts';
 import type { Draft } from '../arbitrary.ts';
 import type { RandomInt, InputGenerator } from '../inputs.ts';

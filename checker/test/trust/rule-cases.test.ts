@@ -4,18 +4,13 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { checkOperations, models, START, versionedKv } from '../../src/index.ts';
-import type {
-  CasRegisterInput,
-  CasRegisterOutput,
-  KvInput,
-  CertificateStep,
-  Model,
-  Operation,
-  SetInput,
-  SetOutput,
-  VersionedOutput,
-} from '../../src/index.ts';
+import { checkOperations, models, versionedKv } from '../../src/index.ts';
+import { START } from '../../src/proof/certificate.ts';
+import type { CasRegisterInput, KvInput, Model, Operation, SetInput } from '../../src/index.ts';
+import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { SetOutput } from '../../src/models/set.ts';
+import type { VersionedOutput } from '../../src/models/kv-versions.ts';
 import { RULES } from './rules.ts';
 
 describe('preconditions of proof rules', () => {

@@ -4,7 +4,8 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { kv, models, START } from '../../src/index.ts';
+import { kv, models } from '../../src/index.ts';
+import { START } from '../../src/proof/certificate.ts';
 import { parseKv } from '../notation.ts';
 import { op, createLineChecker } from './line-checker.ts';
 import type { LineChecker } from './line-checker.ts';

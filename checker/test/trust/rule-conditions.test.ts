@@ -4,14 +4,11 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { models, START } from '../../src/index.ts';
-import type {
-  CasRegisterInput,
-  CasRegisterOutput,
-  Operation,
-  SetInput,
-  SetOutput,
-} from '../../src/index.ts';
+import { models } from '../../src/index.ts';
+import { START } from '../../src/proof/certificate.ts';
+import type { CasRegisterInput, Operation, SetInput } from '../../src/index.ts';
+import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
+import type { SetOutput } from '../../src/models/set.ts';
 import { op, createLineChecker } from './line-checker.ts';
 import type { Pair, LineChecker } from './line-checker.ts';
 

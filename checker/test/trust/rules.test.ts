@@ -7,8 +7,11 @@
 // @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
-import { checkOperations, START } from '../../src/index.ts';
-import type { CertificateStep, Model, Operation, PartitionKey } from '../../src/index.ts';
+import { checkOperations } from '../../src/index.ts';
+import { START } from '../../src/proof/certificate.ts';
+import type { CertificateStep } from '../../src/proof/certificate.ts';
+import type { Model, Operation } from '../../src/index.ts';
+import type { PartitionKey } from '../../src/model.ts';
 import type { RandomInt } from '../inputs.ts';
 import type { Sequential } from '../oracle.ts';
 import { generateHistory, seededRandom } from './random.ts';

@@ -11,7 +11,8 @@ import {
   semaphore as semaphoreOf,
   versionedKv,
 } from '../../src/index.ts';
-import type { Model, MultiRegisterInput, MultiRegisterOutput } from '../../src/index.ts';
+import type { Model, MultiRegisterInput } from '../../src/index.ts';
+import type { MultiRegisterOutput } from '../../src/models/multi-register.ts';
 import {
   casInputs,
   counterInputs,

@@ -7,7 +7,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { models, operationsOf } from '../../src/index.ts';
-import type { HistoryEvent, Model, Operation, PartitionKey } from '../../src/index.ts';
+import type { HistoryEvent, Model, Operation } from '../../src/index.ts';
+import type { PartitionKey } from '../../src/model.ts';
 import { isPendingRead, buildTimeline } from '../../src/timeline.ts';
 import { shuffle } from './transformations.ts';
 import { generateHistory, simulateClients, seededRandom } from './random.ts';

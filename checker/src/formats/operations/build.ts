@@ -3,7 +3,8 @@
  * lists failed operations separately.
  */
 
-import type { Operation, PendingOperation } from '../../index.ts';
+import type { Operation } from '../../index.ts';
+import type { PendingOperation } from '../../internal/index.ts';
 import { decoders } from './decoders.ts';
 import { PhraseError } from './payload.ts';
 import type { OperationDecoder, OperationPayload } from './payload.ts';

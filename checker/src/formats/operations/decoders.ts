@@ -4,7 +4,8 @@
  */
 
 import { transaction } from '../../index.ts';
-import type { Scalar, TransactionStep } from '../../index.ts';
+import type { Scalar } from '../../internal/index.ts';
+import type { TransactionStep } from '../../index.ts';
 import { bank, job, lease } from './record-decoders.ts';
 import type { PlainValue } from '../syntax/edn.ts';
 import type { ModelName, ModelOperationTypes } from '../history-file.ts';

@@ -3,7 +3,7 @@
  * for those values.
  */
 
-import type { Scalar } from '../../index.ts';
+import type { Scalar } from '../../internal/index.ts';
 import { digitsOf } from '../../text/json-token.ts';
 import type { PlainValue } from '../syntax/edn.ts';
 

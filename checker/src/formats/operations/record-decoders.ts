@@ -2,7 +2,8 @@
  * Decoders for the bank, job and lease models, whose operations take a record of named arguments.
  */
 
-import type { BankInput, BankOutput, JobInput, LeaseInput, MutexOutput } from '../../index.ts';
+import type { BankInput, JobInput, LeaseInput } from '../../index.ts';
+import type { BankOutput, MutexOutput } from '../../internal/index.ts';
 import type { PlainValue } from '../syntax/edn.ts';
 import {
   expectNonNegative,

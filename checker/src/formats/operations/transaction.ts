@@ -3,7 +3,7 @@
  * Knossos, `[[:r :x nil] [:w :y 2]]` in Jepsen and Maelstrom, and `[["r", "x", null]]` in JSON.
  */
 
-import type { Scalar } from '../../index.ts';
+import type { Scalar } from '../../internal/index.ts';
 import { describeValue, PhraseError } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
 import { formatEdn, isList, ednToScalar } from '../syntax/edn.ts';

@@ -1,6 +1,7 @@
 /** Applies the `outcomes` option and the notation of optional values to the results of any format. */
 
-import type { Operation, Scalar } from '../../index.ts';
+import type { Operation } from '../../index.ts';
+import type { Scalar } from '../../internal/index.ts';
 import { newTally } from '../history-file.ts';
 import type { HistoryFile, ModelName, ReadOptions } from '../history-file.ts';
 import { newOutcomeLookup } from './option.ts';

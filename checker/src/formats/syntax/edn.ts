@@ -4,7 +4,7 @@
  * Source: the EDN format, github.com/edn-format/edn.
  */
 
-import type { Scalar } from '../../index.ts';
+import type { Scalar } from '../../internal/index.ts';
 
 /** An EDN keyword. The parser reuses one object per name while its intern table has space. */
 export interface Keyword {

@@ -1,6 +1,7 @@
 /** Checks and explains a parsed history file, for both command lines. */
 
-import { checkOperations, explain, formatOperation } from '../../index.ts';
+import { checkOperations, explain } from '../../index.ts';
+import { formatOperation } from '../../internal/index.ts';
 import type { CheckOptions, CheckResult } from '../../index.ts';
 import { checkable } from './checkable.ts';
 import { collectHints } from './hints.ts';

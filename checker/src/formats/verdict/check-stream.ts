@@ -1,11 +1,7 @@
 /** Checks the text of a transaction history without keeping the text or its events in memory. */
 
-import type {
-  IsolationOptions,
-  IsolationResult,
-  IsolationVerdict,
-  TransactionEvent,
-} from '../../index.ts';
+import type { IsolationOptions, IsolationResult, TransactionEvent } from '../../index.ts';
+import type { IsolationVerdict } from '../../internal/index.ts';
 import { HistoryError, checkTransactions } from '../../index.ts';
 import type { Note, OrderBy, Tally } from '../history-file.ts';
 import { newTally } from '../history-file.ts';

@@ -14,7 +14,8 @@ import {
   semaphore,
   swapRegister,
 } from '../../index.ts';
-import type { Balances, Model, Operation, Registers } from '../../index.ts';
+import type { Balances, Registers } from '../../internal/index.ts';
+import type { Model, Operation } from '../../index.ts';
 import { isScalar } from '../operations/payload.ts';
 import type { HistoryFile, HistoryOf, ModelName } from '../history-file.ts';
 

@@ -6,14 +6,8 @@
  */
 
 import type { HistoryFile } from '../history-file.ts';
-import type {
-  Balances,
-  BankInput,
-  BankOutput,
-  CounterInput,
-  CounterOutput,
-  Operation,
-} from '../../index.ts';
+import type { Balances, BankOutput, CounterOutput } from '../../internal/index.ts';
+import type { BankInput, CounterInput, Operation } from '../../index.ts';
 
 /** An invariant of a counter or a bank that is checked without a search. */
 export interface InvariantCheck {

@@ -3,7 +3,8 @@
  * can remove a violation or reveal one, so the verdict for one key says nothing about another.
  */
 
-import type { Operation, Scalar } from '../../index.ts';
+import type { Operation } from '../../index.ts';
+import type { Scalar } from '../../internal/index.ts';
 import type { HistoryFile } from '../history-file.ts';
 import { fieldValue } from './possible-keys.ts';
 import type { IgnoredByInput } from './possible-keys.ts';

@@ -3,7 +3,7 @@
  * return such a history as one object, with a warning.
  */
 
-import type { Scalar } from '../../index.ts';
+import type { Scalar } from '../../internal/index.ts';
 import { ednToScalar } from '../syntax/edn.ts';
 import type { Edn } from '../syntax/edn.ts';
 import type { HistoryFile } from '../history-file.ts';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { HistoryEvent } from '../../index.ts';
-import { pairEvents } from '../../index.ts';
+import { pairEvents } from '../../internal/index.ts';
 import { formatValue } from './format-value.ts';
 import type { Call, PlannedCall } from './plan.ts';
 import { isOwnFrame } from '../own-frame.ts';

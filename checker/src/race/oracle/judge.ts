@@ -3,7 +3,7 @@
  * accepted damage in one of them leaves all the others in force.
  */
 
-import { pairEvents } from '../../index.ts';
+import { pairEvents } from '../../internal/index.ts';
 import type { Call, Plan } from '../engine/plan.ts';
 import type { Invocation, ObjectFactory, Run } from '../engine/run.ts';
 import { textOfError } from '../engine/thrown.ts';

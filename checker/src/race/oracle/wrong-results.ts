@@ -1,6 +1,7 @@
 /** Finds the fewest fields and errors without which the results of a run would be correct. */
 
-import { ILLEGAL, UNKNOWN, pairEvents } from '../../index.ts';
+import { ILLEGAL, UNKNOWN } from '../../index.ts';
+import { pairEvents } from '../../internal/index.ts';
 import type { Invocation, Run, RunEvent } from '../engine/run.ts';
 import { errorOf } from '../libraries/service-results.ts';
 import type { Oracle } from './check-run.ts';

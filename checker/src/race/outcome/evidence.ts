@@ -1,7 +1,7 @@
 /** Records whether the runs of a search exercised the object enough to reveal a race. */
 
-import type { Evidence, EvidenceGap, ObservedCall } from '../../index.ts';
-import { EvidenceCounter, evidenceGaps, pairEvents } from '../../index.ts';
+import type { Evidence, EvidenceGap, ObservedCall } from '../../internal/index.ts';
+import { EvidenceCounter, evidenceGaps, pairEvents } from '../../internal/index.ts';
 import { FINAL_CLIENT, clientLetter, isSetup } from '../engine/plan.ts';
 import { formatReference } from '../engine/references.ts';
 import { isBlank, isLazy } from '../engine/results.ts';

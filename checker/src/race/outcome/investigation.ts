@@ -1,6 +1,6 @@
 /** Runs the replays and the search of a test, and gathers the facts from which its outcome is decided. */
 
-import type { Evidence } from '../../index.ts';
+import type { Evidence } from '../../internal/index.ts';
 import { StalledError } from '../../wire/wait.ts';
 import type { Schedule } from '../engine/pending-event.ts';
 import type { Plan } from '../engine/plan.ts';

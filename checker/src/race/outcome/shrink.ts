@@ -3,7 +3,7 @@
  * the schedule shrink together, and the kind of failure is preserved.
  */
 
-import { minimize } from '../../index.ts';
+import { minimize } from '../../internal/index.ts';
 import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
 import { keyOf } from '../oracle/sequential-model.ts';
 import type { Plan, PlannedCall } from '../engine/plan.ts';

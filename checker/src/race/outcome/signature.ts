@@ -1,6 +1,6 @@
 /** Identifies a failure by its damage and its methods, which depend on neither seeds nor line numbers. */
 
-import { pairEvents } from '../../index.ts';
+import { pairEvents } from '../../internal/index.ts';
 import { RETURNED_FALSE } from '../engine/invariant.ts';
 import type { PlannedCall } from '../engine/plan.ts';
 import { FINAL_CLIENT, FIXED_SETUP, isSetup } from '../engine/plan.ts';

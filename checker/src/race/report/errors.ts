@@ -1,6 +1,6 @@
 /** The errors with which `race()` rejects. */
 
-import type { Evidence } from '../../index.ts';
+import type { Evidence } from '../../internal/index.ts';
 import type { RaceFinding, RaceResult } from '../types.ts';
 
 /**

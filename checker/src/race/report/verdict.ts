@@ -1,6 +1,6 @@
 /** Turns an outcome into the error or the summary that the user reads. */
 
-import { describeEvidence } from '../../index.ts';
+import { describeEvidence } from '../../internal/index.ts';
 import type { Outcome } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
 import type { Observed } from '../outcome/investigation.ts';

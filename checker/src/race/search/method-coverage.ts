@@ -1,6 +1,6 @@
 /** Records which methods have succeeded, and which have written data. */
 
-import { pairEvents } from '../../index.ts';
+import { pairEvents } from '../../internal/index.ts';
 import { UNKNOWN_ACCESS, changesData } from '../engine/access.ts';
 import type { PendingEvent } from '../engine/pending-event.ts';
 import { FIXED_SETUP } from '../engine/plan.ts';

@@ -1,6 +1,6 @@
 /** Extracts from a sequential run the path that each call took, and the earlier calls that it needs. */
 
-import { pairEvents } from '../../../index.ts';
+import { pairEvents } from '../../../internal/index.ts';
 import {
   OTHER_DATA,
   accessesOf,

@@ -1,6 +1,6 @@
 /** Extracts from a sequential run the rows that each call used, and the earlier calls that changed them. */
 
-import { pairEvents } from '../../../index.ts';
+import { pairEvents } from '../../../internal/index.ts';
 import { UNKNOWN_ACCESS } from '../../engine/access.ts';
 import type { PendingEvent } from '../../engine/pending-event.ts';
 import type { Call, PlannedCall } from '../../engine/plan.ts';

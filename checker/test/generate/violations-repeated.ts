@@ -10,12 +10,12 @@ import type {
   KvOutput,
   Operation,
   PqueueInput,
-  PqueueOutput,
   QueueInput,
-  QueueOutput,
   StackInput,
-  StackOutput,
-} from '../index.ts';
+} from '../../src/index.ts';
+import type { PqueueOutput } from '../../src/models/pqueue.ts';
+import type { QueueOutput } from '../../src/models/queue.ts';
+import type { StackOutput } from '../../src/models/stack.ts';
 import { copyWithOutput, isCompleted, findNearEnd } from './violations.ts';
 import type { Completed, ViolationInjector } from './violations.ts';
 

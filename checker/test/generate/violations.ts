@@ -3,7 +3,7 @@
  * history. The proofs assume that each value is written only once.
  */
 
-import type { Operation } from '../index.ts';
+import type { Operation } from '../../src/index.ts';
 
 type Operations<I, O> = readonly Operation<I, O>[];
 export type Completed<I, O> = Extract<Operation<I, O>, { readonly return: number }>;

@@ -4,7 +4,7 @@
  * changing results in a provably invalid way.
  */
 
-import type { Operation } from '../index.ts';
+import type { Operation } from '../../src/index.ts';
 import { classes } from './classes.ts';
 import type { HistoryClass } from './classes.ts';
 import { createRandomInt } from './random.ts';

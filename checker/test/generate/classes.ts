@@ -3,7 +3,8 @@
  * inject a violation.
  */
 
-import type { KvInput, KvOutput, Models } from '../index.ts';
+import type { KvInput, KvOutput } from '../../src/index.ts';
+import type { Models } from '../../src/models/index.ts';
 import {
   swappedResultsInjector,
   isBefore,

@@ -5,24 +5,24 @@
 
 import type {
   CasRegisterInput,
-  CasRegisterOutput,
   CounterInput,
-  CounterOutput,
   KvInput,
   KvOutput,
   PqueueInput,
-  PqueueOutput,
   QueueInput,
-  QueueOutput,
   RegisterInput,
-  RegisterOutput,
   SetAllInput,
-  SetAllOutput,
   SetInput,
-  SetOutput,
   StackInput,
-  StackOutput,
-} from '../index.ts';
+} from '../../src/index.ts';
+import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
+import type { CounterOutput } from '../../src/models/counter.ts';
+import type { PqueueOutput } from '../../src/models/pqueue.ts';
+import type { QueueOutput } from '../../src/models/queue.ts';
+import type { RegisterOutput } from '../../src/models/register.ts';
+import type { SetAllOutput } from '../../src/models/setall.ts';
+import type { SetOutput } from '../../src/models/set.ts';
+import type { StackOutput } from '../../src/models/stack.ts';
 import type { RandomInt } from './random.ts';
 
 export interface WorkloadStep<I, O> {

@@ -1,0 +1,13 @@
+/**
+ * Internals of the history readers and writers. They are not a public API.
+ */
+
+export type { PlainValue } from '../formats/syntax/edn.ts';
+export { FORMATS, MODEL_NAMES, ORDERS } from '../formats/history-file.ts';
+export type { Fault, FormatName, ModelName, Note } from '../formats/history-file.ts';
+export { InitialValueError } from '../formats/verdict/checkable.ts';
+export type { InvariantCheck } from '../formats/verdict/invariants.ts';
+export { parseRename } from '../formats/operations/rename.ts';
+export { detectFormat } from '../formats/read.ts';
+export { OUTPUT_FORMATS, streamHistory, writeHistory } from '../formats/write.ts';
+export type { OutputFormat } from '../formats/write.ts';

@@ -1,0 +1,14 @@
+/**
+ * Decodes files of unknown encoding, parses JSON without rounding numbers, and escapes text for
+ * terminals. This is not a public API, and it does not load the checker.
+ */
+
+export { bytesOfFile, bytesOfStream } from '../text/read-bytes.ts';
+export { exactNumber, stringifyExactly, parseExactly } from '../text/json-token.ts';
+export { openContent, textChunks } from '../text/content.ts';
+export type { Content } from '../text/content.ts';
+export { readJson } from '../text/json-parser.ts';
+export { findClosestName } from '../base/nearest.ts';
+export { printable } from '../text/printable.ts';
+export { TextError } from '../text/text-error.ts';
+export { decodeText } from '../text/decode.ts';
