@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
-import { bytesOfFile, TextError, decodeText } from 'linlab/porcupine/text';
+import { bytesOfFile, TextError, decodeText } from 'linlab/porcupine/internal/text';
 import { CliError } from './errors.ts';
 import { EXIT } from './exit-codes.ts';
 import type { Workspace } from './workspace.ts';

@@ -1,6 +1,6 @@
 // Builds the shell command that replays a scenario, with a larger budget if it had no verdict.
 
-import { printable } from 'linlab/porcupine/text';
+import { printable } from 'linlab/porcupine/internal/text';
 import { shellQuote } from '../base/shell.ts';
 import type { ExhaustedBudget } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';

@@ -1,6 +1,6 @@
 // What a front end supplies so that a campaign can read and write files.
 
-import { printable } from 'linlab/porcupine/text';
+import { printable } from 'linlab/porcupine/internal/text';
 
 export interface Workspace {
   /** Receives warnings. */

@@ -3,7 +3,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { HistoryEvent } from 'linlab/porcupine';
-import { checkOperations, operationsOf, pairEvents } from 'linlab/porcupine';
+import { checkOperations, operationsOf } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import { RULE_PREFIX } from '../lab/run/custom-violation.ts';
 import type { AnyModel, Operation, Operations } from '../lab/run/operations.ts';
 import type { RunningSystem, SystemUnderTest } from '../lab/run/system.ts';

@@ -2,7 +2,8 @@
 
 import fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
-import { casRegisterModel, kvModel, registerModel } from 'linlab/porcupine';
+import { kvModel, registerModel } from 'linlab/porcupine';
+import { casRegisterModel } from 'linlab/porcupine/internal';
 import type { AnyModel, Operation, Operations, ValueArguments } from '../lab/run/operations.ts';
 import { mapObjects, referencesIn } from '../lab/run/references.ts';
 import type { Arguments, OperationGenerators } from './definition.ts';

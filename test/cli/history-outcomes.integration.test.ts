@@ -3,7 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { MODEL_NAMES, readHistory, writeHistory } from '../../checker/src/formats/index.ts';
+import { MODEL_NAMES } from '../../checker/src/formats/history-file.ts';
+import { readHistory } from '../../checker/src/formats/index.ts';
+import { writeHistory } from '../../checker/src/formats/write.ts';
 import { runInProcess } from '../../checker/test/cli/run.ts';
 import { call, rows } from '../../checker/test/formats/verdict.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';

@@ -1,7 +1,7 @@
 // Checks the longest linearizable prefix in a report against an exhaustive search of all orders.
 
 import { describe, expect, it } from 'vitest';
-import { pairEvents } from 'porcupine-ts';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { KvOperation, KvResult } from '../../src/kvpaxos/kv/operation.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';

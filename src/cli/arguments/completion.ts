@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import completions from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
-import { printable } from 'linlab/porcupine/text';
+import { printable } from 'linlab/porcupine/internal/text';
 import type { SystemSummary } from '../../builtin/systems.ts';
 import type { Context } from '../io/context.ts';
 import { examples } from './help.ts';

@@ -10,7 +10,7 @@ import { CAMPAIGN_STRATEGIES, NOVELTY, PORTFOLIO } from '../../lab/generate/stra
 import { REPLICAS_MAX } from '../../lab/scenario/cluster-size.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
-import { findClosestName } from 'linlab/porcupine/text';
+import { findClosestName } from 'linlab/porcupine/internal/text';
 import { CliError } from '../../runner/errors.ts';
 import { parseDurationSeconds } from './until.ts';
 

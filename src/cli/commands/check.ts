@@ -1,8 +1,10 @@
 // `linlab check` checks a history recorded by any tool against a sequential specification.
 
-import { openSource, parseOutcomes, parseRename } from 'linlab/porcupine/formats';
-import type { ModelName, PlainValue, ReadOptions } from 'linlab/porcupine/formats';
-import { parseExactly } from 'linlab/porcupine/text';
+import { openSource, parseOutcomes } from 'linlab/porcupine/formats';
+import { parseRename } from 'linlab/porcupine/internal/formats';
+import type { ReadOptions } from 'linlab/porcupine/formats';
+import type { ModelName, PlainValue } from 'linlab/porcupine/internal/formats';
+import { parseExactly } from 'linlab/porcupine/internal/text';
 import { CliError } from '../../runner/errors.ts';
 import { SPECS } from '../../schemas/specs.ts';
 import type { Context } from '../io/context.ts';

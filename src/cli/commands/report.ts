@@ -2,7 +2,7 @@
 // failure or a scenario. A scenario is run first, in the simulator if the system supports it.
 
 import { basename, dirname, join, resolve } from 'node:path';
-import { renderRace } from 'linlab/porcupine/page';
+import { renderRace } from 'linlab/porcupine/internal/page';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { defaultHost } from '../../lab/run/system.ts';

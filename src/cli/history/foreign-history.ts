@@ -3,15 +3,13 @@
 import type { Operation } from 'linlab/porcupine';
 import {
   checkFile,
-  detectFormat,
   explainFile,
   FormatError,
-  InitialValueError,
   nilWarnings,
   readSources,
   reviewVerdict,
-  streamHistory,
 } from 'linlab/porcupine/formats';
+import { detectFormat, InitialValueError, streamHistory } from 'linlab/porcupine/internal/formats';
 import type { FileCheckOptions, HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';

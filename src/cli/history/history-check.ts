@@ -1,18 +1,19 @@
 // Checks a recorded history and prints the result as text or JSON.
 
-import type { Evidence, History, HistoryEvidence } from 'linlab/porcupine';
+import type { History, HistoryEvidence } from 'linlab/porcupine';
+import type { Evidence } from 'linlab/porcupine/internal';
 import {
   checkOperations,
-  describeEvidence,
   evidenceOfEvents,
   evidenceOfOperations,
   models,
   operationsOf,
-  pairEvents,
   explain,
 } from 'linlab/porcupine';
-import type { HistoryFile, ModelName, Note, VerdictDoubt } from 'linlab/porcupine/formats';
-import { stringifyExactly } from 'linlab/porcupine/text';
+import { describeEvidence, pairEvents } from 'linlab/porcupine/internal';
+import type { HistoryFile, VerdictDoubt } from 'linlab/porcupine/formats';
+import type { ModelName, Note } from 'linlab/porcupine/internal/formats';
+import { stringifyExactly } from 'linlab/porcupine/internal/text';
 import { pluralize } from '../../base/numbers.ts';
 import type { GuaranteeResult, SessionMapping } from '../../lab/run/guarantees.ts';
 import type { CheckableOutcome, Verdict } from '../../lab/run/check-run.ts';

@@ -3,8 +3,8 @@
 
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Content } from 'linlab/porcupine/text';
-import { openContent, textChunks } from 'linlab/porcupine/text';
+import type { Content } from 'linlab/porcupine/internal/text';
+import { openContent, textChunks } from 'linlab/porcupine/internal/text';
 import { Child } from '../../platform/child.ts';
 import { CliError } from '../../runner/errors.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';

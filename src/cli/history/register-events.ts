@@ -1,7 +1,7 @@
 // Converts a register history to the key-value form that the weaker guarantees check.
 
 import type { KvInput } from 'linlab/porcupine';
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { parseHistory } from '../../builtin/formats.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 

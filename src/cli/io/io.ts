@@ -4,7 +4,7 @@
 
 import { randomUUID } from 'node:crypto';
 import pc from 'picocolors';
-import { printable } from 'linlab/porcupine/text';
+import { printable } from 'linlab/porcupine/internal/text';
 import type { Workspace } from '../../runner/workspace.ts';
 
 export type OutputStream = NodeJS.WritableStream & {

@@ -1,6 +1,6 @@
 // Connects a command line to the process's streams, signals and working directory.
 
-import { bytesOfStream } from 'linlab/porcupine/text';
+import { bytesOfStream } from 'linlab/porcupine/internal/text';
 import { EXIT } from '../../runner/exit-codes.ts';
 import type { Io } from './io.ts';
 

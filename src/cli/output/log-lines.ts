@@ -1,6 +1,6 @@
 // Formats the output of all nodes of a run in chronological order.
 
-import { printable } from 'linlab/porcupine';
+import { printable } from 'linlab/porcupine/internal';
 import { nodeName } from '../../lab/narrative/names.ts';
 import type { RunLog } from '../../lab/run/log.ts';
 import type { RunRecord } from '../../lab/run/record.ts';

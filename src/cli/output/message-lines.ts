@@ -1,6 +1,6 @@
 // Formats the messages that linlab relayed between the nodes of a black-box system, one per line.
 
-import { printable } from 'linlab/porcupine';
+import { printable } from 'linlab/porcupine/internal';
 import { endpointName } from '../../lab/narrative/names.ts';
 import type { Arrival, RecordedMessage } from '../../lab/run/recorded-message.ts';
 import type { RunRecord } from '../../lab/run/record.ts';

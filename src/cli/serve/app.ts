@@ -5,7 +5,7 @@ import type { FileHandle } from 'node:fs/promises';
 import type { Context as HonoContext } from 'hono';
 import { Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
-import { decodeText } from 'linlab/porcupine/text';
+import { decodeText } from 'linlab/porcupine/internal/text';
 import type { ComparedCampaign } from '../../report/report.ts';
 import { compareCampaigns, renderComparison } from '../../report/report.ts';
 import { parseScenario } from '../../builtin/formats.ts';

@@ -3,7 +3,7 @@
 
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import { TextError } from 'linlab/porcupine/text';
+import { TextError } from 'linlab/porcupine/internal/text';
 import { CliError } from '../../runner/errors.ts';
 import type { KvClient, PutOptions, ReadMode } from '../../kvpaxos/runtime/client/connect.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';

@@ -1,7 +1,8 @@
 // Chooses the sequential model for checking a kvpaxos history. The checker's models cover map
 // operations and commits. Any other kind of operation is modeled by its descriptor.
 
-import type { KvInput, KvState, KvValues, Model } from 'linlab/porcupine';
+import type { KvInput, Model } from 'linlab/porcupine';
+import type { KvState, KvValues } from 'linlab/porcupine/internal';
 import { ILLEGAL, kvCommits, kvModel, UNKNOWN } from 'linlab/porcupine';
 import type { KvOperation, KvResult } from './operation.ts';
 import type { KvAccessor, ApplyOptions } from './operation-descriptor.ts';

@@ -2,7 +2,8 @@
 // history can come from linlab or from another tool.
 
 import type { History } from 'linlab/porcupine';
-import { HistoryError, pairEvents } from 'linlab/porcupine';
+import { HistoryError } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import * as z from 'zod';
 import type { KvOperation, KvResult } from '../kv/operation.ts';
 import { OPERATION_KINDS, OPERATIONS } from '../kv/operations.ts';

@@ -1,7 +1,7 @@
 // Resolves the options of a campaign for every front end: fills in the defaults, rejects what the
 // system cannot do, and names the options that have no effect.
 
-import { findClosestName } from 'linlab/porcupine/text';
+import { findClosestName } from 'linlab/porcupine/internal/text';
 import { joinWithAnd } from '../faults/describe.ts';
 import type { FaultKind } from '../faults/fault.ts';
 import { defaultSeed } from './default-seed.ts';

@@ -1,7 +1,8 @@
 // Defines the events from which a run's narrative is built, whether or not the run has a trace.
 
-import type { PairedOperation, KvInput, KvOutput } from 'linlab/porcupine';
-import { pairEvents } from 'linlab/porcupine';
+import type { KvInput, KvOutput } from 'linlab/porcupine';
+import type { PairedOperation } from 'linlab/porcupine/internal';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { RunRecord } from '../run/record.ts';
 import type { CauseStep } from '../run/cause.ts';
 

@@ -1,6 +1,6 @@
 // Describes the size of a scenario as a list of counts.
 
-import { printable } from 'linlab/porcupine';
+import { printable } from 'linlab/porcupine/internal';
 import { REPLICAS } from '../faults/describe.ts';
 import type { Override, Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';

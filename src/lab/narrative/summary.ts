@@ -1,6 +1,7 @@
 // Summarizes a run's failure in a few sentences with concrete values and times.
 
-import { checkOperations, operationsOf, kvModel, classifyKv } from 'linlab/porcupine';
+import { checkOperations, operationsOf, kvModel } from 'linlab/porcupine';
+import { classifyKv } from 'linlab/porcupine/internal';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
 import { CRASH_KINDS, cutsPower, hangsDisk, slowsDisk } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';

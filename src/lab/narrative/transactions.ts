@@ -1,7 +1,7 @@
 // The wording of transactions, and the details of an isolation anomaly.
 
-import type { MicroOperation } from 'linlab/porcupine';
-import { formatMicroOperation } from 'linlab/porcupine';
+import type { MicroOperation } from 'linlab/porcupine/internal';
+import { formatMicroOperation } from 'linlab/porcupine/internal';
 import { escapeInvisible } from '../../base/escape-invisible.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { Wording } from './narrator.ts';

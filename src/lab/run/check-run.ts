@@ -1,17 +1,11 @@
 // Computes the verdict of a run. A violated invariant, an exception in a replica or a liveness
 // failure is a violation regardless of the history. Otherwise the consistency checker decides.
 
-import type { CheckResult, KvInput, KvOutput, Operation, Undecided } from 'linlab/porcupine';
+import type { CheckResult, KvInput, KvOutput, Operation } from 'linlab/porcupine';
+import type { Undecided } from 'linlab/porcupine/internal';
 import { formatDecimal } from '../../base/numbers.ts';
-import {
-  checkOperations,
-  classifyKv,
-  explain,
-  kvModel,
-  minimalCore,
-  operationsOf,
-  verifyWitness,
-} from 'linlab/porcupine';
+import { checkOperations, explain, kvModel, operationsOf, verifyWitness } from 'linlab/porcupine';
+import { classifyKv, minimalCore } from 'linlab/porcupine/internal';
 import type { RunFailure, RunOutcome } from './outcome.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import {

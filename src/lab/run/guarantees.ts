@@ -1,14 +1,15 @@
 // Checks a history against linearizability, sequential consistency and the session guarantees.
 
-import type { KvInput, KvOutput, Operation, SessionGuarantee } from 'linlab/porcupine';
+import type { KvInput, KvOutput, Operation } from 'linlab/porcupine';
+import type { SessionGuarantee } from 'linlab/porcupine/internal';
 import {
   checkOperations,
   checkSequential,
   checkSessionGuarantees,
   kvModel,
   operationsOf,
-  SESSION_GUARANTEES,
 } from 'linlab/porcupine';
+import { SESSION_GUARANTEES } from 'linlab/porcupine/internal';
 import type { RunOutcome } from './outcome.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';

@@ -1,6 +1,7 @@
 // Distinguishes a lost write from a read that was only temporarily stale.
 
-import { operationsOf, pairEvents } from 'linlab/porcupine';
+import { operationsOf } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { AnyModel } from './operations.ts';
 import type { RunOutcome } from './outcome.ts';

@@ -1,6 +1,6 @@
 // Warnings about options that are accepted for compatibility but have no effect.
 
-import { findClosestName } from 'linlab/porcupine/text';
+import { findClosestName } from 'linlab/porcupine/internal/text';
 import type { Doubt } from './doubts.ts';
 import { describeDoubt } from './doubts.ts';
 

@@ -1,6 +1,6 @@
 // Detects number literals in JSON and YAML files that would lose precision as JavaScript numbers.
 
-import { exactNumber } from 'linlab/porcupine/text';
+import { exactNumber } from 'linlab/porcupine/internal/text';
 
 /** A number literal that loses precision when parsed. */
 export interface RoundedLiteral {

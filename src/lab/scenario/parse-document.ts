@@ -3,7 +3,7 @@
 
 import type { Document, Node } from 'yaml';
 import { isAlias, isMap, isPair, isScalar, isSeq, Lexer, parseDocument, Parser, visit } from 'yaml';
-import { readJson } from 'linlab/porcupine/text';
+import { readJson } from 'linlab/porcupine/internal/text';
 import type { NumberContext, RoundedLiteral } from './number-literals.ts';
 import { parseNumberLiteral } from './number-literals.ts';
 

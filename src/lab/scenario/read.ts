@@ -8,7 +8,7 @@ import * as z from 'zod';
 import { assert } from '../../base/assert.ts';
 import type { InputProblem } from '../../base/input-error.ts';
 import { InputError } from '../../base/input-error.ts';
-import { findClosestName } from 'linlab/porcupine/text';
+import { findClosestName } from 'linlab/porcupine/internal/text';
 import type { ParsedDocument, Path, Text } from './parse-document.ts';
 import { isParseFailure, lineAndColumn, parseWithOffsets, stripBom } from './parse-document.ts';
 import type { Problem } from './problems.ts';

@@ -1,7 +1,7 @@
 // Checks the message kinds, record kinds and coverage points in a scenario against those that the
 // system defines. Without this check, a trigger with a misspelled name would silently never fire.
 
-import { findClosestName } from 'linlab/porcupine/text';
+import { findClosestName } from 'linlab/porcupine/internal/text';
 import type { Trigger } from '../faults/fault.ts';
 import { releaseTriggerOf } from '../faults/fault.ts';
 import type { MessageAddress, Override, Scenario } from './scenario.ts';

@@ -2,7 +2,7 @@
 // the operations whose values they observed, at their original invocation times. This is the best
 // first guess when runs are expensive.
 
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';

@@ -9,7 +9,7 @@ import type {
   Override,
   Scenario,
 } from '../scenario/scenario.ts';
-import { minimize } from 'linlab/porcupine';
+import { minimize } from 'linlab/porcupine/internal';
 import type { Part } from './parts.ts';
 import {
   hasRandomDelivery,

@@ -1,7 +1,7 @@
 // Places the parts of a scenario on the timeline of a failed run, and builds smaller scenarios in
 // which the remaining parts keep their times.
 
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { Fault } from '../faults/fault.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';

@@ -5,7 +5,7 @@ import type { Fault } from '../faults/fault.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS, locateProcess } from '../scenario/size.ts';
-import { minimize } from 'linlab/porcupine';
+import { minimize } from 'linlab/porcupine/internal';
 import type { ShrinkState } from './state.ts';
 import { isBudgetExhausted, tryCandidate } from './state.ts';
 

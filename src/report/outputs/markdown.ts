@@ -1,6 +1,6 @@
 // Formats a campaign as Markdown for a pull request or a CI job summary.
 
-import { printable } from 'linlab/porcupine';
+import { printable } from 'linlab/porcupine/internal';
 import { describeExits, describeUncovered } from '../../lab/campaign/statistics/reach.ts';
 import { corpusResultsWith, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';

@@ -1,8 +1,10 @@
 // Finds the longest linearizable prefix of a non-linearizable history and explains why no operation
 // can extend it. Based on the partial linearizations in Porcupine's visualizer (Athalye).
 
-import type { KvInput, KvOutput, Operation, PairedOperation } from 'linlab/porcupine';
-import { ILLEGAL, kvModel, pairEvents, partialLinearizations, UNKNOWN } from 'linlab/porcupine';
+import type { KvInput, KvOutput, Operation } from 'linlab/porcupine';
+import type { PairedOperation } from 'linlab/porcupine/internal';
+import { ILLEGAL, kvModel, partialLinearizations, UNKNOWN } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { LongestPrefixView } from './run-view.ts';
 import { LABEL_TEXT_MAX, showKey, showResult, showValue } from './format.ts';
 import type { ReportedRun } from '../plugin.ts';

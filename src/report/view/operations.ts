@@ -1,8 +1,9 @@
 // Converts the operations of a history into timeline bars, with their outcomes, conflicts and
 // linearization points.
 
-import type { PairedOperation, KvInput, KvOutput } from 'linlab/porcupine';
-import { pairEvents } from 'linlab/porcupine';
+import type { KvInput, KvOutput } from 'linlab/porcupine';
+import type { PairedOperation } from 'linlab/porcupine/internal';
+import { pairEvents } from 'linlab/porcupine/internal';
 import { locateProcess, processStride, FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import type { LaneView, OperationView } from './run-view.ts';
 import {

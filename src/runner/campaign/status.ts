@@ -3,7 +3,7 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesOfFile, TextError, decodeText } from 'linlab/porcupine/text';
+import { bytesOfFile, TextError, decodeText } from 'linlab/porcupine/internal/text';
 import { InputError } from '../../base/input-error.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import type { LiveOutput } from '../../schemas/live.ts';

@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isRaceFile, parseRaceFile } from 'linlab/porcupine/page';
-import type { RaceFile } from 'linlab/porcupine/page';
+import { isRaceFile, parseRaceFile } from 'linlab/porcupine/internal/page';
+import type { RaceFile } from 'linlab/porcupine/internal/page';
 import { InputError } from '../../base/input-error.ts';
 import { findSystem } from '../../builtin/systems.ts';
 import type { RunRecord } from '../../lab/run/record.ts';

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { findClosestName } from 'linlab/porcupine/text';
+import { findClosestName } from 'linlab/porcupine/internal/text';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError, isSystem, reachesOutside, withStart } from '../../lab/run/system.ts';
 import { isMaelstromCommand, maelstromSystem } from '../../systems/maelstrom/load.ts';

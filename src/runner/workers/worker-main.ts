@@ -1,6 +1,6 @@
 // The entry point of a local worker process, which runs the tasks from its parent one at a time.
 
-import { printable } from 'linlab/porcupine/text';
+import { printable } from 'linlab/porcupine/internal/text';
 import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';
 import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
 import { executeTask, toSerializable } from './case-worker.ts';

@@ -1,7 +1,7 @@
 // The last phase of a run with convergence or delivery guarantees. It reads from every node, or drains
 // the queue, until the guarantees hold or the results have stopped changing.
 
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { EventualOutcome, RunOutcome } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';

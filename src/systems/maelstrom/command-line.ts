@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ISOLATION_LEVELS } from 'linlab/porcupine';
+import { ISOLATION_LEVELS } from 'linlab/porcupine/internal';
 import { shellQuote, shellSplit } from '../../base/shell.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { NODES_MAX } from '../../lab/scenario/cluster-size.ts';

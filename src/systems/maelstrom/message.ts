@@ -1,6 +1,6 @@
 // Parses and formats Maelstrom protocol messages, which are JSON objects, one per line.
 
-import { printable } from 'linlab/porcupine';
+import { printable } from 'linlab/porcupine/internal';
 import { formatJson, isObject, parseJson } from './json.ts';
 
 /** Messages between nodes may have any body, so even `type` is optional. */

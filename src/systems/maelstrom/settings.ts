@@ -2,7 +2,7 @@
 // to validated settings.
 
 import type { IsolationLevel } from 'linlab/porcupine';
-import { findClosestName } from 'linlab/porcupine/text';
+import { findClosestName } from 'linlab/porcupine/internal/text';
 import type { TopologyName } from './topology.ts';
 import { TOPOLOGIES } from './topology.ts';
 

@@ -1,6 +1,6 @@
 // The txn-list-append and txn-rw-register workloads, which run multi-key transactions.
 
-import type { MicroOperation } from 'linlab/porcupine';
+import type { MicroOperation } from 'linlab/porcupine/internal';
 import { UNKNOWN } from 'linlab/porcupine';
 import { hashToUnitInterval } from '../../base/hash.ts';
 import type { AnyModel, Operation } from '../../lab/run/operations.ts';

@@ -1,6 +1,6 @@
 // Runs the clients of a scenario against an in-process object and records the history.
 
-import type { PendingEvent, World } from 'linlab/porcupine/race';
+import type { PendingEvent, World } from 'linlab/porcupine/internal/race';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { PlannedOperation } from '../../lab/scenario/scenario.ts';
 import { isRefusal } from '../definition.ts';

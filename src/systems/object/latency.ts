@@ -9,7 +9,7 @@ import type {
   RequestFault,
   Schedule,
   PendingEvent,
-} from 'linlab/porcupine/race';
+} from 'linlab/porcupine/internal/race';
 import { hashInt, mix, mixString, newHash, hashToUnitInterval } from '../../base/hash.ts';
 import type { MessageAddress, Override, Scenario } from '../../lab/scenario/scenario.ts';
 import { noiseDelayMs } from '../shared/delays.ts';

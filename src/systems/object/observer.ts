@@ -1,6 +1,6 @@
 // Examines an object between events: its state, and its progress after the faults have ended.
 
-import type { World } from 'linlab/porcupine/race';
+import type { World } from 'linlab/porcupine/internal/race';
 import type { Operations } from '../../lab/run/operations.ts';
 import type { RunFailure } from '../../lab/run/outcome.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';

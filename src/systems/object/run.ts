@@ -3,8 +3,9 @@
 import { inspect } from 'node:util';
 import type { Operation as HistoryOperation } from 'linlab/porcupine';
 import { operationsOf } from 'linlab/porcupine';
-import type { Slow, PendingEvent, World } from 'linlab/porcupine/race';
-import { inVirtualTime, mayWait, detectRealIo } from 'linlab/porcupine/race';
+import type { Slow } from 'linlab/porcupine/race';
+import type { PendingEvent, World } from 'linlab/porcupine/internal/race';
+import { inVirtualTime, mayWait, detectRealIo } from 'linlab/porcupine/internal/race';
 import { hashHex, mix, mixString, newHash } from '../../base/hash.ts';
 import type { AnyModel, Operation, Operations } from '../../lab/run/operations.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';

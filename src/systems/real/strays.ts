@@ -1,7 +1,7 @@
 // Lets a cluster with `reset` serve further runs after a timeout. The timed-out write could still take
 // effect after the reset, so a violation counts only if such a stray write cannot have caused it.
 
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import { checkVerdict } from '../../lab/run/check-run.ts';
 import { sessionMapping } from '../../lab/run/guarantees.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';

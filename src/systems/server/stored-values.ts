@@ -1,6 +1,6 @@
 // Guesses which values a server has in its files, so that `damage` can strike one that will be read.
 
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { Operations } from '../../lab/run/operations.ts';
 import type { ClientEvent } from '../shared/clients.ts';
 

@@ -3,7 +3,7 @@
 import { realpathSync } from 'node:fs';
 import http from 'node:http';
 import { resolve } from 'node:path';
-import { withSimulatedTime } from 'linlab/porcupine/race';
+import { withSimulatedTime } from 'linlab/porcupine/internal/race';
 import { Endless, runWithWatchdog, allowLongComputation } from '../object/watchdog.ts';
 import { noticeEssentialAddons } from './loader/addons.ts';
 import { auditRealWork } from './runtime/audit.ts';

@@ -1,17 +1,9 @@
 // Checks the transactions of a run with the isolation checker.
 
-import type {
-  MicroOperation,
-  IsolationLevel,
-  Transaction,
-  TransactionAnomaly,
-} from 'linlab/porcupine';
-import {
-  HistoryError,
-  checkTransactions,
-  formatTransactionName,
-  operationsOf,
-} from 'linlab/porcupine';
+import type { IsolationLevel, TransactionAnomaly } from 'linlab/porcupine';
+import type { MicroOperation, Transaction } from 'linlab/porcupine/internal';
+import { HistoryError, checkTransactions, operationsOf } from 'linlab/porcupine';
+import { formatTransactionName } from 'linlab/porcupine/internal';
 import { ISOLATION_PREFIX, formatStep } from '../../lab/narrative/transactions.ts';
 import { asChecker } from '../../lab/run/checker-errors.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';

@@ -2,7 +2,8 @@
 
 import fc from 'fast-check';
 import type { IsolationLevel } from 'linlab/porcupine';
-import { ISOLATION_LEVELS, UNKNOWN } from 'linlab/porcupine';
+import { UNKNOWN } from 'linlab/porcupine';
+import { ISOLATION_LEVELS } from 'linlab/porcupine/internal';
 import type { Arbitrary } from 'linlab/porcupine/race';
 import { formatStep } from '../../lab/narrative/transactions.ts';
 import type { AnyModel, Operations } from '../../lab/run/operations.ts';

@@ -4,12 +4,8 @@
 //
 // Source: Adya, "Weak consistency" (1999), where these versions form a predicate's version set.
 
-import type {
-  IsolationLevel,
-  MicroOperation,
-  TransactionAnomaly,
-  TransactionEvent,
-} from 'linlab/porcupine';
+import type { IsolationLevel, TransactionAnomaly, TransactionEvent } from 'linlab/porcupine';
+import type { MicroOperation } from 'linlab/porcupine/internal';
 import type { RecordedStep } from './steps.ts';
 
 export interface StepEvent {

@@ -2,7 +2,7 @@
 // data, in which the transactions of the anomaly had the same results.
 
 import type { TransactionAnomaly } from 'linlab/porcupine';
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { RunningSystem } from '../../lab/run/system.ts';

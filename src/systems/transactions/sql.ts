@@ -1,6 +1,6 @@
 // Executes a transaction of the list-append workload as SQL.
 
-import type { MicroOperation } from 'linlab/porcupine';
+import type { MicroOperation } from 'linlab/porcupine/internal';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Aborted } from '../definition.ts';
 import { resolvesWithin, sessionOf } from './schedule.ts';

@@ -1,7 +1,7 @@
 // @module-tag sampled
 
 import { kvCommits, kvModel, UNKNOWN } from 'porcupine-ts';
-import type { KvState, KvValues } from 'porcupine-ts';
+import type { KvState, KvValues } from '../../../checker/src/models/kv-operations.ts';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { InputError } from '../../../src/base/input-error.ts';
-import { findClosestName } from '../../../checker/src/text/nearest.ts';
+import { findClosestName } from '../../../checker/src/base/nearest.ts';
 import { parseScenario } from '../../../src/builtin/formats.ts';
 
 function parseError(text: string, fileName: string): InputError {

@@ -8,7 +8,7 @@ import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/gene
 import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { minimize } from 'porcupine-ts';
+import { minimize } from 'linlab/porcupine/internal';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { partsOf, withParts } from '../../../src/lab/shrink/parts.ts';
 import { shrink } from '../../kvpaxos/store-shrinker.ts';

@@ -1,7 +1,8 @@
 // Checks that timers and clocks behave as in real Node.js under the virtual time of `race()` and of
 // in-process objects.
 
-import { inVirtualTime, race } from 'linlab/porcupine/race';
+import { race } from 'linlab/porcupine/race';
+import { inVirtualTime } from 'linlab/porcupine/internal/race';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { probes } from './fixtures/probes.ts';
 

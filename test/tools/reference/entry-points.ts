@@ -13,11 +13,9 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'linlab/replica': 'Run a kvpaxos replica inside your own process.',
   'porcupine-ts': 'Check a history against a sequential model, and explain violations.',
   'porcupine-ts/formats': 'Read and write history files.',
-  'porcupine-ts/generate': 'Generate histories from a seed.',
   'porcupine-ts/page': 'Render a checked history or a race condition as HTML.',
   'porcupine-ts/race': 'Find, shrink and replay race conditions in asynchronous objects.',
   'porcupine-ts/record': 'Record the history of calls to an asynchronous object.',
-  'porcupine-ts/text': 'Decode files, parse JSON without rounding, and escape terminal output.',
   'porcupine-ts/vitest': 'Add the `toBeLinearizable` matcher to Vitest.',
 };
 
@@ -39,7 +37,7 @@ const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as
 
 export const ENTRY_POINTS = Object.entries(manifest.exports).flatMap(
   ([subpath, { '@linlab/source': source }]): EntryPoint[] => {
-    if (source === undefined || subpath.endsWith('/internal')) return [];
+    if (source === undefined || subpath.includes('/internal')) return [];
     const linlabName = posix.join('linlab', subpath);
     const name = linlabName.replace('linlab/porcupine', 'porcupine-ts');
     const summary = SUMMARIES[name];

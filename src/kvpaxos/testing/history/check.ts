@@ -1,7 +1,8 @@
 // Checks the client guarantees that go beyond linearizability: the order of overlapping writes, the
 // time at which keys expire, and the events of watches.
 
-import { checkOperations, minimalCore, operationsOf } from 'linlab/porcupine';
+import { checkOperations, operationsOf } from 'linlab/porcupine';
+import { minimalCore } from 'linlab/porcupine/internal';
 import type { CustomViolation } from '../../../lab/run/custom-violation.ts';
 import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import type { RunClocks } from './expiry-window.ts';

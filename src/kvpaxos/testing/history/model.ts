@@ -1,7 +1,8 @@
 // The sequential specification of everything that a kvpaxos client can call. It is written
 // independently of the store's own code. Expiry is its only nondeterminism.
 
-import type { KvCommitsOutput, Model } from 'linlab/porcupine';
+import type { Model } from 'linlab/porcupine';
+import type { KvCommitsOutput } from 'linlab/porcupine/internal';
 import { ILLEGAL, kvCommits, nondeterministic, UNKNOWN } from 'linlab/porcupine';
 import type { ChangedEntries, Commit } from '../../kv/commit.ts';
 import type { KvFormatter } from '../../kv/operation-descriptor.ts';

@@ -1,7 +1,7 @@
 // Decides with further runs whether a request that kept failing is a finding. The adapter may reject a valid
 // response or keep a broken connection, and the servers may reject the request on purpose.
 
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { Fault } from '../../../lab/faults/fault.ts';
 import type { Operation, Operations } from '../../../lab/run/operations.ts';
 import { DAMAGE_ADVICE } from '../../../lab/run/outcome.ts';

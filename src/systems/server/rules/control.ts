@@ -1,7 +1,7 @@
 // A control run repeats the operations of a failed run one at a time and without faults. If a rule fails
 // there too, the rule itself may be wrong.
 
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { Operation } from '../../../lab/run/operations.ts';
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { CallOutcome, ClientDriver, ClientEvent } from '../../shared/clients.ts';

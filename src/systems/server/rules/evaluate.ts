@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { inspect, types } from 'node:util';
-import { pairEvents } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { ClientEvent } from '../../shared/clients.ts';
 import { toJsonValue } from '../../shared/clients.ts';
 import { assertionMessage, isPassingResult, toOneLine } from '../../shared/state-checks.ts';
