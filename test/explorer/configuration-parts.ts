@@ -1,7 +1,7 @@
 // Building blocks for the model checker's configurations: replicas, client requests, setup steps
 // (prologues) and limits on the number of faults (budgets).
 
-import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import type { SingleKeyOperation } from '../../src/kvpaxos/kv/operation.ts';
 import type { Change } from '../../src/kvpaxos/protocol/configuration.ts';
 import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
 import { replicaId } from '../../src/kvpaxos/protocol/ids.ts';
@@ -40,10 +40,10 @@ export const request = (
   isPipelined: false,
   ...overrides,
 });
-export const put = (value: string): KvOperation => ({ kind: 'put', key: 'x', value });
-export const append = (value: string): KvOperation => ({ kind: 'append', key: 'x', value });
-export const cas = (to: string): KvOperation => ({ kind: 'cas', key: 'x', from: null, to });
-export const get: KvOperation = { kind: 'get', key: 'x' };
+export const put = (value: string): SingleKeyOperation => ({ kind: 'put', key: 'x', value });
+export const append = (value: string): SingleKeyOperation => ({ kind: 'append', key: 'x', value });
+export const cas = (to: string): SingleKeyOperation => ({ kind: 'cas', key: 'x', from: null, to });
+export const get: SingleKeyOperation = { kind: 'get', key: 'x' };
 export const change = (requestedChange: Change): PlannedRequest['action'] => ({
   kind: 'change',
   change: requestedChange,

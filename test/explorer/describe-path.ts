@@ -15,7 +15,9 @@ import type { Event, ExplorerContext } from './world.ts';
 import { applyEvent, initialWorld } from './world.ts';
 
 const describeOperation = (operation: KvOperation): string =>
-  [operation.kind, operation.key, ...argumentsOf(operation).map(String)].join(' ');
+  operation.kind === 'commit'
+    ? JSON.stringify(operation)
+    : [operation.kind, operation.key, ...argumentsOf(operation).map(String)].join(' ');
 
 function describeAction(action: PlannedRequest['action']): string {
   if (action.kind === 'register') return 'register a session';

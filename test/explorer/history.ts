@@ -10,7 +10,7 @@ import { assert } from '../../src/base/assert.ts';
 import type { SessionRules } from '../../src/kvpaxos/client/outcome.ts';
 import { newKvStore } from '../../src/kvpaxos/kv/apply.ts';
 import { modelFor } from '../../src/kvpaxos/kv/model.ts';
-import type { KvOperation, KvResult } from '../../src/kvpaxos/kv/operation.ts';
+import type { KvResult, SingleKeyOperation } from '../../src/kvpaxos/kv/operation.ts';
 import { beginSession, newSessionTable } from '../../src/kvpaxos/kv/sessions.ts';
 import type { Configuration as Membership } from '../../src/kvpaxos/protocol/configuration.ts';
 import { clientId, sessionAt, slotAt } from '../../src/kvpaxos/protocol/ids.ts';
@@ -43,7 +43,7 @@ export function newHistory(requests: readonly PlannedRequest[]): History {
 const sessionOf = (client: number) => sessionAt(-1 - client);
 
 /** Returns the key-value operation of a request, or null for a reconfiguration or registration. */
-function operationOf({ action }: PlannedRequest): KvOperation | null {
+function operationOf({ action }: PlannedRequest): SingleKeyOperation | null {
   return action.kind === 'change' || action.kind === 'register' ? null : action;
 }
 
@@ -175,8 +175,8 @@ export const serializeHistory = (history: History): string => canonicalText(hist
 export function eventsOf(
   requests: readonly PlannedRequest[],
   history: History,
-): HistoryEvent<KvOperation, KvResult>[] {
-  const events: Omit<HistoryEvent<KvOperation, KvResult>, 'time'>[] = [];
+): HistoryEvent<SingleKeyOperation, KvResult>[] {
+  const events: Omit<HistoryEvent<SingleKeyOperation, KvResult>, 'time'>[] = [];
   const waiting = new Set<number>();
   const emitResponse = (index: number): void => {
     if (!waiting.delete(index)) return;

@@ -2,7 +2,7 @@
 // runs before the exploration, and a fault budget.
 
 import type { SessionRules } from '../../src/kvpaxos/client/outcome.ts';
-import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import type { SingleKeyOperation } from '../../src/kvpaxos/kv/operation.ts';
 import type { Rules } from '../../src/kvpaxos/paxos/rules.ts';
 import type { Change } from '../../src/kvpaxos/protocol/configuration.ts';
 import type { ReplicaId } from '../../src/kvpaxos/protocol/ids.ts';
@@ -13,7 +13,7 @@ import type { Settings } from '../../src/kvpaxos/protocol/settings.ts';
 export interface PlannedRequest {
   readonly client: number;
   readonly action:
-    | KvOperation
+    | SingleKeyOperation
     | { readonly kind: 'change'; readonly change: Change }
     /** Registers an additional session. */
     | { readonly kind: 'register' };

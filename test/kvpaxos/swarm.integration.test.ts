@@ -49,7 +49,7 @@ const BUGS = [
     'a write overtakes a commit',
     'client/calls.ts',
     'this.#waiting.size > 0 || !this.#maySendWrite(call)',
-    '!this.#maySendWrite(call) || (asCommit(operation) !== null && this.#inFlight.size > 0)',
+    "!this.#maySendWrite(call) || (operation.kind === 'commit' && this.#inFlight.size > 0)",
     /reordered|watch/,
   ],
   [
@@ -90,7 +90,7 @@ const BUGS = [
   [
     'a key with a TTL never expires',
     'replica/state-machine.ts',
-    'replica.timeMs + commit.ttlMs',
+    'replica.timeMs + operation.ttlMs',
     '2 ** 45',
     /^expired-late/,
   ],

@@ -3,7 +3,6 @@
 
 import { assert, unreachable } from '../../base/assert.ts';
 import { DenseMap } from '../../base/dense-map.ts';
-import { asCommit, asOperation } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { COMMIT_FORMAT } from '../protocol/configuration.ts';
 import type { ReplicaId } from '../protocol/ids.ts';
@@ -167,13 +166,13 @@ export class Calls {
   /** Starts the check for commit support if the write needs it. */
   #maySendWrite({ operation }: Call): boolean {
     if (this.#inFlightUnits >= scaleLimit(IN_FLIGHT_UNITS, this.#settings)) return false;
-    if (this.#commitSupport === 'known' || asCommit(operation) === null) return true;
+    if (this.#commitSupport === 'known' || operation.kind !== 'commit') return true;
     if (this.#commitSupport === 'unknown') {
       this.#commitSupport = 'checking';
       checkCommitSupport(this.queries, this.#session, (isSupported) => {
         this.#commitSupport = isSupported ? 'known' : 'unknown';
         for (const call of isSupported ? [] : this.#waiting.values()) {
-          if (asCommit(call.operation) !== null)
+          if (call.operation.kind === 'commit')
             this.#failWaiting(call, failure(COMMITS_UNSUPPORTED));
         }
         this.#sendWaiting();
@@ -308,7 +307,7 @@ export class Calls {
       if (outcome.kind === 'ok') this.#activeAtMs = Math.max(this.#activeAtMs, call.invokedAtMs);
     }
     const output = outcome.kind === 'ok' ? outcome.output : null;
-    if (output === false && asCommit(call.operation) !== null) this.#resubmit(call);
+    if (output === false && call.operation.kind === 'commit') this.#resubmit(call);
     else settleCall(call, call.isProbe && output === true ? failure(CONFLICT_LOST) : outcome);
   }
 
@@ -318,12 +317,11 @@ export class Calls {
    * take effect after a later write. In that case only its conditions are submitted.
    */
   #resubmit(call: Call): void {
-    const commit = asCommit(call.operation);
-    if (commit === null || call.settle === null) return;
+    if (call.operation.kind !== 'commit' || call.settle === null) return;
     if (++call.resubmissions > RESUBMISSIONS_MAX) return settleCall(call, failure(CONFLICT_LOST));
     call.isProbe = call.request !== this.#lastWrite;
     call.request = this.#host.newRequestId();
-    if (call.isProbe) call.operation = asOperation({ kind: 'commit', if: commit.if, set: {} });
+    if (call.isProbe) call.operation = { kind: 'commit', if: call.operation.if, set: {} };
     else this.#lastWrite = call.request;
     const remainingMs = call.invokedAtMs + this.#options.timing.deadlineMs - this.#host.nowMs();
     this.#host.setTimer('deadline', call.request, Math.max(0, remainingMs));

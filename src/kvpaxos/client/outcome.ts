@@ -1,13 +1,12 @@
 // Operation outcomes, and the rules that a client follows to classify outcomes and find the leader.
 // The rules are an object so that a mutant can replace a single rule.
 
-import { asCommit } from '../kv/commit.ts';
 import type { KvOperation, KvResult } from '../kv/operation.ts';
 import { operationDescriptor } from '../kv/operations.ts';
 
 /** The outcome of an operation as seen by the client: `ok`, `fail` or `info` (indeterminate). */
-export type OperationOutcome =
-  | { readonly kind: 'ok'; readonly output: KvResult }
+export type OperationOutcome<Output = KvResult> =
+  | { readonly kind: 'ok'; readonly output: Output }
   /** The operation had no effect and never will. */
   | { readonly kind: 'fail'; readonly reason: string }
   /** The operation is indeterminate: it may or may not take effect. */
@@ -23,7 +22,7 @@ const VALUE_TOO_LONG = 'the value would become longer than the store keeps';
 export function outcomeOf(operation: KvOperation | null, output: KvResult): OperationOutcome {
   const canGrowValue =
     operation !== null &&
-    asCommit(operation) === null &&
+    operation.kind !== 'commit' &&
     operationDescriptor(operation).grows === true;
   return canGrowValue && output === false
     ? { kind: 'fail', reason: VALUE_TOO_LONG }

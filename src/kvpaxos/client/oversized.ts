@@ -1,7 +1,7 @@
 // Client-side size limits. The client rejects operations that no replica would accept without
 // sending them.
 
-import { asCommit, validateCommit } from '../kv/commit.ts';
+import { validateCommit } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { argumentsOf } from '../kv/operation-arguments.ts';
 import type { SizeLimits } from '../protocol/limits.ts';
@@ -11,8 +11,7 @@ export function checkOperationSize(
   operation: KvOperation,
   { keyUnitsMax, valueUnitsMax }: SizeLimits,
 ): string | null {
-  const commit = asCommit(operation);
-  if (commit !== null) return validateCommit(commit, keyUnitsMax, valueUnitsMax);
+  if (operation.kind === 'commit') return validateCommit(operation, keyUnitsMax, valueUnitsMax);
   const isTooLong =
     operation.key.length > keyUnitsMax ||
     argumentsOf(operation).some((text) => text !== null && text.length > valueUnitsMax);

@@ -23,14 +23,14 @@ const UNACKNOWLEDGED_WRITES_MAX = 64;
 
 export type SessionTimer = 'retry' | 'deadline';
 
-export type SessionInput =
+export type SessionInput<Operation = KvOperation> =
   /**
    * Starts an operation. `request` is its ID; IDs start at 1 and must increase within a session.
    */
   | {
       readonly kind: 'invoke';
       readonly request: number;
-      readonly operation: KvOperation;
+      readonly operation: Operation;
       /** The read mode for a get. Ignored for writes. */
       readonly read: ReadMode;
       /** When and how a simulated application aborts the call. A session ignores this. */
@@ -40,7 +40,7 @@ export type SessionInput =
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: ClientReply }
   | { readonly kind: 'timer'; readonly timer: SessionTimer; readonly request: number };
 
-export type SessionEffect =
+export type SessionEffect<Output = KvResult> =
   | { readonly kind: 'send'; readonly to: ReplicaId; readonly message: ClientMessage }
   /**
    * Sets a timer that fires once after `afterMs`, replacing any timer with the same name and
@@ -52,7 +52,11 @@ export type SessionEffect =
       readonly request: number;
       readonly afterMs: number;
     }
-  | { readonly kind: 'complete'; readonly request: number; readonly outcome: OperationOutcome }
+  | {
+      readonly kind: 'complete';
+      readonly request: number;
+      readonly outcome: OperationOutcome<Output>;
+    }
   /**
    * The session has ended and all its operations are complete. The next session should try `target`
    * first. Runs recorded by earlier versions omit `target`.

@@ -5,7 +5,7 @@ import { HASH_LANES } from '../../base/simd-hash.ts';
 import type { CommitRule } from './commit.ts';
 import type { ExpiryIndex } from './expiry.ts';
 import { newExpiryIndex, nextExpiry, clearExpiry, setExpiry } from './expiry.ts';
-import { asCommit, applyCommit } from './commit.ts';
+import { applyCommit } from './commit.ts';
 import type { KvOperation, KvResult } from './operation.ts';
 import type { CasRule, KvAccessor } from './operation-descriptor.ts';
 import { operationDescriptor, matchesExpected } from './operations.ts';
@@ -212,7 +212,7 @@ function accessorOf(store: KvStore): KvAccessor {
  * multi-key commit.
  */
 export function currentValue(store: KvStore, operation: KvOperation): string | null {
-  return asCommit(operation) === null ? (valueOf(store, operation.key) ?? null) : null;
+  return operation.kind !== 'commit' ? (valueOf(store, operation.key) ?? null) : null;
 }
 
 /** Executes one operation and returns its result. */
@@ -223,8 +223,7 @@ export function applyOperation(
   grownUnitsMax = Infinity,
   commitRule?: CommitRule,
 ): KvResult {
-  const commit = asCommit(operation);
-  if (commit !== null) return applyCommit(accessorOf(store), commit, commitRule);
+  if (operation.kind === 'commit') return applyCommit(accessorOf(store), operation, commitRule);
   const options = { casHolds, grownUnitsMax };
   return operationDescriptor(operation).apply(accessorOf(store), operation, options);
 }

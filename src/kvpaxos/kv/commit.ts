@@ -2,36 +2,10 @@
 // writes or none. Commits are handled separately from the single-key operations.
 
 import type { KvAccessor } from './operation-descriptor.ts';
-import type { KvOperation, KvResult } from './operation.ts';
-
-/** Values by key. Null means that the key is absent. */
-export type Values = Readonly<Record<string, string | null>>;
+import type { KvOperation, KvResult, Commit, Values } from './operation.ts';
 
 /** The keys that a slot wrote, with their new values. Null means that the key is absent. */
 export type ChangedEntries = readonly (readonly [key: string, value: string | null])[];
-
-export interface Commit {
-  readonly kind: 'commit';
-  /** The expected values. If any key has a different value, nothing is written. */
-  readonly if: Values;
-  /** The values to write. Null deletes the key. */
-  readonly set: Values;
-  /** The time to live of the written keys, in milliseconds. By default, the keys do not expire. */
-  readonly ttlMs?: number;
-}
-
-/**
- * Casts a commit to an operation. For compatibility with existing programs, `KvOperation` and
- * `KvResult` declare only single-key operations, although they also carry commits at run time. This
- * function and the next three convert between the types.
- */
-export const asOperation = (commit: Commit): KvOperation => commit as unknown as KvOperation;
-export const asResult = (values: Values): KvResult => values as unknown as KvResult;
-
-export function asCommit(operation: KvOperation): Commit | null {
-  const { kind }: { readonly kind: string } = operation;
-  return kind === 'commit' ? (operation as unknown as Commit) : null;
-}
 
 /**
  * Returns the current values reported by a commit whose comparison failed, or null for any other
@@ -71,7 +45,7 @@ export function applyCommit(store: KvAccessor, commit: Commit, rule = allOrNothi
   const current = Object.fromEntries(Object.keys(commit.if).map((key) => [key, store.get(key)]));
   const { isDone, writes } = rule(commit, current);
   for (const [key, value] of Object.entries(writes)) store.set(key, value);
-  return isDone || asResult(current);
+  return isDone || current;
 }
 
 /** Returns the total length of a commit's keys and values, in UTF-16 code units. */
@@ -111,8 +85,7 @@ export function validateCommit(
 
 /** Returns the keys that an operation may modify. */
 export function keysWritten(operation: KvOperation): readonly string[] {
-  const commit = asCommit(operation);
-  return commit === null ? [operation.key] : Object.keys(commit.set);
+  return operation.kind === 'commit' ? Object.keys(operation.set) : [operation.key];
 }
 
 /**

@@ -1,10 +1,9 @@
 // Describes multi-key commits and their results as text. The caller supplies the formatter for keys
 // and values.
 
-import type { Commit, Values } from './commit.ts';
 import { conflictValuesOf } from './commit.ts';
 import type { KvFormatter } from './operation-descriptor.ts';
-import type { KvResult } from './operation.ts';
+import type { KvResult, Commit, Values } from './operation.ts';
 
 function formatEntries(values: Values, formatter: KvFormatter, operator: string): string {
   const entries = Object.entries(values);

@@ -3,7 +3,7 @@
 
 import type { KvInput, KvState, KvValues, Model } from 'linlab/porcupine';
 import { ILLEGAL, kvCommits, kvModel, UNKNOWN } from 'linlab/porcupine';
-import type { KvOperation, KvResult } from './operation.ts';
+import type { KvOperation, KvResult, SingleKeyOperation } from './operation.ts';
 import type { KvAccessor, ApplyOptions } from './operation-descriptor.ts';
 import { argumentsOf } from './operation-arguments.ts';
 import { operationDescriptor, matchesExpected, OPERATIONS } from './operations.ts';
@@ -29,7 +29,7 @@ const APPLY_OPTIONS: ApplyOptions = { casHolds: matchesExpected, grownUnitsMax: 
  */
 export function stepByDescriptor(
   before: KvState,
-  operation: KvOperation,
+  operation: SingleKeyOperation,
   output: KvResult | typeof UNKNOWN,
 ): KvState | typeof ILLEGAL {
   let value = before;
@@ -70,7 +70,8 @@ function withCustomOperations<State>(
   return {
     ...base,
     step(state, operation, output) {
-      if (!isCustom(operation)) return base.step(state, operation, output);
+      if (operation.kind === 'commit' || !isCustom(operation))
+        return base.step(state, operation, output);
       const { key } = operation;
       const value = stepByDescriptor(accessor.valueOf(state, key), operation, output);
       return value === ILLEGAL ? ILLEGAL : accessor.withValue(state, key, value);
@@ -92,7 +93,7 @@ function withCustomOperations<State>(
     classify: (view) =>
       view.recorded.some(({ input }) => isCustom(input)) ? undefined : base.classify?.(view),
     describeOperation(operation, output) {
-      if (!isCustom(operation))
+      if (operation.kind === 'commit' || !isCustom(operation))
         return base.describeOperation?.(operation, output) ?? operation.kind;
       const texts = argumentsOf(operation).map((text) => JSON.stringify(text));
       const result = output === UNKNOWN ? '?' : JSON.stringify(output);
@@ -103,11 +104,8 @@ function withCustomOperations<State>(
 
 type AnyStoreModel = StoreModel<unknown>;
 
-/**
- * The cast is needed because `KvOperation` declares only single-key operations, although it also
- * carries commits.
- */
-const commitModel = kvCommits as unknown as StoreModel<KvValues>;
+const commitModel: StoreModel<KvValues> = kvCommits;
+// `modelFor` selects this model only for histories without commits.
 const extendedKvModel = withCustomOperations(
   kvModel as unknown as StoreModel<KvState>,
   SINGLE_KEY,

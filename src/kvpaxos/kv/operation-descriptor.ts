@@ -1,11 +1,14 @@
 // The descriptor type that defines how one kind of operation is encoded, executed and generated.
 
-import type { KvOperation, KvResult } from './operation.ts';
+import type { SingleKeyOperation, KvResult } from './operation.ts';
 
-export type KvKind = KvOperation['kind'];
+export type KvKind = SingleKeyOperation['kind'];
 
 /** The operation type with the given `kind`. */
-export type OperationOfKind<Kind extends KvKind> = Extract<KvOperation, { readonly kind: Kind }>;
+export type OperationOfKind<Kind extends KvKind> = Extract<
+  SingleKeyOperation,
+  { readonly kind: Kind }
+>;
 
 /**
  * The interface through which an operation reads and writes keys. Null means that the key is

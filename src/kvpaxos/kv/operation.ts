@@ -2,10 +2,10 @@
 // and the sequential specification.
 
 /**
- * One operation on the store. Keys and values are arbitrary strings. An absent key differs from a
+ * An operation on one key. Keys and values are arbitrary strings. An absent key differs from a
  * key with the empty string as its value.
  */
-export type KvOperation =
+export type SingleKeyOperation =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string }
   | { readonly kind: 'append'; readonly key: string; readonly value: string }
@@ -18,9 +18,27 @@ export type KvOperation =
       readonly to: string;
     };
 
+/** Values by key. Null means that the key is absent. */
+export type Values = Readonly<Record<string, string | null>>;
+
+/** An atomic conditional write to several keys. */
+export interface Commit {
+  readonly kind: 'commit';
+  /** The expected values. If any key has a different value, nothing is written. */
+  readonly if: Values;
+  /** The values to write. Null deletes the key. */
+  readonly set: Values;
+  /** The time to live of the written keys, in milliseconds. By default, the keys do not expire. */
+  readonly ttlMs?: number;
+}
+
+/** An operation that the state machine executes. */
+export type KvOperation = SingleKeyOperation | Commit;
+
 /**
  * The result of an operation. A `get` returns the value, or null if the key is absent. A `cas`
  * returns whether it succeeded. Other operations return null, except that an `append` returns false
- * if the value would exceed the size limit.
+ * if the value would exceed the size limit. A commit returns true, or the values of the compared keys
+ * if a condition fails. The retry of a failed commit returns false.
  */
-export type KvResult = string | boolean | null;
+export type KvResult = string | boolean | null | Values;

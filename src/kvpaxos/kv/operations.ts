@@ -1,6 +1,6 @@
 // The descriptors of the store's single-key operations.
 
-import type { KvOperation } from './operation.ts';
+import type { SingleKeyOperation } from './operation.ts';
 import type {
   CasRule,
   OperationField,
@@ -92,6 +92,6 @@ export const KINDS_BY_CODE: readonly KvKind[] = [...OPERATION_KINDS].sort(
 export const matchesExpected: CasRule = (current, from) => current === from;
 
 /** Returns the descriptor for an operation's kind. */
-export function operationDescriptor({ kind }: KvOperation): OperationDescriptor<KvKind> {
+export function operationDescriptor({ kind }: SingleKeyOperation): OperationDescriptor<KvKind> {
   return OPERATIONS[kind];
 }

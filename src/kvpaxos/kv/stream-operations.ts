@@ -1,5 +1,4 @@
-// Listings and watches as operations of a scenario and a history. They never enter the log. Like
-// commits, they are cast to `KvOperation`, whose released type has only single-key operations.
+// Listings and watches as operations of a scenario and a history. They never enter the log.
 
 import type { ChangedEntries } from './commit.ts';
 import type { KvFormatter } from './operation-descriptor.ts';
@@ -38,15 +37,16 @@ export interface WatchRecord {
   readonly events: readonly RecordedEvent[];
 }
 
-export function asStream(operation: { readonly kind: string }): StreamOperation | null {
-  const isStream = operation.kind === 'list-entries' || operation.kind === 'watch-keys';
-  return isStream ? (operation as StreamOperation) : null;
+/** Everything that a client of a scenario can invoke. */
+export type StoreOperation = KvOperation | StreamOperation;
+
+/** The result of a `StoreOperation`. */
+export type StoreResult = KvResult | ChangedEntries | WatchRecord;
+
+export function isStream(operation: { readonly kind: string }): operation is StreamOperation {
+  return operation.kind === 'list-entries' || operation.kind === 'watch-keys';
 }
 
-export const streamOperation = (operation: StreamOperation): KvOperation =>
-  operation as unknown as KvOperation;
-export const streamResult = (result: ChangedEntries | WatchRecord): KvResult =>
-  result as unknown as KvResult;
 export const listedEntries = (result: unknown): ChangedEntries => result as ChangedEntries;
 export const watchRecord = (result: unknown): WatchRecord => result as WatchRecord;
 

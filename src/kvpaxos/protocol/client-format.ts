@@ -1,7 +1,6 @@
 // Chooses the wire format between clients and replicas, so that clients of every released version
 // keep working when the cluster moves to a newer format.
 
-import { asCommit } from '../kv/commit.ts';
 import type { Format } from './configuration.ts';
 import { COMMIT_FORMAT } from './configuration.ts';
 import type { ClientMessage } from './message.ts';
@@ -16,7 +15,7 @@ export function clientFormat(format: Format): Format {
 
 /** Returns the oldest format that can represent a client message. */
 export function minimumFormatOf(message: ClientMessage): Format {
-  return message.kind === 'request' && asCommit(message.operation) !== null ? COMMIT_FORMAT : 1;
+  return message.kind === 'request' && message.operation.kind === 'commit' ? COMMIT_FORMAT : 1;
 }
 
 /**

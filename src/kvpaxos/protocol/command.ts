@@ -1,7 +1,7 @@
 // The commands that a log slot can hold: a client request, a session registration, a
 // reconfiguration or a no-op.
 
-import { asCommit, sameCommit } from '../kv/commit.ts';
+import { sameCommit } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { sameOperation } from '../kv/operation-arguments.ts';
 import type { Configuration } from './configuration.ts';
@@ -58,11 +58,8 @@ export function isNextConfiguration(command: Command, { number }: Configuration)
 }
 
 function sameOperationOrCommit(left: KvOperation, right: KvOperation): boolean {
-  const leftCommit = asCommit(left);
-  const rightCommit = asCommit(right);
-  if (leftCommit === null || rightCommit === null)
-    return leftCommit === rightCommit && sameOperation(left, right);
-  return sameCommit(leftCommit, rightCommit);
+  if (left.kind === 'commit') return right.kind === 'commit' && sameCommit(left, right);
+  return right.kind !== 'commit' && sameOperation(left, right);
 }
 
 function sameRequest(left: RequestCommand, right: RequestCommand): boolean {

@@ -2,7 +2,7 @@
 // while a peer is down. Sizes count client data in UTF-16 code units, each of which encodes to at
 // most three bytes. Small clusters stay far below these limits.
 
-import { asCommit, commitUnits } from '../kv/commit.ts';
+import { commitUnits } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { argumentUnits } from '../kv/operation-arguments.ts';
 import type { Command } from './command.ts';
@@ -81,11 +81,10 @@ const keyOverhead = (keys: number): number =>
 
 /** Returns the total size of an operation's keys and arguments. */
 export function operationUnits(operation: KvOperation): number {
-  const commit = asCommit(operation);
-  if (commit === null) return operation.key.length + argumentUnits(operation);
+  if (operation.kind !== 'commit') return operation.key.length + argumentUnits(operation);
   return (
-    commitUnits(commit) +
-    keyOverhead(Object.keys(commit.if).length + Object.keys(commit.set).length)
+    commitUnits(operation) +
+    keyOverhead(Object.keys(operation.if).length + Object.keys(operation.set).length)
   );
 }
 

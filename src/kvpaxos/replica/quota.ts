@@ -3,7 +3,6 @@
 
 import type { KvStore } from '../kv/apply.ts';
 import { valueOf } from '../kv/apply.ts';
-import { asCommit } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { operationDescriptor } from '../kv/operations.ts';
 import { valuesWrittenBy } from '../kv/operation-arguments.ts';
@@ -25,9 +24,11 @@ function growthOf(store: KvStore, operation: KvOperation): number {
     typeof value === 'string' ? KEY_BYTES + (key.length + value.length) * UNIT_BYTES : 0;
   const growthBy = (key: string, value: string | null | undefined): number =>
     bytesOf(key, value) - bytesOf(key, valueOf(store, key));
-  const commit = asCommit(operation);
-  if (commit !== null)
-    return Object.entries(commit.set).reduce((sum, [key, value]) => sum + growthBy(key, value), 0);
+  if (operation.kind === 'commit')
+    return Object.entries(operation.set).reduce(
+      (sum, [key, value]) => sum + growthBy(key, value),
+      0,
+    );
   const { key } = operation;
   // A compare-and-set that writes the value that it expects needs no space.
   if (operation.kind === 'cas' && operation.from === operation.to) return 0;

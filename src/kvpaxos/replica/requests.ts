@@ -2,7 +2,7 @@
 // during overload are rejected before they are proposed.
 
 import { currentValue } from '../kv/apply.ts';
-import { asCommit, validateCommit } from '../kv/commit.ts';
+import { validateCommit } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { argumentsOf } from '../kv/operation-arguments.ts';
 import type { SessionState } from '../kv/sessions.ts';
@@ -32,8 +32,7 @@ export function sizeLimitError(
   operation: KvOperation,
   { keyUnitsMax, valueUnitsMax }: Pick<ClusterSettings, 'keyUnitsMax' | 'valueUnitsMax'>,
 ): string | null {
-  const commit = asCommit(operation);
-  if (commit !== null) return validateCommit(commit, keyUnitsMax, valueUnitsMax);
+  if (operation.kind === 'commit') return validateCommit(operation, keyUnitsMax, valueUnitsMax);
   if (operation.key.length > keyUnitsMax) {
     return `the key is longer than ${String(keyUnitsMax)} code units`;
   }

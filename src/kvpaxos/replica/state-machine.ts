@@ -3,7 +3,7 @@
 
 import type { KvStore } from '../kv/apply.ts';
 import { applyOperation, currentValue, deleteExpiredKeys, expireAt } from '../kv/apply.ts';
-import { asCommit, resultToCache } from '../kv/commit.ts';
+import { resultToCache } from '../kv/commit.ts';
 import type { KvOperation, KvResult } from '../kv/operation.ts';
 import type { SessionState, SessionTable } from '../kv/sessions.ts';
 import {
@@ -107,10 +107,9 @@ function executeOperation({ replica }: Execution, operation: KvOperation): KvRes
   const grownUnitsMax = Math.max(clusterSettings.valueUnitsMax, GROWN_UNITS_MAX);
   const result = applyOperation(store, operation, rules.casHolds, grownUnitsMax, rules.commits);
   if (result === false && operation.kind === 'append') replayGuard?.suspects.add('valueUnitsMax');
-  const commit = asCommit(operation);
-  if (commit?.ttlMs !== undefined && result === true) {
-    const atMs = replica.timeMs + commit.ttlMs;
-    for (const key of Object.keys(commit.set)) expireAt(store, key, atMs);
+  if (operation.kind === 'commit' && operation.ttlMs !== undefined && result === true) {
+    const atMs = replica.timeMs + operation.ttlMs;
+    for (const key of Object.keys(operation.set)) expireAt(store, key, atMs);
   }
   return result;
 }

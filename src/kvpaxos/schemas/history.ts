@@ -4,17 +4,17 @@
 import type { History } from 'linlab/porcupine';
 import { HistoryError, pairEvents } from 'linlab/porcupine';
 import * as z from 'zod';
-import type { KvOperation, KvResult } from '../kv/operation.ts';
 import { OPERATION_KINDS, OPERATIONS } from '../kv/operations.ts';
 import { parseWithSchema, VERBATIM_MESSAGE } from '../../lab/scenario/read.ts';
 import { assertSameType } from '../../lab/scenario/schema.ts';
 import { kvOperationSchema, STREAM_RESULTS, valuesSchema } from './operation.ts';
-import { asStream } from '../kv/stream-operations.ts';
+import { isStream } from '../kv/stream-operations.ts';
 import type { SpecName } from '../../schemas/specs.ts';
 import { eventSchema } from '../../schemas/event.ts';
+import type { StoreOperation, StoreResult } from '../kv/stream-operations.ts';
 
 /** The contents of a history file: client events in real-time order. */
-export interface HistoryFile<I = KvOperation, O = KvResult> {
+export interface HistoryFile<I = StoreOperation, O = StoreResult> {
   readonly format: 'linlab/history@1';
   readonly events: History<I, O>;
 }
@@ -26,7 +26,7 @@ const kvResultSchema = z
   })
   .describe(
     'get returns the value, or null if the key is absent. cas returns whether it took effect. commit returns true, or the actual values of the compared keys. list-entries returns a list of pairs of key and value. watch-keys returns its events. Other operations return null.',
-  ) as unknown as z.ZodType<KvResult>;
+  ) as unknown as z.ZodType<StoreResult>;
 
 const REGISTER_VALUE = 'a string, a number, true, false or null';
 const registerValue = z.union([z.string(), z.number(), z.boolean(), z.null()], {
@@ -41,7 +41,7 @@ const casRegister = z.strictObject({
 });
 
 export const kvEventSchema = eventSchema(kvOperationSchema, kvResultSchema);
-assertSameType<z.output<typeof kvEventSchema>[], History<KvOperation, KvResult>>(true);
+assertSameType<z.output<typeof kvEventSchema>[], History<StoreOperation, StoreResult>>(true);
 
 interface AnyInput {
   readonly kind: string;
@@ -67,9 +67,8 @@ function checkPairs(events: AnyEvents, reject: Reject): void {
     if (outcome !== 'ok' || completeIndex === null) continue;
     const resultType = resultTypeOf(input);
     const output = events[completeIndex]?.output;
-    const stream = asStream(input);
-    if (stream !== null && !STREAM_RESULTS[stream.kind].safeParse(output).success)
-      reject([completeIndex, 'output'], `the result of a ${stream.kind}`);
+    if (isStream(input) && !STREAM_RESULTS[input.kind].safeParse(output).success)
+      reject([completeIndex, 'output'], `the result of a ${input.kind}`);
     const type = output === null ? 'null' : typeof output;
     if (resultType === null || output === undefined || resultType.types.includes(type)) continue;
     reject([completeIndex, 'output'], `${resultType.expected} as the result of a ${input.kind}`);

@@ -4,10 +4,10 @@
 import * as z from 'zod';
 import { assert } from '../../base/assert.ts';
 import { ms } from '../../lab/scenario/schema-parts.ts';
-import type { KvOperation } from '../kv/operation.ts';
 import type { OperationField, KvKind } from '../kv/operation-descriptor.ts';
 import { fieldsOf } from '../kv/operation-arguments.ts';
 import { KINDS_BY_CODE } from '../kv/operations.ts';
+import type { StoreOperation } from '../kv/stream-operations.ts';
 
 const key = z.string().describe('Any string.');
 
@@ -95,4 +95,4 @@ export const kvOperationSchema = z
   .meta({
     id: 'operation',
     description: 'An operation that a client invokes on the store.',
-  }) as unknown as z.ZodType<KvOperation>;
+  }) as unknown as z.ZodType<StoreOperation>;

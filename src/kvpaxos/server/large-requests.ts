@@ -1,6 +1,5 @@
 // Rejects the large requests for which a replica has no memory.
 
-import { asCommit } from '../kv/commit.ts';
 import { CLIENT_SHARES, SMALL_REQUEST_UNITS } from '../protocol/client-memory.ts';
 import type { ClientMessage, ClientReply } from '../protocol/message.ts';
 import { UNIT_BYTES } from '../replica/quota.ts';
@@ -25,8 +24,8 @@ export function rejectionOf(replica: Replica, message: ClientMessage): ClientRep
   const { clientBytes } = replica.capacity;
   if (isLongRead(message) && waitingReadBytes(replica) >= CLIENT_SHARES.reads * clientBytes)
     return { kind: 'busy', client, request };
-  const commit = message.kind === 'request' ? asCommit(message.operation) : null;
-  if (commit === null || replica.role.kind !== 'leader') return null;
+  const commit = message.kind === 'request' ? message.operation : null;
+  if (commit?.kind !== 'commit' || replica.role.kind !== 'leader') return null;
   const keysMax = Math.floor(clientBytes / COMMIT_KEY_BYTES);
   if (Object.keys(commit.set).length <= keysMax) return null;
   const reason = `the commit writes more than ${String(keysMax)} keys; split it, or give the replicas more memory`;

@@ -93,11 +93,8 @@ export const FOLDER_FAULTS = [
 /** The steps of an operator's procedures. They are generated only as part of a procedure. */
 export const OPERATOR_FAULTS = ['change-settings', 'move'] as const satisfies readonly FaultKind[];
 
-/**
- * The kvpaxos fault kinds of version 0.1.0. The package exports this list as `FAULT_KINDS`, and its
- * contents are fixed for backward compatibility.
- */
-export const FIRST_FAULT_KINDS = [
+/** The kvpaxos fault kinds that campaigns inject by default, in display order. */
+export const FAULT_KINDS = [
   'partition',
   'crash',
   'tear',
@@ -112,10 +109,9 @@ export const FIRST_FAULT_KINDS = [
   'delay',
   'duplicate',
   'reorder',
+  ...FOLDER_FAULTS,
+  ...OPERATOR_FAULTS,
 ] as const satisfies readonly FaultKind[];
-
-/** The kvpaxos fault kinds that campaigns inject by default, in display order. */
-export const FAULT_KINDS = [...FIRST_FAULT_KINDS, ...FOLDER_FAULTS, ...OPERATOR_FAULTS] as const;
 
 /** The faults that Paxos does not promise to tolerate. Campaigns inject them only on request. */
 export const OPTIONAL_FAULTS = ['diverge'] as const satisfies readonly FaultKind[];

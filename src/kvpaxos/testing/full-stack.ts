@@ -4,9 +4,13 @@ import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts'
 import { locateProcess } from '../../lab/scenario/size.ts';
 import type { WatchEvent } from '../client/watch.ts';
 import type { RunContext } from './history/check.ts';
-import type { KvResult } from '../kv/operation.ts';
-import type { RecordedEvent, WatchOperation, WatchRecord } from '../kv/stream-operations.ts';
-import { asStream, streamOperation, streamResult, watchRecord } from '../kv/stream-operations.ts';
+import type {
+  RecordedEvent,
+  WatchOperation,
+  WatchRecord,
+  StoreResult,
+} from '../kv/stream-operations.ts';
+import { isStream, watchRecord } from '../kv/stream-operations.ts';
 
 /** Returns whether the simulator must run the server and the client library for this scenario. */
 export function isFullStack({ cluster, clients, faults }: Scenario): boolean {
@@ -15,9 +19,7 @@ export function isFullStack({ cluster, clients, faults }: Scenario): boolean {
     cluster?.disconnects === true ||
     faults.some(({ kind }) => kind === 'move') ||
     clients.some(({ operations }) =>
-      operations.some(
-        (each) => asStream(each.operation) !== null || each.abortAfterMs !== undefined,
-      ),
+      operations.some((each) => isStream(each.operation) || each.abortAfterMs !== undefined),
     )
   );
 }
@@ -42,14 +44,14 @@ export class WatchPositions {
     { prefix }: WatchOperation,
     after: WatchRecord['after'],
     events: readonly WatchEvent[],
-  ): KvResult {
+  ): StoreResult {
     const last = events.at(-1);
     if (last !== undefined) this.#revisions.set(prefix, last.revision);
     const recorded = events.map((event): RecordedEvent => {
       const entries = event.kind === 'state' ? [...event.entries] : event.changes;
       return { kind: event.kind, revision: event.revision, entries };
     });
-    return streamResult({ after, events: recorded });
+    return { after, events: recorded };
   }
 }
 
@@ -64,18 +66,18 @@ export function watchProbe(
   forMs: number,
 ): PlannedOperation[] {
   const watch = planned
-    .map(({ operation }) => asStream(operation))
-    .find((stream) => stream?.kind === 'watch-keys');
-  if (watch?.prefix === undefined) return [];
+    .map(({ operation }) => operation)
+    .find((operation) => operation.kind === 'watch-keys');
+  if (watch === undefined) return [];
   const { prefix } = watch;
   return [
     { afterMs: 0, operation: { kind: 'delete', key: probeKeyOf(prefix) } },
-    { afterMs: 0, operation: streamOperation({ kind: 'watch-keys', prefix, forMs, resume: true }) },
+    { afterMs: 0, operation: { kind: 'watch-keys', prefix, forMs, resume: true } },
   ];
 }
 
 /** Returns whether a watch of `watchProbe` has caught up with the delete. */
-export function hasSeenProbe({ prefix }: WatchOperation, result: KvResult): boolean {
+export function hasSeenProbe({ prefix }: WatchOperation, result: StoreResult): boolean {
   return watchRecord(result).events.some(
     ({ kind, entries }) => kind === 'state' || entries.some(([key]) => key === probeKeyOf(prefix)),
   );

@@ -8,13 +8,13 @@ import type { RunContext } from './history/check.ts';
 import { checkClientGuarantees } from './history/check.ts';
 import { clientModel } from './history/model.ts';
 import { modelFor } from '../kv/model.ts';
-import { asStream } from '../kv/stream-operations.ts';
+import { isStream } from '../kv/stream-operations.ts';
 
 type History = RunOutcome['history'];
 
 export function modelOverrideFor(history: History): Pick<RunOutcome, 'model'> {
   const needsClientModel = history.some(
-    ({ input }) => input !== undefined && (asStream(input) !== null || 'ttlMs' in input),
+    ({ input }) => input !== undefined && (isStream(input) || 'ttlMs' in input),
   );
   const model = needsClientModel ? clientModel(history, []) : modelFor(history);
   return model === undefined ? {} : { model: model as unknown as AnyModel };

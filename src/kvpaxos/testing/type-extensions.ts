@@ -1,13 +1,13 @@
 // Extends linlab's generic types with the kvpaxos-specific cluster options, scenario fields,
 // invariants, coverage points and trace entries.
 
-import type { SessionEffect, SessionInput } from '../client/session.ts';
-import type { KvOperation } from '../kv/operation.ts';
 import type { Format } from '../protocol/configuration.ts';
 import type { Settings } from '../protocol/settings.ts';
 import type { InvariantId } from '../replica/invariants.ts';
 import type { Effect, Input } from '../replica/io.ts';
 import type { CoveragePoint } from '../replica/coverage-points.ts';
+import type { StoreOperation } from '../kv/stream-operations.ts';
+import type { ClientInput, ClientEffect } from './client-step.ts';
 
 /** A sent message and its scheduled deliveries. */
 export interface SentFrame {
@@ -56,7 +56,7 @@ interface Step<StepInput, StepEffect> {
 
 declare module '../../lab/scenario/scenario.ts' {
   interface ClientOperations {
-    readonly store: KvOperation;
+    readonly store: StoreOperation;
   }
   interface Scenario {
     /**
@@ -132,6 +132,6 @@ declare module '../../lab/run/outcome.ts' {
      * A step taken by a client. `session` is the process ID that the client had in the history when
      * its session began.
      */
-    readonly client: Step<SessionInput, SessionEffect> & { readonly session: number };
+    readonly client: Step<ClientInput, ClientEffect> & { readonly session: number };
   }
 }

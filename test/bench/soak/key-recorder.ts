@@ -4,7 +4,7 @@ import { unreachable } from '../../../src/base/assert.ts';
 import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import { KvError } from '../../../src/kvpaxos/runtime/client/kv-error.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
-import type { KvResult } from '../../../src/kvpaxos/kv/operation.ts';
+import type { KvOutput } from 'linlab/porcupine';
 import type { RunCheckResult } from '../../../src/lab/run/check-run.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 
@@ -15,7 +15,7 @@ export type Request =
 /** The history records only this prefix of a large value, which is enough to identify it. */
 const RECORDED_PREFIX_LENGTH = 16;
 
-async function sendRequest(client: KvClient, key: string, request: Request): Promise<KvResult> {
+async function sendRequest(client: KvClient, key: string, request: Request): Promise<KvOutput> {
   switch (request.kind) {
     case 'get':
       return client.get(key);
@@ -57,7 +57,7 @@ export class KeyRecorder {
     client: KvClient,
     request: Request,
     onError: (error: KvError) => void,
-  ): Promise<KvResult | undefined> {
+  ): Promise<KvOutput | undefined> {
     const { key } = this;
     const process = this.#idle.pop() ?? this.#processes++;
     this.requestCount++;

@@ -2,7 +2,6 @@
 // linearizability and for the property that the original test asserts.
 
 import { describe, expect, test } from 'vitest';
-import type { KvOperation } from '../../../src/kvpaxos/kv/operation.ts';
 import {
   loadCrafted,
   decidedBy,
@@ -12,10 +11,11 @@ import {
   runCrafted,
 } from './observe.ts';
 import type { ObservedRun } from './observe.ts';
+import type { StoreOperation } from '../../../src/kvpaxos/kv/stream-operations.ts';
 
 /** Returns the successful and indeterminate appends to a key, in order of completion. */
 function appendsTo({ outcome }: ObservedRun, key: string): { value: string; isOk: boolean }[] {
-  const pending = new Map<number, KvOperation | undefined>();
+  const pending = new Map<number, StoreOperation | undefined>();
   const appends: { value: string; isOk: boolean }[] = [];
   for (const event of outcome.history) {
     if (event.type === 'invoke') {

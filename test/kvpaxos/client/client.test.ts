@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { ClientCore } from '../../../src/kvpaxos/client/client.ts';
 import type { ClientOptions, ClientTimer } from '../../../src/kvpaxos/client/host.ts';
 import type { OperationOutcome } from '../../../src/kvpaxos/client/outcome.ts';
-import { asOperation, asResult } from '../../../src/kvpaxos/kv/commit.ts';
 import type { KvOperation, KvResult } from '../../../src/kvpaxos/kv/operation.ts';
 import { clientId, replicaId, sessionAt } from '../../../src/kvpaxos/protocol/ids.ts';
 import { IN_FLIGHT_UNITS } from '../../../src/kvpaxos/protocol/limits.ts';
@@ -67,7 +66,7 @@ function scriptedClient(options: Partial<ClientOptions> = {}) {
 
 const PUT: KvOperation = { kind: 'put', key: 'x', value: 'a' };
 const GET: KvOperation = { kind: 'get', key: 'x' };
-const COMMIT = asOperation({ kind: 'commit', if: { x: 'old' }, set: { x: 'new' } });
+const COMMIT: KvOperation = { kind: 'commit', if: { x: 'old' }, set: { x: 'new' } };
 const operationsIn = (sent: readonly ClientMessage[]) =>
   sent.flatMap((message) => (message.kind === 'request' ? [message.operation] : []));
 
@@ -138,7 +137,7 @@ test('a failed commit whose values were lost is submitted again if no write foll
 });
 
 test.each([
-  [asResult({ x: 'a' }), 'ok'],
+  [{ x: 'a' }, 'ok'],
   [true, 'fail'],
 ])(
   'a failed commit whose values were lost never writes after a later write (result %j)',

@@ -8,7 +8,6 @@ import {
   newSession,
   stepSession,
 } from '../../../src/kvpaxos/client/session.ts';
-import { asOperation, asResult } from '../../../src/kvpaxos/kv/commit.ts';
 import type { KvOperation } from '../../../src/kvpaxos/kv/operation.ts';
 import { clientId, replicaId, sessionAt } from '../../../src/kvpaxos/protocol/ids.ts';
 import type { ClientMessage, ClientReply } from '../../../src/kvpaxos/protocol/message.ts';
@@ -367,8 +366,8 @@ describe('pipelined requests', () => {
 });
 
 test('a commit whose condition fails completes as ok, with the current values or false as its output', () => {
-  const commit = asOperation({ kind: 'commit', if: { x: 'a' }, set: { y: 'b' } });
-  for (const result of [asResult({ x: null }), false]) {
+  const commit: KvOperation = { kind: 'commit', if: { x: 'a' }, set: { y: 'b' } };
+  for (const result of [{ x: null }, false]) {
     const session = registeredSession();
     stepSession(session, invoke(2, commit));
     const [effect] = stepSession(session, response({ kind: 'reply', client, request: 2, result }));
@@ -390,8 +389,6 @@ test('a commit that exceeds a size limit fails without being sent', () => {
     { kind: 'commit', if: {}, set: oversizedValues },
     { kind: 'commit', if: {}, set: { ['k'.repeat((1 << 16) + 1)]: null } },
   ] as const) {
-    expect(outcomes(stepSession(createSession(), invoke(1, asOperation(commit))))).toEqual([
-      [1, 'fail'],
-    ]);
+    expect(outcomes(stepSession(createSession(), invoke(1, commit)))).toEqual([[1, 'fail']]);
   }
 });

@@ -6,7 +6,6 @@ import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { KvOperation } from '../../../src/kvpaxos/kv/operation.ts';
-import { asOperation } from '../../../src/kvpaxos/kv/commit.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 
 test('pipelined calls cause no retry storm when most messages break their connection', () => {
@@ -35,7 +34,7 @@ test.each<[string, KvOperation, NonNullable<Scenario['cluster']>]>([
   ['a long value', { ...PUT, value: LONG }, { settings: { valueUnitsMax: 9 } }],
   ['a long key', { ...PUT, key: LONG }, { settings: { keyUnitsMax: 9 } }],
   ['the quota', { ...PUT, value: LONG }, { settings: { quotaBytes: 2000 } }],
-  ['an old format', asOperation({ kind: 'commit', if: {}, set: { x: 'b' } }), { software: 2 }],
+  ['an old format', { kind: 'commit', if: {}, set: { x: 'b' } }, { software: 2 }],
 ])('a write that is refused for %s fails only itself', (_, refused, cluster) => {
   const operations = [PUT, refused, PUT, refused, PUT].map((operation) => ({
     afterMs: 0,

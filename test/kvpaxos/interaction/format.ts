@@ -25,6 +25,7 @@ function showValue(value: string): string {
 }
 
 export function showOperation(operation: KvOperation): string {
+  if (operation.kind === 'commit') return JSON.stringify(operation);
   const { kind, key } = operation;
   switch (operation.kind) {
     case 'get':

@@ -3,6 +3,7 @@
 import { kvCommits, kvModel, UNKNOWN } from 'porcupine-ts';
 import type { KvState, KvValues } from 'porcupine-ts';
 import fc from 'fast-check';
+import type { KvOutput } from 'linlab/porcupine';
 import { describe, expect, test } from 'vitest';
 import {
   applyOperation,
@@ -11,14 +12,12 @@ import {
   newKvStore,
 } from '../../../src/kvpaxos/kv/apply.ts';
 import { setExpiry, nextExpiry } from '../../../src/kvpaxos/kv/expiry.ts';
-import type { Commit } from '../../../src/kvpaxos/kv/commit.ts';
-import { asOperation } from '../../../src/kvpaxos/kv/commit.ts';
 import { stepByDescriptor } from '../../../src/kvpaxos/kv/model.ts';
-import type { KvOperation } from '../../../src/kvpaxos/kv/operation.ts';
+import type { Commit, SingleKeyOperation } from '../../../src/kvpaxos/kv/operation.ts';
 
 const key = fc.constantFrom('x', 'y');
 const value = fc.constantFrom('', 'a', 'b', 'long'.repeat(2000));
-const operation: fc.Arbitrary<KvOperation> = fc.oneof(
+const operation: fc.Arbitrary<SingleKeyOperation> = fc.oneof(
   fc.record({ kind: fc.constantFrom('get' as const, 'delete' as const), key }),
   fc.record({ kind: fc.constantFrom('put' as const, 'append' as const), key, value }),
   fc.record({ kind: fc.constant('cas' as const), key, from: fc.option(value), to: value }),
@@ -53,7 +52,7 @@ describe('key-value state machine', () => {
           const states = new Map<string, KvState>();
           for (const next of operations) {
             const before = states.get(next.key) ?? kvModel.init();
-            const after = kvModel.step(before, next, applyOperation(store, next));
+            const after = kvModel.step(before, next, applyOperation(store, next) as KvOutput);
             expect(typeof after).not.toBe('symbol');
             if (typeof after !== 'symbol') states.set(next.key, after);
           }
@@ -79,7 +78,7 @@ describe('key-value state machine', () => {
         const store = newKvStore();
         let state: KvValues = kvCommits.init();
         for (const next of operations) {
-          const input = next.kind === 'commit' ? asOperation(next) : next;
+          const input = next.kind === 'commit' ? next : next;
           const after = kvCommits.step(state, next, applyOperation(store, input));
           if (typeof after === 'symbol') throw new Error('The model does not allow this result');
           state = after;

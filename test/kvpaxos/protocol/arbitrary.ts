@@ -1,9 +1,7 @@
 // fast-check arbitraries for protocol messages, disk records and snapshots.
 
 import fc from 'fast-check';
-import type { Values } from '../../../src/kvpaxos/kv/commit.ts';
-import { asOperation, asResult } from '../../../src/kvpaxos/kv/commit.ts';
-import type { KvOperation, KvResult } from '../../../src/kvpaxos/kv/operation.ts';
+import type { KvOperation, KvResult, Values } from '../../../src/kvpaxos/kv/operation.ts';
 import type { Ballot } from '../../../src/kvpaxos/protocol/ballot.ts';
 import type { Command } from '../../../src/kvpaxos/protocol/command.ts';
 import { NO_OP } from '../../../src/kvpaxos/protocol/command.ts';
@@ -73,8 +71,8 @@ export const operation: fc.Arbitrary<KvOperation> = fc.oneof(
   taggedRecord(['get', 'delete'], { key: text }),
   taggedRecord(['put', 'append'], { key: text, value: text }),
   taggedRecord(['cas'], { key: text, from: fc.option(text), to: text }),
-  taggedRecord(['commit'], { if: values, set: values }).map(asOperation),
-  taggedRecord(['commit'], { if: values, set: values, ttlMs: wide }).map(asOperation),
+  taggedRecord(['commit'], { if: values, set: values }),
+  taggedRecord(['commit'], { if: values, set: values, ttlMs: wide }),
 );
 
 const configuration: fc.Arbitrary<Configuration> = fc.record({
@@ -196,7 +194,7 @@ const clientRequest: fc.Arbitrary<ClientMessage> = fc.oneof(
 
 const clientReply: fc.Arbitrary<ClientReply> = fc.oneof(
   taggedRecord(['registered'], { ...address, session }),
-  taggedRecord(['reply'], { ...address, result: fc.oneof(result, values.map(asResult)) }),
+  taggedRecord(['reply'], { ...address, result: fc.oneof(result, values) }),
   taggedRecord(['redirect'], { ...address, leader: fc.option(replica) }),
   taggedRecord(['busy', 'expired', 'changed'], address),
   taggedRecord(['refused', 'unchanged'], { ...address, reason: text }),

@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Writer } from '../../../src/base/bytes.ts';
 import { newWriter, copyWrittenBytes } from '../../../src/base/bytes.ts';
-import { asOperation, asResult } from '../../../src/kvpaxos/kv/commit.ts';
 import { decodeMessage, encodeMessage } from '../../../src/kvpaxos/protocol/codec/message.ts';
 import { encodeRecord } from '../../../src/kvpaxos/protocol/codec/record.ts';
 import {
@@ -107,9 +106,9 @@ test('encodes a multi-key commit and its reply to the golden bytes of format 3',
     kind: 'request',
     ...address,
     ...sessionFields,
-    operation: asOperation(commit),
+    operation: commit,
   };
-  const reply: Message = { kind: 'reply', ...address, result: asResult({ x: 'b', y: null }) };
+  const reply: Message = { kind: 'reply', ...address, result: { x: 'b', y: null } };
   expect([request, reply].map((message) => hex((writer) => encodeMessage(writer, message, 3))))
     .toMatchInlineSnapshot(`
       [

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { asOperation } from '../../../src/kvpaxos/kv/commit.ts';
 import { clientId, replicaId } from '../../../src/kvpaxos/protocol/ids.ts';
 import {
   fireTimer,
@@ -13,7 +12,7 @@ import {
 it('a session survives when log time catches up with an outage at a leader transfer', () => {
   const cluster = smallCluster(3);
   fireTimer(cluster, 0, 'election');
-  const lock = asOperation({ kind: 'commit', if: {}, set: { lock: 'held' }, ttlMs: 20_000 });
+  const lock = { kind: 'commit', if: {}, set: { lock: 'held' }, ttlMs: 20_000 } as const;
   newWriter(cluster, 0, true).write(lock);
   cluster.nowMs += 65_000;
   for (const id of [0, 1, 2]) restart(cluster, id);

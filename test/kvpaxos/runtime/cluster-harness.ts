@@ -11,10 +11,10 @@ import { LabCluster } from '../../../src/kvpaxos/testing/live/lab-cluster.ts';
 import { ReplicaProcessPool } from '../../../src/kvpaxos/testing/live/process-pool.ts';
 import type { Bundle } from '../../../src/kvpaxos/testing/zeromq/bundle.ts';
 import { bundleProcess } from '../../../src/kvpaxos/testing/zeromq/bundle.ts';
-import type { KvOperation, KvResult } from '../../../src/kvpaxos/kv/operation.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { Recorder } from './recorder.ts';
+import type { StoreOperation, StoreResult } from '../../../src/kvpaxos/kv/stream-operations.ts';
 
 const SYSTEM = new URL('../../../src/kvpaxos/testing/registry.ts', import.meta.url).href;
 
@@ -95,7 +95,7 @@ export class ClusterHarness {
 }
 
 /** Invokes an operation, asserts that it succeeds and returns its result. */
-export async function invokeOk(client: LabClient, operation: KvOperation): Promise<KvResult> {
+export async function invokeOk(client: LabClient, operation: StoreOperation): Promise<StoreResult> {
   const outcome = await client.invoke(operation);
   expect(outcome).toMatchObject({ kind: 'ok' });
   return outcome.kind === 'ok' ? outcome.output : null;
@@ -166,7 +166,7 @@ export class Workload {
     this.#clientLoops = clients.map((client) => this.#run(client));
   }
 
-  #operation(number: number): KvOperation {
+  #operation(number: number): StoreOperation {
     const key = KEYS[number % KEYS.length] ?? 'x';
     if (number % 4 === 3) return { kind: 'get', key };
     return { kind: 'append', key, value: `${String(number)}.` };

@@ -10,7 +10,7 @@ import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { faultsOn, HostError } from '../../../src/lab/run/system.ts';
 import type { PlannedOperation, Scenario } from '../../../src/lab/scenario/scenario.ts';
-import type { KvOperation } from '../../../src/kvpaxos/kv/operation.ts';
+import type { SingleKeyOperation } from '../../../src/kvpaxos/kv/operation.ts';
 import { CORRECT_STORE, findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { ADD_SPARE, scenarioUntil } from '../testing/world/operator-scenarios.ts';
@@ -92,7 +92,7 @@ const LOST_RESPONSES: Scenario = {
   clients: [0, 1, 2].map((client) => ({
     operations: Array.from({ length: 13 }, (_, nth): PlannedOperation => {
       const value = `${String(client)}${String(nth)}.`;
-      const operation: KvOperation =
+      const operation: SingleKeyOperation =
         nth === 12 ? { kind: 'get', key: 'x' } : { kind: 'append', key: 'x', value };
       return { afterMs: 0, operation };
     }),

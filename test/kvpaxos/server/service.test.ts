@@ -16,7 +16,6 @@ import type { Effect } from '../../../src/kvpaxos/replica/io.ts';
 import { newReplica } from '../../../src/kvpaxos/replica/replica.ts';
 import { ReplicaService } from '../../../src/kvpaxos/server/service.ts';
 import { applyOperation, newKvStore } from '../../../src/kvpaxos/kv/apply.ts';
-import { asOperation } from '../../../src/kvpaxos/kv/commit.ts';
 import { beginSession } from '../../../src/kvpaxos/kv/sessions.ts';
 import { OpenViews } from '../../../src/kvpaxos/server/open-views.ts';
 
@@ -133,7 +132,7 @@ test('a commit with too many keys for the heap is rejected', () => {
   const { service, effects } = electedLeader();
   const set = Object.fromEntries(Array.from({ length: 513 }, (_, key) => [key, null]));
   service.onClientMessages([
-    { ...WRITE, request: 1, sequence: 1, operation: asOperation({ kind: 'commit', if: {}, set }) },
+    { ...WRITE, request: 1, sequence: 1, operation: { kind: 'commit', if: {}, set } },
   ]);
   expect(effects.at(-1)).toMatchObject({
     message: { reason: expect.stringContaining('more than 512 keys') },

@@ -12,7 +12,6 @@ import {
   writeU8,
   writeWide,
 } from '../../../base/bytes.ts';
-import { asOperation, asCommit } from '../../kv/commit.ts';
 import type { KvOperation } from '../../kv/operation.ts';
 import { fieldsOf, buildOperation, argumentOf } from '../../kv/operation-arguments.ts';
 import { operationDescriptor, KINDS_BY_CODE } from '../../kv/operations.ts';
@@ -49,12 +48,11 @@ const COMMIT_CODE = 0x80;
 const TTL_COMMIT_CODE = 0x81;
 
 export function writeOperation(writer: Writer, operation: KvOperation): void {
-  const commit = asCommit(operation);
-  if (commit !== null) {
-    writeU8(writer, commit.ttlMs === undefined ? COMMIT_CODE : TTL_COMMIT_CODE);
-    writeValues(writer, commit.if);
-    writeValues(writer, commit.set);
-    if (commit.ttlMs !== undefined) writeWide(writer, commit.ttlMs);
+  if (operation.kind === 'commit') {
+    writeU8(writer, operation.ttlMs === undefined ? COMMIT_CODE : TTL_COMMIT_CODE);
+    writeValues(writer, operation.if);
+    writeValues(writer, operation.set);
+    if (operation.ttlMs !== undefined) writeWide(writer, operation.ttlMs);
     return;
   }
   writeU8(writer, operationDescriptor(operation).code);
@@ -71,9 +69,7 @@ export function readOperation(reader: Reader): KvOperation {
   const code = readU8(reader);
   if (code === COMMIT_CODE || code === TTL_COMMIT_CODE) {
     const commit = { kind: 'commit', if: readValues(reader), set: readValues(reader) } as const;
-    return asOperation(
-      code === COMMIT_CODE ? commit : Object.assign(commit, { ttlMs: readWide(reader) }),
-    );
+    return code === COMMIT_CODE ? commit : Object.assign(commit, { ttlMs: readWide(reader) });
   }
   const kind = KINDS_BY_CODE[code];
   if (kind === undefined) throw new DecodeError(`unknown operation ${String(code)}`, at);

@@ -17,9 +17,8 @@ import {
   writeU8,
   writeU32,
 } from '../../../base/bytes.ts';
-import type { Values } from '../../kv/commit.ts';
-import { asResult, conflictValuesOf } from '../../kv/commit.ts';
-import type { KvResult } from '../../kv/operation.ts';
+import { conflictValuesOf } from '../../kv/commit.ts';
+import type { KvResult, Values } from '../../kv/operation.ts';
 import type { Ballot } from '../ballot.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../ids.ts';
 import { clientId, replicaId, sessionAt, slotAt } from '../ids.ts';
@@ -92,6 +91,7 @@ export function readDigest(reader: Reader): number {
 }
 
 export function writeResult(writer: Writer, result: KvResult): void {
+  assert(result === null || typeof result !== 'object', 'a session caches no values of a commit');
   if (typeof result === 'boolean') writeU8(writer, result ? 3 : 2);
   else writeNullable(writer, result, writeString);
 }
@@ -127,7 +127,7 @@ export function writeReplyResult(writer: Writer, result: KvResult): void {
 
 export function readReplyResult(reader: Reader): KvResult {
   const flag = readFlag(reader, VALUES_TAG + 1, 'result');
-  return flag === VALUES_TAG ? asResult(readValues(reader)) : readResultBody(reader, flag);
+  return flag === VALUES_TAG ? readValues(reader) : readResultBody(reader, flag);
 }
 
 export function writeValues(writer: Writer, values: Values): void {

@@ -2,7 +2,6 @@
 // it can. The history check cannot find these bugs: rejections and missing responses are always
 // linearizable, and clients succeed by retrying on another replica.
 
-import { asCommit } from '../../kv/commit.ts';
 import type { KvOperation } from '../../kv/operation.ts';
 import type { Member } from '../../protocol/configuration.ts';
 import type { Slot } from '../../protocol/ids.ts';
@@ -28,8 +27,7 @@ export function isTooLong(
   operation: KvOperation,
   { keyUnitsMax, valueUnitsMax }: Pick<Settings, 'keyUnitsMax' | 'valueUnitsMax'>,
 ): boolean {
-  const commit = asCommit(operation);
-  if (commit === null) {
+  if (operation.kind !== 'commit') {
     for (const field in operation) {
       const units = field === 'kind' ? 0 : lengthOf(operation[field as keyof KvOperation]);
       if (units > (field === 'key' ? keyUnitsMax : valueUnitsMax)) return true;
@@ -37,7 +35,7 @@ export function isTooLong(
     return false;
   }
   let total = 0;
-  for (const values of [commit.if, commit.set]) {
+  for (const values of [operation.if, operation.set]) {
     for (const key in values) {
       if (key.length > keyUnitsMax || lengthOf(values[key]) > valueUnitsMax) return true;
       total += key.length + lengthOf(values[key]);

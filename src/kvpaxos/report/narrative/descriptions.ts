@@ -2,24 +2,20 @@
 
 import * as generic from '../../../lab/narrative/descriptions.ts';
 import type { Wording } from '../../../lab/narrative/narrator.ts';
-import { asCommit } from '../../kv/commit.ts';
 import { describeCommit, describeCommitResult } from '../../kv/describe-commit.ts';
 import type { KvResult } from '../../kv/operation.ts';
-import { asStream, describeStream, describeStreamResult } from '../../kv/stream-operations.ts';
+import { isStream, describeStream, describeStreamResult } from '../../kv/stream-operations.ts';
 import { STORE_FAULTS } from '../../testing/fault-descriptors.ts';
 
 export const STORE_WORDING: Wording = {
   faults: STORE_FAULTS,
   describeOperation(operation, formatter) {
-    const stream = asStream(operation);
-    const commit = asCommit(operation);
-    if (stream !== null) return describeStream(stream, formatter);
-    return commit === null ? null : describeCommit(commit, formatter);
+    if (isStream(operation)) return describeStream(operation, formatter);
+    return operation.kind !== 'commit' ? null : describeCommit(operation, formatter);
   },
   describeResult(operation, output, formatter) {
-    const stream = asStream(operation);
-    if (stream !== null) return describeStreamResult(stream, output, formatter);
-    return asCommit(operation) && describeCommitResult(output as KvResult, formatter);
+    if (isStream(operation)) return describeStreamResult(operation, output, formatter);
+    return operation.kind === 'commit' ? describeCommitResult(output as KvResult, formatter) : null;
   },
 };
 

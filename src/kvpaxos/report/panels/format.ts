@@ -2,7 +2,6 @@
 
 import * as generic from '../../../report/view/format.ts';
 import { unreachable } from '../../../base/assert.ts';
-import { conflictValuesOf } from '../../kv/commit.ts';
 import { describeCommitResult } from '../../kv/describe-commit.ts';
 import type { KvResult } from '../../kv/operation.ts';
 import type { Command } from '../../protocol/command.ts';
@@ -17,7 +16,8 @@ export const showFault = generic.showFault.bind(null, STORE_WORDING);
 
 /** Formats a result when the operation that produced it is unknown. */
 export function showBareResult(result: KvResult, max: number): string {
-  if (conflictValuesOf(result) !== null) return describeCommitResult(result, createFormatters(max));
+  if (result !== null && typeof result === 'object')
+    return describeCommitResult(result, createFormatters(max));
   return typeof result === 'boolean' ? String(result) : showValue(result, max);
 }
 

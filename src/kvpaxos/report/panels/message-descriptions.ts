@@ -4,7 +4,6 @@ import { unreachable } from '../../../base/assert.ts';
 import { describeChange, describeConfiguration } from '../narrative/cluster-descriptions.ts';
 import { describeOperationResult, describeOperation } from '../narrative/descriptions.ts';
 import { replicaName, requestName } from '../narrative/names.ts';
-import type { KvOperation } from '../../kv/operation.ts';
 import { formatMessageSubject } from '../../protocol/message-descriptors.ts';
 import type { Ballot } from '../../protocol/ballot.ts';
 import { compareBallots, formatBallot } from '../../protocol/ballot.ts';
@@ -27,6 +26,7 @@ import {
   escapeInvisible,
 } from '../../../report/view/format.ts';
 import { showCommand, showOperation, showBareResult } from './format.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 export const formatSlot = (number: number): string => `#${String(number)}`;
 const ballotName = (ballot: Ballot): string => `ballot ${formatBallot(ballot)}`;
@@ -151,7 +151,7 @@ function showChange(change: Change): string {
 
 type ClientTraffic = ClientMessage | ClientReply;
 
-function showClient(message: ClientTraffic, operation: KvOperation | undefined): string {
+function showClient(message: ClientTraffic, operation: StoreOperation | undefined): string {
   const request = `request ${String(message.request)}`;
   switch (message.kind) {
     case 'register':
@@ -197,7 +197,7 @@ function showClient(message: ClientTraffic, operation: KvOperation | undefined):
  * Describes a message in full. `operation` is the client operation that the message belongs to, if
  * known.
  */
-export function showMessage(message: Message, operation?: KvOperation): string {
+export function showMessage(message: Message, operation?: StoreOperation): string {
   const text = 'client' in message ? showClient(message, operation) : showPeer(message);
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
@@ -273,7 +273,7 @@ function formatEntries(
 export function showArrow(
   message: Message,
   context: ArrowContext,
-  operation?: KvOperation,
+  operation?: StoreOperation,
 ): string {
   const { kind } = message;
   if (kind === 'request') return describeOperation(message.operation);

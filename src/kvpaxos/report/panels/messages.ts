@@ -1,7 +1,6 @@
 // Builds the report's list of messages from a trace. Matches the step that sends each message with
 // the later steps that deliver or lose it.
 
-import type { KvOperation } from '../../kv/operation.ts';
 import type { TraceEntry } from '../../../lab/run/outcome.ts';
 import type { SentFrame } from '../../testing/type-extensions.ts';
 import { formatMessageSubject } from '../../protocol/message-descriptors.ts';
@@ -14,6 +13,7 @@ import type { DeliveryView, MessageView } from '../../../report/view/run-view.ts
 import type { ArrowContext } from './message-descriptions.ts';
 import { showArrow, showMessage } from './message-descriptions.ts';
 import { referencedSlots } from './referenced-slots.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 interface SentMessage {
   /** The sender's address, such as `r0` or `c1`. Clients are identified by session number. */
@@ -40,11 +40,11 @@ function* sentMessages(trace: readonly TraceEntry[]): Generator<SentMessage> {
   }
 }
 
-type OperationsByRequest = ReadonlyMap<string, KvOperation>;
+type OperationsByRequest = ReadonlyMap<string, StoreOperation>;
 
 /** Returns the operations that clients invoked, keyed by request name. */
 function collectOperations(trace: readonly TraceEntry[]): OperationsByRequest {
-  const operations = new Map<string, KvOperation>();
+  const operations = new Map<string, StoreOperation>();
   for (const entry of trace) {
     if (entry.kind !== 'client' || entry.input.kind !== 'invoke') continue;
     operations.set(requestName(entry.session, entry.input.request), entry.input.operation);
@@ -52,7 +52,10 @@ function collectOperations(trace: readonly TraceEntry[]): OperationsByRequest {
   return operations;
 }
 
-const operationOf = (message: Message, operations: OperationsByRequest): KvOperation | undefined =>
+const operationOf = (
+  message: Message,
+  operations: OperationsByRequest,
+): StoreOperation | undefined =>
   'client' in message ? operations.get(requestName(message.client, message.request)) : undefined;
 
 /**

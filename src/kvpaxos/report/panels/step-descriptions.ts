@@ -3,7 +3,6 @@
 import { pluralize } from '../../../base/numbers.ts';
 import { unreachable } from '../../../base/assert.ts';
 import type { TraceEntry } from '../../../lab/run/outcome.ts';
-import type { KvOperation, KvResult } from '../../kv/operation.ts';
 import type { Fault } from '../../../lab/faults/fault.ts';
 import { describeConfiguration, describeDisk } from '../narrative/cluster-descriptions.ts';
 import { joinWithAnd, processName, replicaName, requestName } from '../narrative/names.ts';
@@ -13,6 +12,7 @@ import type { Message } from '../../protocol/message.ts';
 import { formatSlot, showMessage } from './message-descriptions.ts';
 import { FULL_TEXT_MAX, LABEL_TEXT_MAX, escapeInvisible } from '../../../report/view/format.ts';
 import { showCommand, showFault, showOperation, showResult } from './format.ts';
+import type { StoreOperation, StoreResult } from '../../kv/stream-operations.ts';
 
 type ReplicaEntry = Extract<TraceEntry, { readonly kind: 'replica' }>;
 type ClientEntry = Extract<TraceEntry, { readonly kind: 'client' }>;
@@ -50,12 +50,12 @@ export function describeDiskWrite(write: Write): string {
 }
 
 /** Client operations, keyed by request name. */
-export type OperationsByRequest = ReadonlyMap<string, KvOperation>;
+export type OperationsByRequest = ReadonlyMap<string, StoreOperation>;
 
 /** Describes a request and its result, such as `c0/2, get(x): the key is absent`. */
 function describeRequestResult(
   request: string,
-  result: KvResult,
+  result: StoreResult,
   operations: OperationsByRequest,
 ): string {
   const operation = operations.get(request);

@@ -2,7 +2,6 @@
 // step-by-step view.
 
 import type { ObservedStep } from '../../testing/observed-run.ts';
-import type { KvOperation } from '../../kv/operation.ts';
 import type { RunRecord } from '../../../lab/run/record.ts';
 import { processName, replicaName, requestName } from '../narrative/names.ts';
 import type { OperationView } from '../../../report/view/run-view.ts';
@@ -18,6 +17,7 @@ import {
 } from './step-descriptions.ts';
 import type { StateChanges, StepView } from '../../../report/view/step-log.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 /** The steps recorded so far, and the state needed to describe the next step. */
 export interface StepRecorder {
@@ -29,7 +29,7 @@ export interface StepRecorder {
   observed: Pick<ObservedStep, 'seen' | 'clients'>;
   readonly frames: Map<number, string>;
   /** The operations that clients invoked, keyed by request name. */
-  readonly operations: Map<string, KvOperation>;
+  readonly operations: Map<string, StoreOperation>;
   /** The number of times each request was sent. */
   readonly attempts: Map<string, number>;
   /** The outcome of each session's most recently completed request. */

@@ -1,9 +1,9 @@
 // The public types of the client library.
 
 import type { WatchEvent } from '../../client/watch.ts';
-import type { Values } from '../../kv/commit.ts';
 import type { ReadMode } from '../../protocol/message.ts';
 import type { Entry, KeyRange } from '../../protocol/queries.ts';
+import type { Values } from '../../kv/operation.ts';
 
 /** Options accepted by every client operation. */
 export interface CallOptions {

@@ -2,10 +2,10 @@
 // Each function throws a `KvError` with code `fail` before anything is sent.
 
 import { inspect } from 'node:util';
-import type { Commit, Values } from '../../kv/commit.ts';
 import type { ReadMode } from '../../protocol/message.ts';
 import type { KeyRange } from '../../protocol/queries.ts';
 import { KvError } from './kv-error.ts';
+import type { Commit, Values } from '../../kv/operation.ts';
 
 type Fields = Readonly<Partial<Record<string, unknown>>>;
 

@@ -3,7 +3,7 @@
 
 import type { OperationOutcome } from '../../client/outcome.ts';
 import type { WatchEvent } from '../../client/watch.ts';
-import { asOperation, conflictValuesOf } from '../../kv/commit.ts';
+import { conflictValuesOf } from '../../kv/commit.ts';
 import type { KvOperation, KvResult } from '../../kv/operation.ts';
 import type { Entry } from '../../protocol/queries.ts';
 import type { CommitResult, ConnectOptions, KvClient } from './api.ts';
@@ -50,7 +50,7 @@ const valueOf = (value: unknown): string => checkString('the value', value);
 
 function putOperation(key: string, value: string, ttlMs: number | undefined): KvOperation {
   if (ttlMs === undefined) return { kind: 'put', key, value };
-  return asOperation({ kind: 'commit', if: {}, set: { [key]: value }, ttlMs });
+  return { kind: 'commit', if: {}, set: { [key]: value }, ttlMs };
 }
 
 /** `keys.map(client.delete)` passes an index in place of the options. */
@@ -137,14 +137,14 @@ export function createClient(
         const from = checkStringOrNull('the expected value', expected);
         const cas = { kind: 'cas', key: keyOf(key), from, to: valueOf(value) } as const;
         if (ttlMs === undefined) return cas;
-        return asOperation({ kind: 'commit', if: { [key]: from }, set: { [key]: value }, ttlMs });
+        return { kind: 'commit', if: { [key]: from }, set: { [key]: value }, ttlMs };
       };
       return invoke('cas', build, isTrue, options);
     },
     commit: (commit, options) =>
       invoke(
         'commit',
-        (checked) => asOperation(checkCommit(commit, checked)),
+        (checked) => checkCommit(commit, checked),
         toCommitResult,
         ignoringIndex(options),
       ),

@@ -3,7 +3,7 @@
 
 import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenario.ts';
 import type { Draft, Knobs, OperationDraft } from '../../../lab/generate/draft.ts';
-import type { KvOperation } from '../../kv/operation.ts';
+import type { SingleKeyOperation } from '../../kv/operation.ts';
 import { OPERATION_KINDS, OPERATIONS } from '../../kv/operations.ts';
 import { generateOperationTrigger } from './triggers.ts';
 import { paceMs } from '../../../lab/generate/pace.ts';
@@ -20,7 +20,7 @@ const PIPELINE = [1, 1, 1, 1, 2, 4];
  */
 const LANES_MAX = 8;
 
-function operationKind(mix: readonly number[], percentile: number): KvOperation['kind'] {
+function operationKind(mix: readonly number[], percentile: number): SingleKeyOperation['kind'] {
   const weights = OPERATION_KINDS.map((_, index) => mix[index] ?? 1);
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   if (total === 0) return percentile % 2 === 0 ? 'get' : 'put';
@@ -56,7 +56,7 @@ function generateOperation(
   operationIndex: number,
   keys: readonly string[],
   writtenSoFar: Map<string, string[]>,
-): KvOperation {
+): SingleKeyOperation {
   const key = pick(keys, draft.key, 'x');
   const kind = isReadOnlyClient(knobs, client) ? 'get' : operationKind(knobs.mix, draft.kind);
   const written = writtenSoFar.get(key) ?? [];

@@ -4,12 +4,10 @@ import { hashToUnitInterval } from '../../../base/hash.ts';
 import type { OperationDraft } from '../../../lab/generate/draft.ts';
 import { pick } from '../../../lab/generate/pick.ts';
 import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenario.ts';
-import type { Commit } from '../../kv/commit.ts';
-import { asOperation } from '../../kv/commit.ts';
-import type { KvOperation } from '../../kv/operation.ts';
+import type { Commit, SingleKeyOperation } from '../../kv/operation.ts';
 import { argumentsOf, buildOperation } from '../../kv/operation-arguments.ts';
-import type { StreamOperation } from '../../kv/stream-operations.ts';
-import { asStream, streamOperation } from '../../kv/stream-operations.ts';
+import type { StreamOperation, StoreOperation } from '../../kv/stream-operations.ts';
+import { isStream } from '../../kv/stream-operations.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import type { Swarm } from './swarm.ts';
 import { BATCH_UNITS, BOUNDARY_LIMITS } from './swarm.ts';
@@ -68,7 +66,7 @@ const UNWRITTEN = '?';
 
 /** Builds a commit on the operation's key and `other`, or returns null to keep the operation. */
 function buildCommit(
-  operation: KvOperation,
+  operation: SingleKeyOperation,
   other: string,
   value: string,
   shape: number,
@@ -126,19 +124,19 @@ interface OperationContext {
 
 export function swarmOperation(
   swarm: Swarm,
-  plain: KvOperation,
+  plain: SingleKeyOperation,
   draft: OperationDraft,
   { index, value, keys }: OperationContext,
-): KvOperation {
+): StoreOperation {
   // Fill the store first, so that listings have several pages.
   if (swarm.listings > 0 && index === 0)
-    return asOperation({
+    return {
       kind: 'commit',
       if: {},
       set: Object.fromEntries(keys.map((key) => [key, value])),
-    });
+    };
   const stream = buildStream(swarm, draft, keys);
-  if (stream !== null) return streamOperation(stream);
+  if (stream !== null) return stream;
   const texts = argumentsOf(plain).map((text) => (text === null ? null : reshape(swarm, text)));
   const operation = buildOperation(plain.kind, plain.key, () => texts.shift() ?? null);
   const written = reshape(swarm, value);
@@ -149,22 +147,22 @@ export function swarmOperation(
   );
   const commit = swarm.commits ? buildCommit(operation, other, written, draft.pick) : null;
   if (!swarm.ttls || plain.kind === 'get' || draft.pause % 2 === 1)
-    return commit === null ? operation : asOperation(commit);
+    return commit === null ? operation : commit;
   const isInvalid = swarm.values === 'boundary' && draft.moment % 4 === 0;
   const ttlMs = isInvalid ? 0 : pick(TTLS_MS, draft.pause >> 1, 1);
-  return asOperation({
+  return {
     ...(commit ?? { kind: 'commit', if: {}, set: { [plain.key]: written } }),
     ttlMs,
-  });
+  };
 }
 
 /** Aborts about a quarter of the reads and writes, some before any response can arrive. */
 export function abortOf(
-  operation: KvOperation,
+  operation: StoreOperation,
   { moment }: OperationDraft,
 ): Pick<PlannedOperation, 'abortAfterMs' | 'abortBy'> {
   const abortAfterMs = [0, 3, 8, 50][moment % 17];
-  if (abortAfterMs === undefined || asStream(operation) !== null) return {};
+  if (abortAfterMs === undefined || isStream(operation)) return {};
   return moment % 3 === 0 ? { abortAfterMs, abortBy: 'close' } : { abortAfterMs };
 }
 
@@ -193,8 +191,8 @@ export function withBursts(plans: readonly ClientPlan[]): ClientPlan[] {
 
 /** Returns a client that watches all keys and then lists them, so that every write is observed. */
 export function observerPlan(forMs: number): ClientPlan {
-  const watch = streamOperation({ kind: 'watch-keys', prefix: '', forMs, resume: true });
-  const operations = [watch, watch, watch, streamOperation({ kind: 'list-entries' })];
+  const watch: StoreOperation = { kind: 'watch-keys', prefix: '', forMs, resume: true };
+  const operations: StoreOperation[] = [watch, watch, watch, { kind: 'list-entries' }];
   return {
     operations: operations.map((operation, index) => ({
       afterMs: index === 2 ? forMs : 0,

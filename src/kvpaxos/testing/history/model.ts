@@ -3,13 +3,14 @@
 
 import type { KvCommitsOutput, Model } from 'linlab/porcupine';
 import { ILLEGAL, kvCommits, nondeterministic, UNKNOWN } from 'linlab/porcupine';
-import type { ChangedEntries, Commit } from '../../kv/commit.ts';
+import type { ChangedEntries } from '../../kv/commit.ts';
 import type { KvFormatter } from '../../kv/operation-descriptor.ts';
 import { describeStream, describeStreamResult, listedEntries } from '../../kv/stream-operations.ts';
 import type { ExpiryWindow, ModelInput, WatchedChanges } from './operations.ts';
 import { readsKey, writtenKeys } from './operations.ts';
 import { searchHints } from './search-hints.ts';
 import type { ModelOperation } from './watches.ts';
+import type { Commit } from '../../kv/operation.ts';
 
 interface Cell {
   /** `UNOBSERVED` replaces a value that nothing in the history can depend on. */

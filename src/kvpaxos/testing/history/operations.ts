@@ -1,8 +1,7 @@
 // The operations of the client model, and which keys each of them reads and writes.
 
-import type { ChangedEntries, Commit } from '../../kv/commit.ts';
-import type { KvOperation } from '../../kv/operation.ts';
-import type { ListOperation, WatchOperation } from '../../kv/stream-operations.ts';
+import type { ChangedEntries } from '../../kv/commit.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 /** The period within which a key with a TTL must expire, on the history's clock. */
 export interface ExpiryWindow {
@@ -31,7 +30,7 @@ export interface Constraints {
   readonly received?: { readonly watch: number; readonly count: number };
 }
 
-export type ModelInput = (KvOperation | Commit | ListOperation | WatchOperation) & Constraints;
+export type ModelInput = StoreOperation & Constraints;
 
 export function writtenKeys(input: ModelInput): readonly string[] {
   if (input.kind === 'commit') return Object.keys(input.set);

@@ -1,14 +1,16 @@
 // Performs scenario operations through the public client API, as an application would.
 
 import type { PlannedOperation } from '../../../lab/scenario/scenario.ts';
-import type { OperationOutcome, SessionRules } from '../../client/outcome.ts';
+import type { SessionRules } from '../../client/outcome.ts';
 import type { SessionTiming } from '../../client/timing.ts';
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
-import type { Commit } from '../../kv/commit.ts';
-import { asResult } from '../../kv/commit.ts';
-import type { KvOperation, KvResult } from '../../kv/operation.ts';
-import type { ListOperation, StreamOperation, WatchOperation } from '../../kv/stream-operations.ts';
-import { streamResult } from '../../kv/stream-operations.ts';
+import type { Commit } from '../../kv/operation.ts';
+import type {
+  ListOperation,
+  WatchOperation,
+  StoreOperation,
+  StoreResult,
+} from '../../kv/stream-operations.ts';
 import { WatchPositions } from '../full-stack.ts';
 import type {
   CallOptions,
@@ -21,6 +23,7 @@ import { connect, KvError } from '../../runtime/client/connect.ts';
 import type { LabConnectOptions } from '../../runtime/client/methods.ts';
 import { LAB_OVERRIDES } from '../../runtime/client/methods.ts';
 import type { LabCluster } from './lab-cluster.ts';
+import type { StoreOutcome } from '../client-step.ts';
 
 export interface LabClientOptions {
   readonly cluster: LabCluster;
@@ -39,26 +42,26 @@ async function commit(
   client: KvClient,
   { kind: _, ...operation }: Commit,
   options: CallOptions,
-): Promise<KvResult> {
+): Promise<StoreResult> {
   const { if: conditions, set, ttlMs } = operation;
   const [[key, value] = ['', null], ...others] = Object.entries(set);
   const isPut = Object.keys(conditions).length + others.length === 0 && value !== null;
   if (isPut && ttlMs !== undefined)
     return client.put(key, value, { ttlMs, ...options }).then(() => true);
   const result = await client.commit(operation, options);
-  return result.done || asResult(result.values);
+  return result.done || result.values;
 }
 
 async function list(
   client: KvClient,
   { kind: _, pauseMs = 0, ...range }: ListOperation,
-): Promise<KvResult> {
+): Promise<StoreResult> {
   const entries: Entry[] = [];
   for await (const entry of client.entries(range)) {
     entries.push(entry);
     if (pauseMs > 0) await pause(pauseMs);
   }
-  return streamResult(entries);
+  return entries;
 }
 
 export class LabClient {
@@ -86,9 +89,9 @@ export class LabClient {
 
   /** Operations start in the order of the calls to this method. */
   async invoke(
-    operation: KvOperation,
+    operation: StoreOperation,
     { read, abortAfterMs, abortBy }: Partial<PlannedOperation> = {},
-  ): Promise<OperationOutcome> {
+  ): Promise<StoreOutcome> {
     const { connected } = this;
     const controller = new AbortController();
     let timer: NodeJS.Timeout | undefined;
@@ -115,10 +118,10 @@ export class LabClient {
 
   #perform(
     client: KvClient,
-    operation: KvOperation | Commit | StreamOperation,
+    operation: StoreOperation,
     read: ReadMode,
     options: CallOptions,
-  ): Promise<KvResult> {
+  ): Promise<StoreResult> {
     switch (operation.kind) {
       case 'get':
         return client.get(operation.key, { read, ...options });
@@ -138,7 +141,7 @@ export class LabClient {
     }
   }
 
-  async #watch(client: KvClient, operation: WatchOperation): Promise<KvResult> {
+  async #watch(client: KvClient, operation: WatchOperation): Promise<StoreResult> {
     const after = this.#positions.start(operation);
     const signal = AbortSignal.timeout(operation.forMs);
     const events: WatchEvent[] = [];

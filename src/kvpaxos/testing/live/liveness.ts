@@ -2,14 +2,13 @@
 // client must complete a write and a read. A late response is inconclusive, because the machine may
 // be busy. The simulator has no such delays and applies a stricter check.
 
-import type { KvOperation } from '../../kv/operation.ts';
-import { asStream } from '../../kv/stream-operations.ts';
 import { hasSeenProbe } from '../full-stack.ts';
 import type { LabClient } from './lab-client.ts';
 import { pause } from './lab-client.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 const KEY = 'p';
-const PROBE_OPERATIONS: readonly KvOperation[] = [
+const PROBE_OPERATIONS: readonly StoreOperation[] = [
   // Unlike a put, a delete succeeds even if the store is full.
   { kind: 'delete', key: KEY },
   { kind: 'get', key: KEY },
@@ -30,7 +29,7 @@ const TICK_MS = 10;
 export interface ProbeClient {
   readonly client: Pick<LabClient, 'invoke'>;
   /** Further operations that must succeed, in order. */
-  readonly probes?: readonly KvOperation[];
+  readonly probes?: readonly StoreOperation[];
 }
 
 export interface ProgressFailure {
@@ -47,12 +46,11 @@ async function runProbes(
   { client, probes = [] }: ProbeClient,
   isFinished: () => boolean,
 ): Promise<void> {
-  const succeeds = async (operation: KvOperation): Promise<boolean> => {
+  const succeeds = async (operation: StoreOperation): Promise<boolean> => {
     const outcome = await client.invoke(operation);
-    const stream = asStream(operation);
     return (
       outcome.kind === 'ok' &&
-      (stream?.kind !== 'watch-keys' || hasSeenProbe(stream, outcome.output))
+      (operation.kind !== 'watch-keys' || hasSeenProbe(operation, outcome.output))
     );
   };
   for (const operation of [...PROBE_OPERATIONS, ...probes]) {

@@ -1,14 +1,12 @@
 // Simplifies kvpaxos operations and shortens their keys and values during shrinking.
 
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
-import type { Commit, Values } from '../../kv/commit.ts';
-import { asOperation, asCommit } from '../../kv/commit.ts';
-import type { KvOperation } from '../../kv/operation.ts';
+import type { Commit, Values } from '../../kv/operation.ts';
 import type { KvKind } from '../../kv/operation-descriptor.ts';
 import { buildOperation, argumentsOf, valuesWrittenBy } from '../../kv/operation-arguments.ts';
 import { OPERATION_KINDS, OPERATIONS } from '../../kv/operations.ts';
-import type { StreamOperation } from '../../kv/stream-operations.ts';
-import { asStream, streamOperation } from '../../kv/stream-operations.ts';
+import type { StreamOperation, StoreOperation } from '../../kv/stream-operations.ts';
+import { isStream } from '../../kv/stream-operations.ts';
 
 const NAMES = 'abcdefghijklmnopqrstuvw';
 
@@ -18,18 +16,17 @@ const SIMPLEST_KIND: KvKind = 'put';
 const KINDS = [SIMPLEST_KIND, ...OPERATION_KINDS.filter((kind) => kind !== SIMPLEST_KIND)];
 
 /** Returns the values that an operation may write. */
-function valuesOf(operation: KvOperation): string[] {
-  if (asStream(operation) !== null) return [];
-  const commit = asCommit(operation);
-  if (commit === null) return valuesWrittenBy(operation);
-  return Object.values(commit.set).filter((value) => value !== null);
+function valuesOf(operation: StoreOperation): string[] {
+  if (isStream(operation)) return [];
+  if (operation.kind !== 'commit') return valuesWrittenBy(operation);
+  return Object.values(operation.set).filter((value) => value !== null);
 }
 
 /**
  * Returns simpler forms of a commit: each write as a single `put`, then the commit without its TTL
  * or without one key.
  */
-function simplerCommits(commit: Commit): KvOperation[] {
+function simplerCommits(commit: Commit): StoreOperation[] {
   const { ttlMs: _ttl, ...withoutTtl } = commit;
   const { if: expected, set } = commit;
   const withoutEachKey = (values: Values): Values[] =>
@@ -37,7 +34,7 @@ function simplerCommits(commit: Commit): KvOperation[] {
       const { [key]: _, ...others } = values;
       return others;
     });
-  const puts = Object.entries(set).flatMap(([key, value]): KvOperation[] =>
+  const puts = Object.entries(set).flatMap(([key, value]): StoreOperation[] =>
     value === null ? [] : [{ kind: 'put', key, value }],
   );
   const commits = [
@@ -45,7 +42,7 @@ function simplerCommits(commit: Commit): KvOperation[] {
     ...withoutEachKey(expected).map((remaining): Commit => ({ ...commit, if: remaining })),
     ...withoutEachKey(set).map((remaining): Commit => ({ ...commit, set: remaining })),
   ];
-  return [...puts, ...commits.map(asOperation)];
+  return [...puts, ...commits];
 }
 
 /** Returns a listing or watch without one of its options, or a shorter watch. */
@@ -74,11 +71,12 @@ function unusedValue({ clients }: Scenario): string {
 /**
  * Returns operations of simpler kinds on the same key, reusing the written value if there is one.
  */
-export function simplerKvOperations(operation: KvOperation, scenario: Scenario): KvOperation[] {
-  const stream = asStream(operation);
-  if (stream !== null) return simplerStreams(stream).map(streamOperation);
-  const commit = asCommit(operation);
-  if (commit !== null) return simplerCommits(commit);
+export function simplerKvOperations(
+  operation: StoreOperation,
+  scenario: Scenario,
+): StoreOperation[] {
+  if (isStream(operation)) return simplerStreams(operation);
+  if (operation.kind === 'commit') return simplerCommits(operation);
   const { kind, key } = operation;
   const value = valuesWrittenBy(operation)[0] ?? unusedValue(scenario);
   return KINDS.slice(0, KINDS.indexOf(kind)).map((simplerKind) =>
@@ -99,7 +97,7 @@ function createRenamer(names: string): (old: string) => string {
 export function shortenNames(scenario: Scenario): Scenario {
   // The keys that a listing or watch selects depend on their names.
   const hasStreams = scenario.clients.some(({ operations }) =>
-    operations.some(({ operation }) => asStream(operation) !== null),
+    operations.some(({ operation }) => isStream(operation)),
   );
   const renameKey = createRenamer(hasStreams ? '' : 'xyz');
   const renameValue = createRenamer(NAMES);
@@ -110,11 +108,10 @@ export function shortenNames(scenario: Scenario): Scenario {
         text === null ? null : renameValue(text),
       ]),
     );
-  const rename = (operation: KvOperation): KvOperation => {
-    if (asStream(operation) !== null) return operation;
-    const commit = asCommit(operation);
-    if (commit !== null) {
-      return asOperation({ ...commit, if: renameAll(commit.if), set: renameAll(commit.set) });
+  const rename = (operation: StoreOperation): StoreOperation => {
+    if (isStream(operation)) return operation;
+    if (operation.kind === 'commit') {
+      return { ...operation, if: renameAll(operation.if), set: renameAll(operation.set) };
     }
     const texts = argumentsOf(operation).values();
     return buildOperation(operation.kind, renameKey(operation.key), () => {

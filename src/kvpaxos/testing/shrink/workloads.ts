@@ -1,7 +1,7 @@
 // The client workloads of the shrinker's predefined scenarios. Clients invoke operations at a
 // steady pace, for long enough that every fault overlaps some of them.
 
-import type { KvOperation } from '../../kv/operation.ts';
+import type { SingleKeyOperation } from '../../kv/operation.ts';
 import { OPERATIONS } from '../../kv/operations.ts';
 import type { ClientPlan } from '../../../lab/scenario/scenario.ts';
 
@@ -10,7 +10,7 @@ const PACE_MS = 50;
 const NAMES = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
 /** An operation kind, or `here` for a `get` that the contacted replica serves. */
-type Action = KvOperation['kind'] | 'here';
+type Action = SingleKeyOperation['kind'] | 'here';
 
 interface ClientSpec {
   readonly pattern: readonly Action[];
@@ -18,7 +18,7 @@ interface ClientSpec {
   readonly pipeline?: number;
 }
 
-function buildOperation(action: Action, value: string): KvOperation {
+function buildOperation(action: Action, value: string): SingleKeyOperation {
   return OPERATIONS[action === 'here' ? 'get' : action].make({ key: 'x', value, expected: null });
 }
 

@@ -2,10 +2,10 @@
 // responses it receives. The linearizability checker cannot find these bugs, because a failed
 // operation is always linearizable.
 
-import type { Session, SessionEffect, SessionInput } from '../../client/session.ts';
-import { asCommit } from '../../kv/commit.ts';
+import type { Session, SessionInput } from '../../client/session.ts';
 import type { KvOperation } from '../../kv/operation.ts';
 import { isTooLong } from '../../replica/audit/responses.ts';
+import type { ClientEffect } from '../client-step.ts';
 
 /**
  * Deliberately duplicates the client's limits, so that a mistake in the client's own check is
@@ -14,7 +14,7 @@ import { isTooLong } from '../../replica/audit/responses.ts';
 const LIMITS = { keyUnitsMax: 1 << 16, valueUnitsMax: 1 << 20, comparedMax: 64, ttlMsMax: 2 ** 45 };
 
 function exceedsLimits(operation: KvOperation): boolean {
-  const { ttlMs = 1, if: conditions = {} } = asCommit(operation) ?? {};
+  const { ttlMs = 1, if: conditions = {} } = operation.kind === 'commit' ? operation : {};
   const isTtlValid = Number.isInteger(ttlMs) && ttlMs >= 1 && ttlMs <= LIMITS.ttlMsMax;
   const hasTooManyConditions = Object.keys(conditions).length > LIMITS.comparedMax;
   return !isTtlValid || hasTooManyConditions || isTooLong(operation, LIMITS);
@@ -27,7 +27,7 @@ function exceedsLimits(operation: KvOperation): boolean {
 export function auditClientStep(
   { inFlight, isOver, acknowledged, lastSequence }: Session,
   input: SessionInput,
-  effects: readonly SessionEffect[],
+  effects: readonly ClientEffect[],
 ): string | null {
   if (input.kind === 'invoke') {
     const isRejected = effects[0]?.kind === 'complete';

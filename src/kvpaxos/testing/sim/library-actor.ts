@@ -3,19 +3,19 @@
 
 import { ClientCore } from '../../client/client.ts';
 import type { ClientHost, ClientOptions, ClientTimer } from '../../client/host.ts';
-import type { OperationOutcome } from '../../client/outcome.ts';
-import type { SessionEffect, SessionInput, SessionTimer } from '../../client/session.ts';
+import type { SessionTimer } from '../../client/session.ts';
 import type { WatchEvent } from '../../client/watch.ts';
 import type { ListOperation, WatchOperation } from '../../kv/stream-operations.ts';
-import { asStream, streamResult } from '../../kv/stream-operations.ts';
+import { isStream } from '../../kv/stream-operations.ts';
 import { clientId } from '../../protocol/ids.ts';
 import type { Entry } from '../../protocol/queries.ts';
 import { WatchPositions } from '../full-stack.ts';
 import { FIRST_QUERY_ID, libraryClientId } from '../library-ids.ts';
 import type { ScheduledAction } from '../world/action.ts';
 import { LibraryLinks } from './library-links.ts';
+import type { ClientInput, ClientEffect, StoreOutcome } from '../client-step.ts';
 
-type Complete = (outcome: OperationOutcome) => void;
+type Complete = (outcome: StoreOutcome) => void;
 
 interface PendingTimer {
   readonly dueMs: number;
@@ -37,7 +37,7 @@ export class LibraryActor {
   readonly #links: LibraryLinks;
   readonly #timers = new Map<number, PendingTimer>();
   readonly #positions = new WatchPositions();
-  #effects: SessionEffect[] = [];
+  #effects: ClientEffect[] = [];
   #nowMs = 0;
   #lastRequest = 0;
 
@@ -72,7 +72,7 @@ export class LibraryActor {
     this.#effects.push({ kind: 'timer', timer, request, afterMs });
   }
 
-  step({ input, link, nowMs }: ScheduledAction & { readonly kind: 'client' }): SessionEffect[] {
+  step({ input, link, nowMs }: ScheduledAction & { readonly kind: 'client' }): ClientEffect[] {
     this.#effects = [];
     this.#nowMs = nowMs;
     if (link !== null) this.#links.onEvent(link);
@@ -86,7 +86,7 @@ export class LibraryActor {
     return this.#effects;
   }
 
-  #receive({ from, message }: SessionInput & { readonly kind: 'message' }): void {
+  #receive({ from, message }: ClientInput & { readonly kind: 'message' }): void {
     if (message.kind !== 'reply' || message.request < FIRST_QUERY_ID)
       return this.core.onReply(from, message);
     const { question, answer } = JSON.parse(String(message.result)) as {
@@ -96,14 +96,13 @@ export class LibraryActor {
     this.core.onAnswer(from, question, answer);
   }
 
-  #invoke(input: SessionInput & { readonly kind: 'invoke' }): void {
+  #invoke(input: ClientInput & { readonly kind: 'invoke' }): void {
     const { request, operation, read, abortAfterMs, abortBy } = input;
     const complete: Complete = (outcome) =>
       this.#effects.push({ kind: 'complete', request, outcome });
-    const stream = asStream(operation);
-    this.#lastRequest = stream === null ? request - 1 : request;
-    if (stream?.kind === 'list-entries') return this.#list(request, stream, complete);
-    if (stream !== null) return this.#watch(request, stream, complete);
+    this.#lastRequest = isStream(operation) ? request : request - 1;
+    if (operation.kind === 'list-entries') return this.#list(request, operation, complete);
+    if (operation.kind === 'watch-keys') return this.#watch(request, operation, complete);
     const call = this.core.begin(operation, read, complete);
     if (abortAfterMs === undefined) return;
     this.#setTimer('deadline', FIRST_QUERY_ID + request, abortAfterMs, () => {
@@ -124,7 +123,7 @@ export class LibraryActor {
         if (result.kind === 'fail') return complete(result);
         const page = result.value;
         entries.push(...page.entries);
-        if (page.next === null) complete({ kind: 'ok', output: streamResult(entries) });
+        if (page.next === null) complete({ kind: 'ok', output: entries });
         else this.#setTimer('retry', request, pauseMs * page.entries.length, readPage);
       });
     readPage();

@@ -2,7 +2,7 @@
 // this thread and never waits for real time to pass.
 
 import { asChecker } from '../../../lab/run/checker-errors.ts';
-import { AssertionError } from '../../../base/assert.ts';
+import { AssertionError, assert } from '../../../base/assert.ts';
 import type { Session } from '../../client/session.ts';
 import { newSession, stepSession } from '../../client/session.ts';
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
@@ -32,6 +32,7 @@ import { DivergenceAudit } from './divergence-audit.ts';
 import { LibraryActor } from './library-actor.ts';
 import { ServerActor } from './server-actor.ts';
 import type { Format } from '../../protocol/configuration.ts';
+import { isSessionInput } from '../client-step.ts';
 
 /** Replicas and client sessions that live in this process. */
 export interface Actors {
@@ -161,6 +162,7 @@ export function performAction(
     case 'client':
       try {
         if (action.libraryFormat === null) {
+          assert(isSessionInput(action.input), 'a listing or watch needs the client library');
           const session = sessionOf(actors, action, plan);
           return { kind: 'client', effects: stepSession(session, action.input) };
         }
@@ -212,8 +214,8 @@ function audit(
       recordFailure(world, { kind: 'invariant', ...violation, replica, atMs, step: action.step });
   } else if (action.kind === 'client' && result.kind === 'client') {
     const session = actors.sessions.get(action.session);
-    const violation =
-      session === undefined ? null : auditClientStep(session, action.input, result.effects);
+    if (session === undefined || !isSessionInput(action.input)) return;
+    const violation = auditClientStep(session, action.input, result.effects);
     if (violation === null) return;
     const detail = `c${String(world.clients[action.client]?.name)} ${violation}`;
     recordFailure(world, { kind: 'liveness', atMs, detail });

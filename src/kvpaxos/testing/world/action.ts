@@ -2,12 +2,12 @@
 // host performs actions in this process, and the `zeromq` host performs them in child processes.
 
 import type { Format } from '../../protocol/configuration.ts';
-import type { SessionEffect, SessionInput } from '../../client/session.ts';
 import type { Effect, Input } from '../../replica/io.ts';
 import type { Evidence } from '../../protocol/record.ts';
 import type { LinkEvent } from '../type-extensions.ts';
 import type { FrameId } from './event.ts';
 import type { ChangedSettings } from '../faults.ts';
+import type { ClientInput, ClientEffect } from '../client-step.ts';
 
 export type ScheduledAction =
   /** Delivers an input to a replica. A `start` input starts or restarts the replica's process. */
@@ -46,7 +46,7 @@ export type ScheduledAction =
       readonly step: number;
       readonly client: number;
       readonly session: number;
-      readonly input: SessionInput;
+      readonly input: ClientInput;
       readonly firstTarget: number;
       readonly deadlineMs: number;
       readonly nowMs: number;
@@ -83,7 +83,7 @@ export interface ReplicaResult {
 
 export interface ClientResult {
   readonly kind: 'client';
-  readonly effects: readonly SessionEffect[];
+  readonly effects: readonly ClientEffect[];
 }
 
 /** The result of a step in which a replica or the client library threw an exception. */

@@ -2,8 +2,6 @@
 // timers, records responses and checks invariants.
 
 import { assert, unreachable } from '../../../base/assert.ts';
-import type { OperationOutcome } from '../../client/outcome.ts';
-import type { SessionEffect, SessionInput } from '../../client/session.ts';
 import { requestFormat } from '../../protocol/client-format.ts';
 import type { Command } from '../../protocol/command.ts';
 import { useFormat } from '../../storage/simulated.ts';
@@ -47,6 +45,7 @@ import {
   sendFrame,
   timingOverride,
 } from './world.ts';
+import type { ClientInput, ClientEffect, StoreOutcome } from '../client-step.ts';
 
 /** Sends a message. If the network loses it, its connection breaks. */
 const send: typeof sendFrame = (world, sender, incarnation, to, toNode, message, format) => {
@@ -243,7 +242,7 @@ function applyReplicaEffects(
   });
 }
 
-function recordResponse(world: World, process: number, outcome: OperationOutcome): void {
+function recordResponse(world: World, process: number, outcome: StoreOutcome): void {
   const time = world.nowMs;
   if (outcome.kind === 'ok') {
     world.history.push({ process, type: 'ok', time, output: outcome.output });
@@ -258,7 +257,7 @@ function onComplete(
   world: World,
   client: Client,
   request: number,
-  outcome: OperationOutcome,
+  outcome: StoreOutcome,
   timedOut: boolean,
   isAborted: boolean,
 ): void {
@@ -287,8 +286,8 @@ function onComplete(
 function onSessionEffect(
   world: World,
   client: Client,
-  input: SessionInput,
-  effect: SessionEffect,
+  input: ClientInput,
+  effect: ClientEffect,
 ): SentFrame | null {
   switch (effect.kind) {
     case 'send': {
@@ -341,7 +340,7 @@ function onSessionEffect(
 function applyClientEffects(
   world: World,
   action: ScheduledAction & { kind: 'client' },
-  effects: readonly SessionEffect[],
+  effects: readonly ClientEffect[],
 ): void {
   const client = world.clients[action.client];
   assert(client !== undefined, 'the scheduled action refers to an unknown client');

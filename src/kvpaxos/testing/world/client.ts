@@ -4,11 +4,11 @@
 
 import type { SessionTimer } from '../../client/session.ts';
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
-import type { KvOperation } from '../../kv/operation.ts';
 import type { ClientPlan, PlannedOperation, Scenario } from '../../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../../lab/scenario/size.ts';
 import type { Endpoint } from './network.ts';
 import type { ExpiredWait } from '../../../lab/run/observations.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 /**
  * The client ID of the simulated operator, which requests membership changes and leadership
@@ -37,7 +37,7 @@ export interface Lane {
    * This field and those below describe the request in flight or, if the lane is idle, its last
    * request.
    */
-  operation: KvOperation;
+  operation: StoreOperation;
   operationIndex: number;
   invokedAtMs: number;
   /**

@@ -2,9 +2,8 @@
 // within these limits.
 
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
-import { asCommit, keysWritten } from '../../kv/commit.ts';
-import type { KvOperation } from '../../kv/operation.ts';
-import { asStream } from '../../kv/stream-operations.ts';
+import { keysWritten } from '../../kv/commit.ts';
+import { isStream } from '../../kv/stream-operations.ts';
 import { grownUnitsMax, isTooLong } from '../../replica/audit/responses.ts';
 import {
   COMMAND_UNITS,
@@ -15,6 +14,7 @@ import {
 import type { Settings } from '../../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import { strictestSettings } from './strictest-settings.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 /** The size of the operations in the final liveness check, in UTF-16 code units. */
 const PROBE_UNITS = 2;
@@ -29,8 +29,7 @@ export function limitsOf(scenario: Scenario): Settings {
   let largestUnits = PROBE_UNITS;
   for (const { operations } of scenario.clients) {
     for (const { operation } of operations) {
-      if (asStream(operation) === null)
-        largestUnits = Math.max(largestUnits, operationUnits(operation));
+      if (!isStream(operation)) largestUnits = Math.max(largestUnits, operationUnits(operation));
     }
   }
   const capacity = Math.ceil(
@@ -42,9 +41,7 @@ export function limitsOf(scenario: Scenario): Settings {
 /** Returns an upper bound on the number of pages in a listing: one per key, and two more. */
 export function pagesMax({ clients }: Scenario): number {
   const writes = clients.flatMap(({ operations }) =>
-    operations.flatMap(({ operation }) =>
-      asStream(operation) === null ? keysWritten(operation) : [],
-    ),
+    operations.flatMap(({ operation }) => (!isStream(operation) ? keysWritten(operation) : [])),
   );
   return new Set(writes).size + 2;
 }
@@ -54,7 +51,7 @@ function unitsWritten({ clients }: Scenario, key: string): number {
   let units = 0;
   for (const { operations, rounds = 1 } of clients) {
     for (const { operation } of operations) {
-      if (asStream(operation) === null && keysWritten(operation).includes(key))
+      if (!isStream(operation) && keysWritten(operation).includes(key))
         units += rounds * operationUnits(operation);
     }
   }
@@ -64,20 +61,20 @@ function unitsWritten({ clients }: Scenario, key: string): number {
 /** Returns whether the scenario's limits allow an operation to end with an error without a fault. */
 export function mayFailWhenHealthy(
   scenario: Scenario,
-  operation: KvOperation,
+  operation: StoreOperation,
   error: 'fail' | 'info',
 ): boolean {
   const { cluster = {} } = scenario;
   const settings = strictestSettings(scenario);
-  const stream = asStream(operation);
-  if (stream !== null) return settings.retainedEntries !== undefined;
-  const isInvalid = isTooLong(operation, settings) || asCommit(operation)?.ttlMs === 0;
+  if (isStream(operation)) return settings.retainedEntries !== undefined;
+  const isInvalid =
+    isTooLong(operation, settings) || (operation.kind === 'commit' && operation.ttlMs === 0);
   // An evicted session ends with all its writes. A leader whose clock is far ahead makes all
   // sessions expire.
   const maySessionEnd =
     settings.sessionsMax < DEFAULT_SETTINGS.sessionsMax || cluster.clockOffsetsMs !== undefined;
   if (maySessionEnd || error === 'info') return maySessionEnd;
-  const isUnsupported = asCommit(operation) !== null && cluster.software !== undefined;
+  const isUnsupported = operation.kind === 'commit' && cluster.software !== undefined;
   const mayExceedQuota =
     settings.quotaBytes !== undefined && operation.kind !== 'get' && operation.kind !== 'delete';
   const mayOverflow =

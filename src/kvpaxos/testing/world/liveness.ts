@@ -4,10 +4,9 @@
 // repeat their operations until each completes promptly. Slow recovery therefore only lengthens the
 // run, while a cluster that never recovers fails the check.
 
-import type { OperationOutcome } from '../../client/outcome.ts';
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
 import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenario.ts';
-import { asStream } from '../../kv/stream-operations.ts';
+import { isStream } from '../../kv/stream-operations.ts';
 import { hasSeenProbe, watchProbe } from '../full-stack.ts';
 import { describeAttempts, isPrompt } from './responsiveness.ts';
 import type { Client, Lane } from './client.ts';
@@ -22,6 +21,7 @@ import { initialLeaseMs, raisedLeaseMs } from './recovery.ts';
 import { clusterSize } from '../../../lab/scenario/size.ts';
 import type { World } from './world.ts';
 import { recordFailure, schedule, scheduleNextOperation } from './world.ts';
+import type { StoreOutcome } from '../client-step.ts';
 
 const KEY = 'p';
 /**
@@ -195,11 +195,10 @@ function isServedPromptly(
   world: World,
   client: Client,
   lane: Lane,
-  outcome: OperationOutcome,
+  outcome: StoreOutcome,
 ): boolean {
   if (outcome.kind !== 'ok') return false;
-  const stream = asStream(lane.operation);
-  if (stream?.kind === 'watch-keys') return hasSeenProbe(stream, outcome.output);
+  if (lane.operation.kind === 'watch-keys') return hasSeenProbe(lane.operation, outcome.output);
   return isPrompt(world, lane, client.plan === FOLLOWER_READ ? clusterSize(world.scenario) + 1 : 1);
 }
 
@@ -208,14 +207,14 @@ export function recordLivenessOutcome(
   world: World,
   client: Client,
   lane: Lane,
-  outcome: OperationOutcome,
+  outcome: StoreOutcome,
 ): void {
   const { liveness } = world;
   const remaining = liveness?.active.get(client);
   if (liveness === null || remaining === undefined) return;
   if (outcome.kind === 'ok') liveness.hasAnySuccess = true;
   if (isServedPromptly(world, client, lane, outcome)) remaining.delete(lane.operationIndex);
-  else if (asStream(lane.operation) !== null)
+  else if (isStream(lane.operation))
     client.plan = { operations: watchProbe(client.plan.operations, watchLimitMs(world)) };
   // Reset the probe's session so that it contacts its assigned replica again, even after a
   // redirect.
@@ -256,7 +255,7 @@ export function onLivenessDeadline(world: World, index: number | null): void {
     if (lane === undefined) return;
     const hasStuckWatch = [...(liveness.active.get(client) ?? [])].every((at) => {
       const planned = client.plan.operations[at];
-      return planned !== undefined && asStream(planned.operation) !== null;
+      return planned !== undefined && isStream(planned.operation);
     });
     const operation = hasStuckWatch
       ? 'its watch does not report its own delete'

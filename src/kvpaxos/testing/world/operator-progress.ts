@@ -1,7 +1,6 @@
 // Checks that an operator's actions complete in a healed cluster while a client keeps writing. The
 // operator takes one action at a time, and skips those that a correct cluster may defer forever.
 
-import type { OperationOutcome } from '../../client/outcome.ts';
 import { clusterSettingsOf, differingSettings } from '../../protocol/cluster-settings.ts';
 import type { Configuration } from '../../protocol/configuration.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
@@ -18,6 +17,7 @@ import { isSafeChange, requestFor, votersAfter } from './operator.ts';
 import { recoveryMs } from './recovery.ts';
 import type { World } from './world.ts';
 import { nodeAt, recordFailure, schedule, scheduleNextOperation } from './world.ts';
+import type { StoreOutcome } from '../client-step.ts';
 
 export function startOperatorCheck(world: World, writers: number): void {
   const { scenario, clients, limits, nowMs, finishedOperatorFaults } = world;
@@ -48,7 +48,7 @@ export function startOperatorCheck(world: World, writers: number): void {
   scheduleNextOperation(world, writer);
 }
 
-export function recordWriterOutcome(check: OperatorCheck, { kind }: OperationOutcome): void {
+export function recordWriterOutcome(check: OperatorCheck, { kind }: StoreOutcome): void {
   if (kind === 'ok') check.warmUpWrites--;
   check.writer.next = 0;
 }

@@ -3,12 +3,12 @@
 // changes that the cluster initiates itself do not extend the recovery period.
 
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
-import type { OperationOutcome } from '../../client/outcome.ts';
-import { asStream } from '../../kv/stream-operations.ts';
+import { isStream } from '../../kv/stream-operations.ts';
 import { mayFailWhenHealthy, pagesMax } from './limits.ts';
 import type { Client, Lane } from './client.ts';
 import type { World } from './world.ts';
 import { recordFailure } from './world.ts';
+import type { StoreOutcome } from '../client-step.ts';
 
 /** Returns whether the current load exceeds the cluster's configured limits. */
 export function isOverloaded(
@@ -87,7 +87,7 @@ export function checkResponsiveness(world: World, lane: Lane, timedOut: boolean)
  * Records a liveness failure if a call to the client library ended with an error that neither a
  * fault nor a limit explains. Any error is linearizable, so the history check cannot find these.
  */
-export function checkError(world: World, lane: Lane, outcome: OperationOutcome): void {
+export function checkError(world: World, lane: Lane, outcome: StoreOutcome): void {
   if (outcome.kind === 'ok' || !wasHealthy(world, lane)) return;
   if (mayFailWhenHealthy(world.scenario, lane.operation, outcome.kind)) return;
   const call = `the ${lane.operation.kind} of c${String(lane.process)} at ${String(lane.invokedAtMs)} ms`;
@@ -97,10 +97,9 @@ export function checkError(world: World, lane: Lane, outcome: OperationOutcome):
 
 /** Returns the time after which a call must have ended, whether it succeeds or not. */
 function callLimitMs({ scenario }: World, { deadlineMs }: Client, { operation }: Lane): number {
-  const stream = asStream(operation);
-  if (stream === null) return 2 * deadlineMs;
-  if (stream.kind === 'watch-keys') return stream.forMs + deadlineMs;
-  return pagesMax(scenario) * (deadlineMs + (stream.pauseMs ?? 0));
+  if (!isStream(operation)) return 2 * deadlineMs;
+  if (operation.kind === 'watch-keys') return operation.forMs + deadlineMs;
+  return pagesMax(scenario) * (deadlineMs + (operation.pauseMs ?? 0));
 }
 
 /** Fails the run if a call has outlived its timeout. The run would otherwise never end. */

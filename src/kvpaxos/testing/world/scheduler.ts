@@ -2,7 +2,6 @@
 // for a replica or client.
 
 import { unreachable } from '../../../base/assert.ts';
-import type { SessionInput } from '../../client/session.ts';
 import { replicaId } from '../../protocol/ids.ts';
 import { toReplicaInput, isReply } from '../../replica/inputs.ts';
 import type { Input } from '../../replica/io.ts';
@@ -40,6 +39,7 @@ import { clockOf, isDown } from './node.ts';
 import { foldAction } from './trace-hash.ts';
 import type { World } from './world.ts';
 import { markDisrupted, fireTriggers, nodeAt, schedule, scheduleNextOperation } from './world.ts';
+import type { ClientInput } from '../client-step.ts';
 
 /** The interval, in steps, at which a replica's state digest is added to the trace hash. */
 const CHECKPOINT_STEPS = 512;
@@ -87,7 +87,7 @@ function replicaAction(
 function clientAction(
   world: World,
   client: Client,
-  input: SessionInput,
+  input: ClientInput,
   source = LOCAL_INPUT,
 ): ScheduledAction {
   const step = world.steps++;
@@ -143,7 +143,7 @@ function deliverToClient(world: World, event: Delivery): ScheduledAction | null 
   // Replies to a session that has ended are discarded.
   const client = clientWithSession(world.clients, ownerOf(message.client));
   if (client === undefined) return null;
-  const input: SessionInput = { kind: 'message', from: replicaId(event.from), message };
+  const input: ClientInput = { kind: 'message', from: replicaId(event.from), message };
   return clientAction(world, client, input, { frame: event.id, payloadHash: event.payloadHash });
 }
 

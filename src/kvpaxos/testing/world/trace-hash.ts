@@ -6,10 +6,7 @@ import type { Writer } from '../../../base/bytes.ts';
 import { newWriter } from '../../../base/bytes.ts';
 import type { Hash } from '../../../base/hash.ts';
 import { hashInt, mix, mixBytes, mixString, mixWide, newHash } from '../../../base/hash.ts';
-import type { SessionEffect } from '../../client/session.ts';
-import { conflictValuesOf } from '../../kv/commit.ts';
-import type { KvResult } from '../../kv/operation.ts';
-import { asStream } from '../../kv/stream-operations.ts';
+import { isStream } from '../../kv/stream-operations.ts';
 import type { Ballot } from '../../protocol/ballot.ts';
 import { writeCommand, writeOperation } from '../../protocol/codec/command.ts';
 import { writeConfiguration } from '../../protocol/codec/configuration.ts';
@@ -36,6 +33,9 @@ import {
   STATE_CODE,
   TIMER_CODES,
 } from './trace-codes.ts';
+import type { StoreResult } from '../../kv/stream-operations.ts';
+import type { ClientEffect } from '../client-step.ts';
+import type { KvResult } from '../../kv/operation.ts';
 
 type ReplicaAction = Extract<ScheduledAction, { readonly kind: 'replica' }>;
 type ClientAction = Extract<ScheduledAction, { readonly kind: 'client' }>;
@@ -171,7 +171,7 @@ function foldSessionInput(trace: TraceHash, { input, payloadHash: payload }: Cli
     case 'invoke':
       mixWide(hash, input.request);
       mix(hash, READ_CODES[input.read]);
-      if (asStream(input.operation) === null) foldEncoded(trace, writeOperation, input.operation);
+      if (!isStream(input.operation)) foldEncoded(trace, writeOperation, input.operation);
       else mixString(hash, input.operation.kind);
       return;
     case 'message':
@@ -277,15 +277,17 @@ export function foldFrame(trace: TraceHash | null, message: Message, format: For
   return payload;
 }
 
-function foldOutput(trace: TraceHash, output: KvResult): void {
-  const fields: readonly unknown[] = Object.values(conflictValuesOf(output) ?? {});
-  // The result of a listing or watch contains lists, and has no wire format.
-  if (fields.some(Array.isArray)) mixString(trace.hash, JSON.stringify(output));
-  else foldEncoded(trace, writeReplyResult, output);
+/** The result of a listing or watch contains lists, and has no wire format. */
+const hasWireFormat = (output: StoreResult): output is KvResult =>
+  output === null || typeof output !== 'object' || !Object.values(output).some(Array.isArray);
+
+function foldOutput(trace: TraceHash, output: StoreResult): void {
+  if (hasWireFormat(output)) foldEncoded(trace, writeReplyResult, output);
+  else mixString(trace.hash, JSON.stringify(output));
 }
 
 /** Adds a client session's effect to the trace hash. */
-export function foldSessionEffect(trace: TraceHash, effect: SessionEffect): void {
+export function foldSessionEffect(trace: TraceHash, effect: ClientEffect): void {
   const { hash } = trace;
   mix(hash, SESSION_EFFECT_CODES[effect.kind]);
   switch (effect.kind) {

@@ -6,7 +6,6 @@
 import { assert, AssertionError } from '../../../base/assert.ts';
 import type { HistoryEvent } from 'linlab/porcupine';
 import type { Trigger } from '../../../lab/faults/fault.ts';
-import type { KvOperation, KvResult } from '../../kv/operation.ts';
 import type { Override, Scenario } from '../../../lab/scenario/scenario.ts';
 import { clientFormat } from '../../protocol/client-format.ts';
 import type { Format } from '../../protocol/configuration.ts';
@@ -46,6 +45,7 @@ import { foldFrame, newTraceHash } from './trace-hash.ts';
 import type { TriggerTarget, PendingTrigger } from './trigger.ts';
 import { takeDueTargets, collectTriggers } from './trigger.ts';
 import { OPERATOR_FAULTS } from '../faults.ts';
+import type { StoreOperation, StoreResult } from '../../kv/stream-operations.ts';
 
 /** An active partition. Each blocked link is encoded as `from * replicas + to`. */
 export interface ActivePartition {
@@ -98,7 +98,7 @@ export interface World {
   readonly invariants: Invariants;
   /** Null if trace hashing is disabled. */
   readonly trace: TraceHash | null;
-  readonly history: HistoryEvent<KvOperation, KvResult>[];
+  readonly history: HistoryEvent<StoreOperation, StoreResult>[];
   readonly failures: RunFailure[];
   readonly marks: Map<CoveragePoint, number>;
   /** The replica that each fault's target resolved to, keyed by fault index. */
