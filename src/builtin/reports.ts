@@ -19,7 +19,7 @@ export { explainBrokenRule, formatBrokenRule } from '../kvpaxos/report/explanati
 
 const DEFAULT_PLUGIN: ReportPlugin = { faults: {}, ...TRANSACTION_WORDING };
 
-const isStoreRun = ({ format }: RunRecord): boolean => (format as string) !== SYSTEM_RUN_FORMAT;
+const isStoreRun = ({ format }: RunRecord): boolean => format !== SYSTEM_RUN_FORMAT;
 
 /** Attaches the plugin. The result is for display only and must not be saved. */
 export function withPlugin(record: RunRecord): ReportedRun {

@@ -11,6 +11,7 @@ import type { RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
 import type { PlannedOperation, Scenario } from '../lab/scenario/scenario.ts';
 import { formatOperationCall } from './definition.ts';
 import { withExpectedValues } from '../lab/generate/expected-values.ts';
+import { SYSTEM_SCENARIO_FORMAT } from '../lab/scenario/scenario.ts';
 
 type ClientEvent = HistoryEvent<Operation, unknown>;
 
@@ -24,11 +25,11 @@ function scenarioFor({ kinds, draw }: Operations, clients: number): Scenario {
     Array.from({ length: ROUNDS }, () => kinds)
       .flat()
       .map((kind) => {
-        const operation = draw(kind, nth, nth++) as PlannedOperation['operation'];
+        const operation = draw(kind, nth, nth++);
         return { afterMs: nth % 4, operation };
       });
   return {
-    format: 'linlab/scenario@1',
+    format: SYSTEM_SCENARIO_FORMAT,
     replicas: 1,
     clients: Array.from({ length: clients }, () => ({ operations: plan() })),
     noise: clients > 1 ? NOISE : null,

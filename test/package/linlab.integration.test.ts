@@ -133,7 +133,14 @@ describe('the library', () => {
         .map((name) => `import '${name}';`)
         .join('\n'),
     );
-    await expectTypesToCheck(project, 'all.ts', 'library.ts', 'examples/cache.ts');
+    project.write(
+      'opaque.ts',
+      `import type { SystemUnderTest } from 'linlab';
+export const members: Record<keyof SystemUnderTest & string, 0> = { name: 0, start: 0 };
+// @ts-expect-error Only linlab can create a system.
+export const own = ({ name, start }: SystemUnderTest): SystemUnderTest => ({ name, start });`,
+    );
+    await expectTypesToCheck(project, 'all.ts', 'opaque.ts', 'library.ts', 'examples/cache.ts');
   });
 });
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { pairEvents } from 'linlab/porcupine/internal';
-import type { KvOperation, KvResult } from '../../src/kvpaxos/kv/operation.ts';
+import type { History, KvInput, KvOutput } from 'linlab/porcupine';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { runTables, buildRunView } from './with-plugin.ts';
@@ -18,16 +18,16 @@ type Value = string | null;
 
 interface TimedOperation {
   readonly id: number;
-  readonly input: KvOperation;
+  readonly input: KvInput;
   /** Undefined if the operation received no response. */
-  readonly output: KvResult | undefined;
+  readonly output: KvOutput | undefined;
   readonly call: number;
   readonly end: number;
 }
 
 /** Returns the operations on a key, excluding those that definitely failed. */
 function operationsOnKey({ history }: RunRecord, key: string): TimedOperation[] {
-  return pairEvents<KvOperation, KvResult>(history).flatMap((pair, id) => {
+  return pairEvents(history as History<KvInput, KvOutput>).flatMap((pair, id) => {
     const { operation, input, invokeIndex, completeIndex } = pair;
     if (operation === null || input.key !== key) return [];
     const isKnown = operation.return !== null;
@@ -87,7 +87,7 @@ function findLongestPrefixLength(
  */
 function createRunWithAlteredRead(seed: number): RunRecord {
   const run = simulateRecord(mixedFaultScenario(4, 9, seed), null);
-  const reads = pairEvents<KvOperation, KvResult>(run.history).filter(
+  const reads = pairEvents(run.history as History<KvInput, KvOutput>).filter(
     ({ input, operation }) => input.kind === 'get' && typeof operation?.return === 'number',
   );
   const [targetRead, sourceRead] = [

@@ -131,7 +131,7 @@ function describeReplay({ confirmed, rate, scenario }: Confirmation): string {
     case null:
       // Only kvpaxos failures are confirmed by a replay over ZeroMQ, so do not report a missing
       // confirmation for another system.
-      if ((scenario.format as string) === SYSTEM_SCENARIO_FORMAT) return 'replays exactly';
+      if (scenario.format === SYSTEM_SCENARIO_FORMAT) return 'replays exactly';
       return 'not confirmed: the ZeroMQ host failed or the system does not support it';
   }
 }

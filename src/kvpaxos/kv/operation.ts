@@ -22,7 +22,7 @@ export type SingleKeyOperation =
 export type Values = Readonly<Record<string, string | null>>;
 
 /** An atomic conditional write to several keys. */
-export interface Commit {
+export type Commit = {
   readonly kind: 'commit';
   /** The expected values. If any key has a different value, nothing is written. */
   readonly if: Values;
@@ -30,7 +30,7 @@ export interface Commit {
   readonly set: Values;
   /** The time to live of the written keys, in milliseconds. By default, the keys do not expire. */
   readonly ttlMs?: number;
-}
+};
 
 /** An operation that the state machine executes. */
 export type KvOperation = SingleKeyOperation | Commit;

@@ -5,23 +5,23 @@ import type { KvFormatter } from './operation-descriptor.ts';
 import type { KvOperation, KvResult } from './operation.ts';
 
 /** Reads all of `entries({ prefix, from, to })`. Its result is the list of entries. */
-export interface ListOperation {
+export type ListOperation = {
   readonly kind: 'list-entries';
   readonly prefix?: string;
   readonly from?: string;
   readonly to?: string;
   /** The time that the reader takes for each entry before it continues. Default: `0`. */
   readonly pauseMs?: number;
-}
+};
 
 /** Collects the events of `watch(prefix)` for `forMs`. Its result is a `WatchRecord`. */
-export interface WatchOperation {
+export type WatchOperation = {
   readonly kind: 'watch-keys';
   readonly prefix: string;
   readonly forMs: number;
   /** Resumes after the client's latest event for this prefix, if there is one. */
   readonly resume?: true;
-}
+};
 
 export type StreamOperation = ListOperation | WatchOperation;
 

@@ -18,6 +18,7 @@ import { STORE_FAULTS } from '../testing/fault-descriptors.ts';
 import { kvOperationSchema } from './operation.ts';
 import { settingsSchema } from './settings.ts';
 import { REPEATED_OPERATIONS_MAX, SHARED_FIELDS } from '../../lab/scenario/shared-fields.ts';
+import type { StoreScenario } from '../testing/store-scenario.ts';
 
 const quorumSize = (description: string): z.ZodNumber => boundedInt(1, MEMBERS_MAX, description);
 
@@ -167,4 +168,4 @@ export const storeScenarioSchema = createScenarioSchema('linlab/scenario@1', {
   .transform(({ $schema: _forEditors, ...scenario }) => scenario)
   .meta({ title: 'linlab scenario' });
 
-assertSameType<z.output<typeof storeScenarioSchema>, Scenario>(true);
+assertSameType<z.output<typeof storeScenarioSchema>, StoreScenario>(true);

@@ -1,6 +1,6 @@
 // Helpers for scenarios that use the server and the client library, on simulated and live hosts.
 
-import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { locateProcess } from '../../lab/scenario/size.ts';
 import type { WatchEvent } from '../client/watch.ts';
 import type { RunContext } from './history/check.ts';
@@ -11,6 +11,7 @@ import type {
   StoreResult,
 } from '../kv/stream-operations.ts';
 import { isStream, watchRecord } from '../kv/stream-operations.ts';
+import type { StoreStep } from './store-scenario.ts';
 
 /** Returns whether the simulator must run the server and the client library for this scenario. */
 export function isFullStack({ cluster, clients, faults }: Scenario): boolean {
@@ -61,10 +62,7 @@ const probeKeyOf = (prefix: string): string => `${prefix}p`;
  * Returns the operations with which the liveness check verifies that a client's first watch can
  * still be resumed: a delete under its prefix, and a watch of `forMs` that must report the delete.
  */
-export function watchProbe(
-  planned: readonly PlannedOperation[],
-  forMs: number,
-): PlannedOperation[] {
+export function watchProbe(planned: readonly StoreStep[], forMs: number): StoreStep[] {
   const watch = planned
     .map(({ operation }) => operation)
     .find((operation) => operation.kind === 'watch-keys');

@@ -6,7 +6,6 @@ import type { Settings } from '../protocol/settings.ts';
 import type { InvariantId } from '../replica/invariants.ts';
 import type { Effect, Input } from '../replica/io.ts';
 import type { CoveragePoint } from '../replica/coverage-points.ts';
-import type { StoreOperation } from '../kv/stream-operations.ts';
 import type { ClientInput, ClientEffect } from './client-step.ts';
 
 /** A sent message and its scheduled deliveries. */
@@ -55,10 +54,7 @@ interface Step<StepInput, StepEffect> {
 }
 
 declare module '../../lab/scenario/scenario.ts' {
-  interface ClientOperations {
-    readonly store: StoreOperation;
-  }
-  interface Scenario {
+  interface Scenario<Op extends Operation = Operation> {
     /**
      * Makes the liveness check also require that the operator's unfinished actions complete, while
      * a client keeps up to `writers` writes in flight. All replicas are healed, even with
@@ -86,11 +82,11 @@ declare module '../../lab/scenario/scenario.ts' {
     /** Makes a lost message or a crash break the simulated connection, which its ends notice. */
     readonly disconnects?: true;
   }
-  interface ClientPlan {
+  interface ClientPlan<Op extends Operation = Operation> {
     /** Number of times the client runs its list of operations. Default: `1`. */
     readonly rounds?: number;
   }
-  interface PlannedOperation {
+  interface PlannedOperation<Op extends Operation = Operation> {
     /**
      * Makes a `get` a follower read: the contacted replica serves it after checking with the
      * leader.

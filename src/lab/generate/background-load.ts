@@ -3,7 +3,7 @@
 
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
+import type { ClientPlan } from '../scenario/scenario.ts';
 import type { Dice } from './dice.ts';
 import { randomSeed } from './dice.ts';
 import { firstNodes } from './stage.ts';
@@ -31,11 +31,10 @@ export interface BackgroundSettings {
   readonly pauseMs: number;
 }
 
-export const withKeyPrefix = (
-  operation: Operation | ClientOperation,
-  prefix: string,
-): ClientOperation =>
-  ({ ...operation, key: prefix + String((operation as Operation)['key']) }) as ClientOperation;
+export const withKeyPrefix = (operation: Operation, prefix: string): Operation => ({
+  ...operation,
+  key: prefix + String((operation as Operation)['key']),
+});
 
 export function backgroundClients(
   { operations, servers, fromMs, toMs, pauseMs }: BackgroundSettings,

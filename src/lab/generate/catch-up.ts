@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import type { TornState } from '../faults/disk-loss.ts';
 import type { CrashPoint, Fault } from '../faults/fault.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
+import type { ClientPlan } from '../scenario/scenario.ts';
 import { formsOf } from './forms.ts';
 import { pick } from './pick.ts';
 import type { CrashKind, ScenarioParts } from './stage.ts';
@@ -73,7 +73,7 @@ export function generateCatchUp(settings: CatchUpSettings, seed: number): Scenar
         const write = operations.draw(kind, seed + nth, FIRST_VALUE + round * writes + nth);
         return {
           afterMs: nth === 0 ? atMs + electionMs : 0,
-          operation: write as unknown as ClientOperation,
+          operation: write,
         };
       }),
     });

@@ -3,7 +3,7 @@
 
 import { hashToUnitInterval } from '../../base/hash.ts';
 import type { Operation, Operations } from '../run/operations.ts';
-import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { withProducers } from './producers.ts';
 
 /**
@@ -46,7 +46,7 @@ export function withExpectedValues(drawn: Scenario, operations: Operations): Sce
       if (values.length === 0) continue;
       const isStale = values.length > 1 && hashToUnitInterval(scenario.seed, index) < STALE_SHARE;
       const linked = { ...operation, [expected]: values.at(isStale ? -2 : -1) };
-      replacements.set(step, { ...step, operation: linked as unknown as ClientOperation });
+      replacements.set(step, { ...step, operation: linked });
       if (isStale) continue;
     }
     values.push(operation[written]);

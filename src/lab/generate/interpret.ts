@@ -7,13 +7,7 @@ import type { Fault, TriggerKind } from '../faults/fault.ts';
 import { customNameOf, listedKindOf } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type {
-  ClientOperation,
-  ClientPlan,
-  Noise,
-  PlannedOperation,
-  Scenario,
-} from '../scenario/scenario.ts';
+import type { ClientPlan, Noise, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
 import { DENSE_OPERATIONS, selectDenseCase } from './dense.ts';
@@ -70,7 +64,7 @@ function clientPlans({ operations: drafts, knobs }: Draft, operations: Operation
     const kind = pickKind(operations.kinds, knobs.mix, draft.kind);
     plans[draft.client % plans.length]?.push({
       afterMs: Math.floor((draft.pause * paceMs(knobs) * 2) / 100),
-      operation: operations.draw(kind, seedOf(draft), position) as unknown as ClientOperation,
+      operation: operations.draw(kind, seedOf(draft), position),
     });
   });
   return plans.filter((plan) => plan.length > 0).map((planned) => ({ operations: planned }));
@@ -111,7 +105,7 @@ export function operationGenerators(
         operation = generateWithOffset(seedOffset);
       }
       position++;
-      return { afterMs: Math.round(afterMs), operation: operation as unknown as ClientOperation };
+      return { afterMs: Math.round(afterMs), operation: operation };
     };
   return {
     write: generatorFor(writeKinds),
@@ -163,7 +157,7 @@ function scriptedScenario(
 }
 
 const BASE_SCENARIO = {
-  format: SYSTEM_SCENARIO_FORMAT as Scenario['format'],
+  format: SYSTEM_SCENARIO_FORMAT,
   noise: null,
   overrides: [],
   progressWithinMs: null,

@@ -3,7 +3,7 @@
 
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation, PlannedOperation } from '../scenario/scenario.ts';
+import type { PlannedOperation } from '../scenario/scenario.ts';
 import type { Dice } from './dice.ts';
 import { randomSeed } from './dice.ts';
 import { pick } from './pick.ts';
@@ -81,7 +81,7 @@ export function oneShotParts(
     if (sharesKey && lastWrite?.['key'] !== undefined && operations.mayShareKey?.(kind, lastWrite))
       operation = { ...operation, key: lastWrite['key'] };
     if (!isRead) lastWrite = operation;
-    plans[node]?.push({ afterMs: atMs, operation: operation as unknown as ClientOperation });
+    plans[node]?.push({ afterMs: atMs, operation: operation });
   }
   return {
     clients: plans.map((planned, firstReplica) => ({

@@ -4,7 +4,7 @@
 import type { Fault, FaultKind } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import { mapReferences } from '../run/references.ts';
-import type { ClientOperation, PlannedOperation } from '../scenario/scenario.ts';
+import type { PlannedOperation } from '../scenario/scenario.ts';
 import type { Dice } from './dice.ts';
 import { randomSeed } from './dice.ts';
 import { formsOf } from './forms.ts';
@@ -100,7 +100,7 @@ export function generateLife(settings: LifeSettings, turn: number, dice: Dice): 
       const drawn = operations.draw(kind, randomSeed(dice), nth * CLIENTS + client);
       // The previous operation has taken a few round trips.
       const afterMs = Math.max(0, Math.ceil(atMs - (own[nth - 1]?.atMs ?? 0) - 3 * latencyMs));
-      return { afterMs, operation: withOlderResults(drawn, dice) as unknown as ClientOperation };
+      return { afterMs, operation: withOlderResults(drawn, dice) };
     });
     return { firstReplica: client % stage.members, operations: steps };
   });

@@ -3,7 +3,7 @@
 
 import type { Operation, Operations } from '../run/operations.ts';
 import { producersOf } from '../run/references.ts';
-import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 
 /** Numbers the `fresh()` values of inserted operations, apart from those of scenarios and probes. */
 const FIRST_VALUE = 70_000;
@@ -32,7 +32,7 @@ export function withProducers(scenario: Scenario, operations: Operations): Scena
       const missing = producersOf(step.operation).find((kind) => !kinds.has(kind));
       kinds.add(missing ?? step.operation.kind);
       if (missing === undefined) return [step];
-      const operation = draw(missing, [...waiting, missing]) as ClientOperation | undefined;
+      const operation = draw(missing, [...waiting, missing]);
       if (operation === undefined) return [step];
       return [
         ...expand({ afterMs: step.afterMs, operation }, [...waiting, missing]),

@@ -4,7 +4,7 @@
 
 import fc from 'fast-check';
 import type { Fault, FaultTiming } from '../faults/fault.ts';
-import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
+import type { ClientPlan } from '../scenario/scenario.ts';
 import type { RequestSettings } from './one-shot.ts';
 import { needsSearch, oneShotParts, writeKindsOf } from './one-shot.ts';
 import { pick } from './pick.ts';
@@ -236,7 +236,7 @@ function retryingClients(
         const operation = operations.draw(kind, seed, sent.length + client * count + nth);
         return {
           afterMs: Math.ceil(read * unitMs),
-          operation: operation as unknown as ClientOperation,
+          operation: operation,
         };
       }),
   }));

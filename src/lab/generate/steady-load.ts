@@ -4,7 +4,7 @@
 import type { Fault } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
+import type { ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 import { MS_MAX } from '../scenario/schema-parts.ts';
 import type { CrashKind, ScenarioParts, Stage } from './stage.ts';
 import { crashOf, DOWN_MS } from './stage.ts';
@@ -72,7 +72,7 @@ function steadyClients(
       .filter((operation) => operation !== undefined)
       .map((operation, position) => ({
         afterMs: position > 0 || turn === 0 ? 0 : pauseMs + staggerMs,
-        operation: operation as unknown as ClientOperation,
+        operation: operation,
       }));
   };
   return Array.from({ length: clients }, (_, client) => ({

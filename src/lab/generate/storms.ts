@@ -13,7 +13,7 @@ import type {
 } from '../faults/fault.ts';
 import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
+import type { ClientPlan } from '../scenario/scenario.ts';
 import { formsOf } from './forms.ts';
 import { pick } from './pick.ts';
 import type { ScenarioParts, Stage } from './stage.ts';
@@ -205,7 +205,7 @@ export function loadOf({
           const operation = operations.draw(kind, seed, nth * clients + client);
           return {
             afterMs: Math.ceil(pause * thinkMs),
-            operation: operation as unknown as ClientOperation,
+            operation: operation,
           };
         }),
       }));

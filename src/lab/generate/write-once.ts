@@ -4,7 +4,7 @@
 import type { Fault } from '../faults/fault.ts';
 import type { Operation } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation, ClientPlan } from '../scenario/scenario.ts';
+import type { ClientPlan } from '../scenario/scenario.ts';
 import { spanOf } from '../scenario/span.ts';
 import type { WorkloadSettings } from './interpreter-types.ts';
 import { timedClient } from './schedules.ts';
@@ -49,7 +49,7 @@ export function withDistinctKeys(
       const operation = planned.operation as Operation;
       const key = `${String(writes)}-${String(operation['key'])}`;
       if (!operations.isReadOnly(operation)) writes++;
-      return { ...planned, operation: { ...operation, key } as unknown as ClientOperation };
+      return { ...planned, operation: { ...operation, key } };
     }),
   }));
   return { ...parts, clients };
@@ -68,7 +68,7 @@ export function withWriteOnceKeys(
 ): ScenarioParts {
   const writes = writesOfUnusedKeys(workload, parts);
   const filled = slots.flatMap((slot) => {
-    const operation = writes.next().value as ClientOperation | undefined;
+    const operation = writes.next().value;
     return operation === undefined ? [] : { ...slot, operation };
   });
   const clientOf = (node: number): ClientPlan =>
@@ -133,14 +133,14 @@ export function withLastWrite(
         return { ...planned, ...(span && { afterMs: 0 }), span: { fromMs, toMs: fromMs, ...span } };
       return {
         ...planned,
-        operation: moved(planned.operation as Operation) as ClientOperation,
+        operation: moved(planned.operation as Operation),
         // The client continues after the fault has started.
         ...(nth === last + 1 && { span: span ?? { fromMs: Math.max(fromMs, atMs + 1) } }),
       };
     });
     return { ...client, operations: plans };
   });
-  const operation = { ...drawn, ...(key !== undefined && { key }) } as ClientOperation;
+  const operation = { ...drawn, ...(key !== undefined && { key }) };
   const write = { afterMs: 0, operation, span: { fromMs: ms, toMs: ms } };
   return { ...parts, clients: [...clients, { firstReplica: node, operations: [write] }] };
 }

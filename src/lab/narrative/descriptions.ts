@@ -13,13 +13,13 @@ import {
   endpointOf,
 } from '../faults/describe.ts';
 import type { MessageAddress, Noise, Override } from '../scenario/scenario.ts';
-import type { KvInput, KvOutput } from 'linlab/porcupine';
 import type { FaultDescriptor } from '../faults/descriptor.ts';
 import { SERVER_FAULTS, SLOW_DISK } from '../faults/server-faults.ts';
 import type { KvFormatter } from './key-value.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
 import type { Wording } from './narrator.ts';
 import { formatDuration } from '../../base/numbers.ts';
+import type { Operation } from '../scenario/scenario.ts';
 
 /** Strings with more characters than this are truncated. */
 const TEXT_LENGTH_MAX = 40;
@@ -48,7 +48,7 @@ export function showAnyValue(value: unknown): string {
 /**
  * Describes an arbitrary operation, such as `enqueue 5` or `transfer from "a", to "b", amount 3`.
  */
-function showGenericOperation({ kind, ...fields }: KvInput): string {
+function showGenericOperation({ kind, ...fields }: Operation): string {
   const entries = Object.entries(fields);
   if (entries.length === 1) return `${kind} ${showAnyValue(entries[0]?.[1])}`;
   return [kind, entries.map(([name, value]) => `${name} ${showAnyValue(value)}`).join(', ')]
@@ -57,7 +57,7 @@ function showGenericOperation({ kind, ...fields }: KvInput): string {
 }
 
 /** Describes an operation, such as `put x = "1"`. */
-export function describeOperation(wording: Wording, operation: KvInput): string {
+export function describeOperation(wording: Wording, operation: Operation): string {
   const special = wording.describeOperation?.(operation, KV_FORMATTERS) ?? null;
   if (special !== null) return special;
   if (!isKvOperation(operation)) return showGenericOperation(operation);
@@ -67,20 +67,19 @@ export function describeOperation(wording: Wording, operation: KvInput): string 
 /** Describes the result of an operation that completed with `ok`. */
 export function describeOperationResult(
   wording: Wording,
-  operation: KvInput,
-  output: KvOutput,
+  operation: Operation,
+  output: unknown,
 ): string {
   const special = wording.describeResult?.(operation, output, KV_FORMATTERS) ?? null;
   if (special !== null) return special;
   if (!isKvOperation(operation)) return output === null ? 'null' : showAnyValue(output);
+  const value = output === null ? showText(null) : showAnyValue(output);
   switch (kvWordingOf(operation).resultType) {
-    case 'value': {
-      const value = typeof output === 'boolean' ? String(output) : showText(output);
+    case 'value':
       return `${showKey(operation.key)} is ${value}`;
-    }
     case 'whether': {
       if (output === true) return 'done';
-      if (output !== false) return `expected true or false, but received ${showText(output)}`;
+      if (output !== false) return `expected true or false, but received ${value}`;
       if (operation.kind !== 'cas') return 'not done';
       return `not done, ${showKey(operation.key)} is not ${showText(operation.from)}`;
     }

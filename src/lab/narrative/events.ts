@@ -1,12 +1,12 @@
 // Defines the events from which a run's narrative is built, whether or not the run has a trace.
 
-import type { KvInput, KvOutput } from 'linlab/porcupine';
 import type { PairedOperation } from 'linlab/porcupine/internal';
 import { pairEvents } from 'linlab/porcupine/internal';
 import type { RunRecord } from '../run/record.ts';
 import type { CauseStep } from '../run/cause.ts';
+import type { Operation } from '../scenario/scenario.ts';
 
-export type RunOperation = PairedOperation<KvInput, KvOutput>;
+export type RunOperation = PairedOperation<Operation, unknown>;
 
 export type RunEvent =
   /**

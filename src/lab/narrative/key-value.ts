@@ -1,6 +1,7 @@
 // The wording of the operations of the key-value model: get, put, append, cas and delete.
 
 import type { KvInput } from 'linlab/porcupine';
+import type { Operation } from '../scenario/scenario.ts';
 
 /** Formats keys and values for display. */
 export interface KvFormatter {
@@ -64,10 +65,10 @@ export const KV_KINDS: readonly string[] = Object.keys(WORDINGS);
 export const kvWordingOf = ({ kind }: KvInput): KvWording => WORDINGS[kind];
 
 /** Returns whether an operation is a well-formed key-value operation. */
-export function isKvOperation(operation: KvInput): boolean {
+export function isKvOperation(operation: Operation): operation is KvInput {
   if (!Object.hasOwn(WORDINGS, operation.kind)) return false;
-  const values: Readonly<Record<string, unknown>> = { ...operation };
-  return ['key', ...kvWordingOf(operation).fields].every(
-    (name) => typeof values[name] === 'string' || (name === 'from' && values[name] === null),
+  const { fields } = WORDINGS[operation.kind as KvInput['kind']];
+  return ['key', ...fields].every(
+    (name) => typeof operation[name] === 'string' || (name === 'from' && operation[name] === null),
   );
 }

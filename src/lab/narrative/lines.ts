@@ -6,7 +6,6 @@ import { processStride, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { RunEvent, RunOperation } from './events.ts';
 import { clientName, nodeName, oneShotNodeOf } from './names.ts';
 import { describeOperationResult, describeOperation } from './descriptions.ts';
-import type { KvOutput } from 'linlab/porcupine';
 import { findRepeats } from './repeats.ts';
 import { findStall } from './stall.ts';
 import { formatTime, pluralize } from '../../base/numbers.ts';
@@ -64,7 +63,7 @@ export function describeOperationOutcome(
   switch (outcome) {
     case 'ok':
       return (
-        describeOperationResult(record.plugin, input, (event?.output ?? null) as KvOutput) +
+        describeOperationResult(record.plugin, input, event?.output ?? null) +
         (event?.note === undefined ? '' : ` (${event.note})`)
       );
     case 'fail':

@@ -4,7 +4,7 @@ import type { Naming } from '../faults/describe.ts';
 import type { FaultDescriptors } from '../faults/descriptor.ts';
 import type { TraceEntry } from '../run/outcome.ts';
 import type { RunRecord } from '../run/record.ts';
-import type { ClientOperation, Scenario } from '../scenario/scenario.ts';
+import type { Operation, Scenario } from '../scenario/scenario.ts';
 import type { RunEvent, RunOperation } from './events.ts';
 import type { KvFormatter } from './key-value.ts';
 
@@ -15,13 +15,9 @@ export interface Wording {
   /** Default: replicas, named `r0`, `r1` and so on. */
   readonly naming?: Naming;
   /** Returns null to use the default wording. */
-  describeOperation?(operation: ClientOperation, formatter: KvFormatter): string | null;
+  describeOperation?(operation: Operation, formatter: KvFormatter): string | null;
   /** Returns null to use the default wording. */
-  describeResult?(
-    operation: ClientOperation,
-    output: unknown,
-    formatter: KvFormatter,
-  ): string | null;
+  describeResult?(operation: Operation, output: unknown, formatter: KvFormatter): string | null;
 }
 
 export interface Narrator extends Wording {

@@ -30,7 +30,7 @@ export function summarizeOverrides(overrides: readonly Override[]): string[] {
 
 /** Returns whether a scenario belongs to a user-defined system that has no cluster. */
 export const isStandalone = ({ format, replicas }: Scenario): boolean =>
-  (format as string) === SYSTEM_SCENARIO_FORMAT && replicas === 1;
+  format === SYSTEM_SCENARIO_FORMAT && replicas === 1;
 
 /** Lists the members of a scenario, such as `3 nodes` and `2 clients`. */
 export function memberCounts(scenario: Scenario, { noun } = REPLICAS): string[] {

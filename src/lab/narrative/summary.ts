@@ -21,30 +21,43 @@ import { splitExplanation } from './transactions.ts';
 import { isKvOperation, kvWordingOf } from './key-value.ts';
 import { LOST_WRITE_NOTE } from '../run/lost-write.ts';
 import { formatTime, pluralize } from '../../base/numbers.ts';
+import type { RecordedOperation } from '../run/outcome.ts';
 
-type CompletedOperation = Operation<KvInput, KvOutput> & { readonly return: number };
+type Completed = RecordedOperation & { readonly return: number };
+type KvRecorded = Operation<KvInput, KvOutput>;
+type CompletedOperation = KvRecorded & { readonly return: number };
 
-interface Violation {
+interface AnyViolation {
   readonly record: NarratedRun;
-  readonly operations: readonly Operation<KvInput, KvOutput>[];
   /** The completed operations involved in the linearizability violation, in invocation order. */
+  readonly core: readonly Completed[];
+}
+
+/** A violation among key-value operations. `operations` omits the history's other kinds. */
+interface Violation extends AnyViolation {
+  readonly operations: readonly KvRecorded[];
   readonly core: readonly CompletedOperation[];
 }
 
-const timeOf = ({ record }: Violation, event: number): string =>
+const isKeyValue = <Call extends RecordedOperation>(call: Call): call is Call & KvRecorded =>
+  isKvOperation(call.input);
+
+const timeOf = ({ record }: AnyViolation, event: number): string =>
   formatTime(record.history[event]?.time ?? 0);
 
-const isCompleted = (
-  operation: Operation<KvInput, KvOutput> | undefined,
-): operation is CompletedOperation => operation !== undefined && operation.return !== null;
+const isCompleted = <Call extends RecordedOperation>(
+  operation: Call | undefined,
+): operation is Call & Completed => operation !== undefined && operation.return !== null;
 
 /** Describes an operation and its result as a past-tense phrase without a subject. */
-function describeCompleted({ record }: Violation, { input, output }: CompletedOperation): string {
-  const descriptor = isKvOperation(input) ? kvWordingOf(input) : null;
+function describeCompleted({ record }: AnyViolation, { input, output }: Completed): string {
   // If the result has the wrong type for this operation, use the generic wording so that it does
   // not look valid.
-  if (descriptor !== null && (descriptor.resultType !== 'whether' || typeof output === 'boolean')) {
-    return descriptor.describeCompleted(input, output, KV_FORMATTERS);
+  if (
+    isKvOperation(input) &&
+    (kvWordingOf(input).resultType !== 'whether' || typeof output === 'boolean')
+  ) {
+    return kvWordingOf(input).describeCompleted(input, output, KV_FORMATTERS);
   }
   return `invoked ${describeOperation(record.plugin, input)} (result: ${describeOperationResult(record.plugin, input, output)})`;
 }
@@ -53,8 +66,8 @@ function describeCompleted({ record }: Violation, { input, output }: CompletedOp
  * Describes each operation in one sentence, noting whether it followed or overlapped the previous
  * operation.
  */
-function describeInOrder(violation: Violation): string[] {
-  let previous: CompletedOperation | null = null;
+function describeInOrder(violation: AnyViolation): string[] {
+  let previous: Completed | null = null;
   return violation.core.map((operation) => {
     const subject = clientName(violation.record, operation.process);
     const responder = responderOf(violation.record, operation.call);
@@ -79,15 +92,15 @@ function valueAfter({ input, output }: CompletedOperation): KvOutput | undefined
 
 /** Returns the index in `operationsOf(history)` of the wrong response of a key-value run, or null. */
 export function wrongKvResponse({ history, judgement }: NarratedRun): number | null {
-  const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(history);
+  const operations = operationsOf(history);
   if (!operations.every(({ input }) => isKvOperation(input))) return null;
   return findWrongResponse(kvModel, operations, judgement.core);
 }
 
 /** Returns whether the operations are two counter increments that returned the same total. */
-function haveSameTotal(core: readonly CompletedOperation[]): boolean {
+function haveSameTotal(core: readonly Completed[]): boolean {
   const areAdds = core.every(
-    ({ input, output }) => (input.kind as string) === 'add' && typeof output === 'number',
+    ({ input, output }) => input.kind === 'add' && typeof output === 'number',
   );
   return areAdds && core.length === 2 && core[0]?.output === core[1]?.output;
 }
@@ -216,7 +229,7 @@ function summarizeDoubleCas(violation: Violation): string[] | null {
 }
 
 /** Describes the first write to the conflicting key that was reported as failed, if any. */
-function describeFailedWrite({ record, core }: Violation): string | null {
+function describeFailedWrite({ record, core }: AnyViolation): string | null {
   const { history } = record;
   const key = core[0]?.input.key;
   for (const [failIndex, { type, process }] of history.entries()) {
@@ -236,7 +249,7 @@ function describeFailedWrite({ record, core }: Violation): string | null {
   return null;
 }
 
-function summarizeNonLinearizable(violation: Violation): string[] | null {
+function summarizeNonLinearizable(violation: AnyViolation): string[] | null {
   if (violation.core.length > LISTED_OPERATIONS_MAX) return null;
   const end =
     violation.core.length === 1
@@ -271,25 +284,22 @@ function summarizeAnomaly(record: NarratedRun): string {
   if (failure?.kind === 'invariant' && failure.states !== undefined)
     return `at ${formatTime(failure.atMs)} ${failure.states.summary}`;
   const [explanation] = splitExplanation(record.judgement);
-  const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(record.history);
+  const operations = operationsOf(record.history);
   const done = core.map((index) => operations[index]).filter(isCompleted);
   if (anomaly === 'lost-update' && haveSameTotal(done))
     return `${normalizeNames(record, explanation)} Expected two different results.`;
   const summarize = SUMMARIZERS[anomaly ?? ''];
-  const isSupported = ({ input }: CompletedOperation): boolean =>
-    isKvOperation(input) ||
-    // For a single operation, the checker's explanation may name the state of the model.
-    (summarize === summarizeNonLinearizable &&
-      (done.length > 1 ||
-        typeof record.plugin.describeOperation?.(input, KV_FORMATTERS) === 'string'));
-  const areAllSupported = done.length > 0 && done.every(isSupported);
-  if (!areAllSupported || summarize === undefined)
-    return record.plugin.summarize?.(record) ?? normalizeNames(record, explanation);
-  const sorted = [...done].sort((left, right) => left.call - right.call);
-  return (
-    summarize({ record, operations, core: sorted })?.join(' ') ??
-    normalizeNames(record, explanation)
-  );
+  const sorted = done.toSorted((left, right) => left.call - right.call);
+  const hasWording = ({ input }: Completed): boolean =>
+    typeof record.plugin.describeOperation?.(input, KV_FORMATTERS) === 'string';
+  let sentences: string[] | null;
+  if (summarize !== undefined && sorted.length > 0 && sorted.every(isKeyValue))
+    sentences = summarize({ record, operations: operations.filter(isKeyValue), core: sorted });
+  // For a single operation, the checker's explanation may name the state of the model.
+  else if (anomaly === 'non-linearizable' && (sorted.length > 1 || sorted.some(hasWording)))
+    sentences = summarizeNonLinearizable({ record, core: sorted });
+  else return record.plugin.summarize?.(record) ?? normalizeNames(record, explanation);
+  return sentences?.join(' ') ?? normalizeNames(record, explanation);
 }
 
 /** The checker's explanation of a pass speaks of every operation, although it ignores those without a result. */
@@ -308,9 +318,7 @@ const PREFIX_STATES_MAX = 20_000;
 function wasWrongBefore({ history, judgement }: NarratedRun, ms: number): boolean {
   if (judgement.verdict !== 'violation' || SUMMARIZERS[judgement.anomaly ?? ''] === undefined)
     return false;
-  const operations: readonly Operation<KvInput, KvOutput>[] = operationsOf(
-    history.filter(({ time }) => time < ms),
-  );
+  const operations = operationsOf(history.filter(({ time }) => time < ms));
   if (!operations.every(({ input }) => isKvOperation(input))) return false;
   return (
     checkOperations(kvModel, operations, { maxStates: PREFIX_STATES_MAX }).verdict === 'violation'

@@ -10,7 +10,6 @@ import { allowsKind, crashOf, DOWN_MS, firstNodes, harshestCrash } from '../gene
 import type { Dice } from '../generate/dice.ts';
 import { newDice, randomSeed } from '../generate/dice.ts';
 import { readKindsOf } from '../run/operations.ts';
-import type { ClientOperation } from '../scenario/scenario.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 
@@ -53,11 +52,7 @@ function quietRestart(
   const planned = [0, FAULT_START_MS + DOWN_MS + 1].flatMap((fromMs, round) =>
     operations.kinds.map((kind, nth) => ({
       afterMs: 0,
-      operation: operations.draw(
-        kind,
-        randomSeed(dice),
-        round * operations.kinds.length + nth,
-      ) as ClientOperation,
+      operation: operations.draw(kind, randomSeed(dice), round * operations.kinds.length + nth),
       span: { fromMs, toMs: fromMs },
     })),
   );

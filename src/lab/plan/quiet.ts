@@ -4,7 +4,7 @@
 
 import { CRASH_KINDS } from '../faults/fault.ts';
 import type { Operation, Operations } from '../run/operations.ts';
-import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 
 /** The wait costs real time on real processes, and could hide a wrong result during the recovery. */
 const QUIET_EVERY = 4;
@@ -34,7 +34,7 @@ function withoutConsumers(scenario: Scenario, operations: Operations): Scenario 
   let nth = FIRST_VALUE;
   const replace = (planned: PlannedOperation): PlannedOperation =>
     (planned.operation as Operation).kind === 'deq'
-      ? { ...planned, operation: operations.draw('enq', 0, nth++) as unknown as ClientOperation }
+      ? { ...planned, operation: operations.draw('enq', 0, nth++) }
       : planned;
   const clients = scenario.clients.map((client) => ({
     ...client,

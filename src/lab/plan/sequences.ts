@@ -4,7 +4,7 @@
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import { mapReferences, producersOf } from '../run/references.ts';
-import type { ClientOperation, ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
+import type { ClientPlan, PlannedOperation } from '../scenario/scenario.ts';
 import type { Entity } from './entities.ts';
 
 /** The pause before each operation. */
@@ -31,7 +31,7 @@ export const kindOf = (shape: string): string => shape.split(',')[0] ?? '';
 
 const stepOf = (operation: Operation, afterMs = TURN_MS): PlannedOperation => ({
   afterMs,
-  operation: operation as unknown as ClientOperation,
+  operation: operation,
 });
 
 const onKeyOf = (model: Operation | undefined, operation: Operation): Operation =>

@@ -6,7 +6,7 @@ import { crashPointOf, cutsPower, targetOf, withStopPoint } from '../faults/faul
 import { MANY_WRITES } from '../generate/steady-load.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
-import type { ClientOperation, ClientPlan, Scenario } from '../scenario/scenario.ts';
+import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import { withoutProbes } from '../shrink/order.ts';
 import type { Trials } from './points.ts';
 import { callsOfTarget, disarm, familyOf } from './points.ts';
@@ -32,7 +32,7 @@ function repeatWrites({ clients, replicas }: Scenario, operations: Operations): 
     operations: Array.from({ length: MANY_WRITES }, (_, nth) => {
       const { kind } = writes[nth % writes.length] ?? first;
       // Copies would repeat values that must be unique. Two writes share a seed, and thus a key.
-      const operation = operations.draw(kind, nth >> 1, nth) as unknown as ClientOperation;
+      const operation = operations.draw(kind, nth >> 1, nth);
       return { afterMs: PAUSE_MS, operation };
     }),
   };

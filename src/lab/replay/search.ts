@@ -116,9 +116,7 @@ export function isSavedFailure(
       guarantees.some((guarantee) => violated.includes(guarantee))
     );
   }
-  return (
-    provenance !== undefined && (host === 'live' || (format as string) === SYSTEM_SCENARIO_FORMAT)
-  );
+  return provenance !== undefined && (host === 'live' || format === SYSTEM_SCENARIO_FORMAT);
 }
 
 /** The number of generated cases sampled to find the longest message delay that a campaign uses. */

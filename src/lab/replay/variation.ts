@@ -6,7 +6,7 @@ import type { Fault, Trigger, CrashPoint } from '../faults/fault.ts';
 import { crashPointOf } from '../faults/fault.ts';
 import type { Choose } from '../generate/pick.ts';
 import type {
-  ClientOperation,
+  Operation,
   Noise,
   Override,
   PlannedOperation,
@@ -24,7 +24,7 @@ export interface Baseline {
   readonly spans: readonly (readonly Span[])[];
   /** The longest message delay that a variation may introduce. */
   readonly delayMsMax: number;
-  readonly isRead: (operation: ClientOperation) => boolean;
+  readonly isRead: (operation: Operation) => boolean;
 }
 
 interface Random {

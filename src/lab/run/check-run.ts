@@ -1,7 +1,7 @@
 // Computes the verdict of a run. A violated invariant, an exception in a replica or a liveness
 // failure is a violation regardless of the history. Otherwise the consistency checker decides.
 
-import type { CheckResult, KvInput, KvOutput, Operation } from 'linlab/porcupine';
+import type { CheckResult, KvInput, KvOutput, History } from 'linlab/porcupine';
 import type { Undecided } from 'linlab/porcupine/internal';
 import { formatDecimal } from '../../base/numbers.ts';
 import { checkOperations, explain, kvModel, operationsOf, verifyWitness } from 'linlab/porcupine';
@@ -18,13 +18,14 @@ import type { GuaranteeResult, SessionMapping } from './guarantees.ts';
 import { checkGuarantees, GUARANTEE_STATES_MAX } from './guarantees.ts';
 import { asChecker } from './checker-errors.ts';
 import { describeModelError } from './model-error.ts';
-import type { AnyModel, Operation as OperationInput } from './operations.ts';
+import type { AnyModel } from './operations.ts';
 import { NO_REPLICA } from './observations.ts';
 import { isWriteLost, LOST_WRITE_NOTE } from './lost-write.ts';
 import { MESSAGE_STORM } from './storm.ts';
 import { AT_STEP_LIMIT } from './outcome.ts';
 import { signatureOf } from './signature.ts';
 import type { CustomViolation } from './custom-violation.ts';
+import type { RecordedOperation } from './outcome.ts';
 
 /**
  * The verdict of a run. A pass is `linearizable`, or `holds` if other guarantees were requested.
@@ -157,7 +158,7 @@ const STOP_REASONS: Readonly<Record<Undecided['cause'], string>> = {
  * undecided.
  */
 function unknownResult(
-  operations: readonly Operation<OperationInput, unknown>[],
+  operations: readonly RecordedOperation[],
   { states, cause, partition, openPartitions: open }: Undecided,
   statesMax: number,
 ): RunCheckResult {
@@ -189,7 +190,7 @@ function explainKvViolation(
   statesMax: number,
   result: Violation,
 ): RunCheckResult {
-  const operations = operationsOf(history) as readonly Operation<KvInput, KvOutput>[];
+  const operations = operationsOf(history as History<KvInput, KvOutput>);
   const { core } = minimalCore(kvModel, operations, { maxStates: statesMax, result });
   const { anomaly, sentence } = classifyKv(operations, core, eventTimeFormatter(history));
   return violation(anomaly, sentence, core);
@@ -222,7 +223,7 @@ function checkRunHistory(
   statesMax: number,
   explains: boolean,
 ): RunCheckResult {
-  const operations: readonly Operation<OperationInput, unknown>[] = operationsOf(history);
+  const operations = operationsOf(history);
   const effectiveModel: AnyModel = model ?? kvModel;
   let result: CheckResult;
   try {

@@ -16,6 +16,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { AnyModel } from './operations.ts';
 import { locateProcess } from '../scenario/size.ts';
 import { isEventual } from '../scenario/guarantee.ts';
+import type { RecordedOperation } from './outcome.ts';
 
 /** The result of checking a history against one consistency guarantee. */
 export interface GuaranteeResult {
@@ -59,7 +60,7 @@ export const GUARANTEE_STATES_MAX = 500_000;
 
 interface CheckInput {
   readonly history: KvHistory;
-  readonly operations: readonly Operation<KvInput, KvOutput>[];
+  readonly operations: readonly RecordedOperation[];
   readonly sessionOf: SessionMapping;
   readonly statesMax: number;
   readonly model: AnyModel;
@@ -131,7 +132,11 @@ function checkSessions(
     return { verdict: 'unknown', explanation: UNSUPPORTED_MODEL_EXPLANATION, core: [] };
   const formatTime = (event: number): string => `${String(history[event]?.time ?? event)} ms`;
   const options = { maxStates: statesMax, sessionOf, guarantees, formatTime };
-  const result = checkSessionGuarantees(operations, options);
+  // Session guarantees apply only to key-value systems.
+  const result = checkSessionGuarantees(
+    operations as readonly Operation<KvInput, KvOutput>[],
+    options,
+  );
   switch (result.verdict) {
     case 'holds':
       return holds("an order of the writes is consistent with every client's reads");
@@ -222,7 +227,7 @@ export function checkGuarantees(
   known: readonly GuaranteeResult[] = [],
   model: AnyModel = kvModel,
 ): GuaranteeResult[] {
-  const operations = operationsOf(history) as readonly Operation<KvInput, KvOutput>[];
+  const operations = operationsOf(history);
   const checker = new GuaranteeChecker({ history, operations, sessionOf, statesMax, model }, known);
   return guarantees.map((guarantee) => ({ guarantee, ...checker.check(guarantee) }));
 }

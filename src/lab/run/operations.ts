@@ -1,16 +1,9 @@
-// Types with which a system declares its operations and its sequential model. A system that
-// declares neither is treated as a key-value store.
+// Types with which a system declares its operations and its sequential model.
 
 import type { Model } from 'linlab/porcupine';
+import type { Operation } from '../scenario/scenario.ts';
 
-/**
- * An operation kind with named arguments. It must be serializable, because it is stored in scenario
- * files and histories.
- */
-export interface Operation {
-  readonly kind: string;
-  readonly [argument: string]: unknown;
-}
+export type { Operation };
 
 /** A sequential model, either built into porcupine-ts or user-defined. */
 export type AnyModel = Model<unknown, Operation, unknown>;

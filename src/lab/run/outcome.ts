@@ -1,8 +1,8 @@
 // Types for the outcome of executing a scenario, shared by all hosts.
 
-import type { History, KvOutput } from 'linlab/porcupine';
+import type { History, Operation as HistoryOperation } from 'linlab/porcupine';
 import type { CrashPoint } from '../faults/fault.ts';
-import type { ClientOperation, Override } from '../scenario/scenario.ts';
+import type { Operation, Override } from '../scenario/scenario.ts';
 import type { Activity } from './activity.ts';
 import type { RecordedMessage } from './recorded-message.ts';
 import type { CustomViolation } from './custom-violation.ts';
@@ -165,12 +165,10 @@ export interface RunArtifacts {
  * The history and other observations from one execution of a scenario. Pass it to `checkRun` to get
  * a verdict.
  */
-export interface RunOutcome extends RunLog, Observations {
-  /**
-   * The clients' calls and responses. The type names key-value operations for backward
-   * compatibility, but a system with custom operations records those instead.
-   */
-  readonly history: History<ClientOperation, KvOutput>;
+export interface RunOutcome<Op extends Operation = Operation, Output = unknown>
+  extends RunLog, Observations {
+  /** The clients' calls and responses. */
+  readonly history: History<Op, Output>;
   /** The sequential model to check the history against. Default: the key-value model. */
   readonly model?: AnyModel;
   /**
@@ -257,10 +255,8 @@ export interface RunOutcome extends RunLog, Observations {
   readonly artifacts?: RunArtifacts;
 }
 
-/** The outcome of a run on a deterministic host, which has a trace hash. */
-export interface DeterministicOutcome extends RunOutcome {
-  readonly traceHash: string;
-}
+/** A call in the history of any system, with its result if it has one. */
+export type RecordedOperation = HistoryOperation<Operation, unknown>;
 
 /** Options for executing one scenario. */
 export interface RunOptions {
@@ -311,7 +307,7 @@ export const AT_STEP_LIMIT = 'the run reached its step limit';
 export const DAMAGE_ADVICE =
   ' (a crash may have damaged its data; set `progressWithinMs` to get a shrunk finding)';
 
-export const EMPTY_OUTCOME: RunOutcome = {
+export const EMPTY_OUTCOME: RunOutcome<never, never> = {
   history: [],
   failures: [],
   traceHash: null,

@@ -26,7 +26,7 @@ export const SYSTEM_RUN_FORMAT = 'linlab/system-run@1';
 
 /** The serializable record of a run: its scenario, outcome and check result. */
 export interface RunRecord extends RunLog, Observations {
-  readonly format: 'linlab/run@1';
+  readonly format: 'linlab/run@1' | typeof SYSTEM_RUN_FORMAT;
   readonly system: string;
   readonly host: HostName;
   readonly protocolVersion: number;
@@ -75,15 +75,8 @@ export interface RunEnvironment {
   readonly protocolVersion: number;
 }
 
-/**
- * Returns the run format that matches a scenario's format. The return type names only the kvpaxos
- * format, for backward compatibility.
- */
-function formatFor({ format }: { readonly format: string }): RunRecord['format'] {
-  return (
-    format === SYSTEM_SCENARIO_FORMAT ? SYSTEM_RUN_FORMAT : 'linlab/run@1'
-  ) as RunRecord['format'];
-}
+const formatFor = ({ format }: Scenario): RunRecord['format'] =>
+  format === SYSTEM_SCENARIO_FORMAT ? SYSTEM_RUN_FORMAT : 'linlab/run@1';
 
 const NO_RESULTS: Doubt = {
   id: 'results',

@@ -12,7 +12,7 @@ const hasSeveralKeys = (value: unknown): value is Values =>
 /** Replaces each argument that has several keys. The order of the calls depends on no key order. */
 function mapArguments(scenario: Scenario, replace: (values: Values) => Values): Scenario {
   // The host of a user-defined system orders the keys itself.
-  if ((scenario.format as string) === SYSTEM_SCENARIO_FORMAT) return scenario;
+  if (scenario.format === SYSTEM_SCENARIO_FORMAT) return scenario;
   const clients = scenario.clients.map((plan) => ({
     ...plan,
     operations: plan.operations.map((planned) => {

@@ -2,7 +2,6 @@
 // scenario always produces the same sequence of events.
 
 import type { Fault, Trigger } from '../faults/fault.ts';
-import type { KvInput } from 'linlab/porcupine';
 import type { Guarantee } from './guarantee.ts';
 
 /**
@@ -22,20 +21,19 @@ export interface ClusterPlan {
 }
 
 /**
- * The groups of operations that clients can invoke. `map` holds the basic key-value operations, and
- * a system adds its own groups through declaration merging.
+ * An operation kind with named arguments. It must be serializable, because it is stored in scenario
+ * files and histories.
  */
-export interface ClientOperations {
-  readonly map: KvInput;
+export interface Operation {
+  readonly kind: string;
+  readonly [argument: string]: unknown;
 }
-
-export type ClientOperation = ClientOperations[keyof ClientOperations];
 
 /**
  * An operation that a client invokes `afterMs` virtual milliseconds after its previous response. A
  * system can add its own invocation options.
  */
-export interface PlannedOperation {
+export interface PlannedOperation<Op extends Operation = Operation> {
   /**
    * If set, the client first waits for this event, up to 600 ms on kvpaxos and 2 seconds on an object.
    * Occurrences are counted from the start of the run. `afterMs` starts after both the previous response
@@ -44,14 +42,14 @@ export interface PlannedOperation {
   readonly after?: Trigger;
   /** The delay before the invocation, in virtual milliseconds. */
   readonly afterMs: number;
-  readonly operation: ClientOperation;
+  readonly operation: Op;
 }
 
 /**
  * The operations of one single-threaded client. After an indeterminate operation, the client
  * continues under a new process ID.
  */
-export interface ClientPlan {
+export interface ClientPlan<Op extends Operation = Operation> {
   /** The replica that the client contacts first. Default: the client's index modulo `replicas`. */
   readonly firstReplica?: number;
   /**
@@ -67,7 +65,7 @@ export interface ClientPlan {
   /** For servers: stops when the other clients and the faults have ended. Default: `false`. */
   readonly background?: boolean;
   /** The operations, in the order in which the client invokes them. */
-  readonly operations: readonly PlannedOperation[];
+  readonly operations: readonly PlannedOperation<Op>[];
 }
 
 /**
@@ -162,20 +160,16 @@ export interface Provenance {
   readonly note?: string;
 }
 
-/**
- * The format tag of scenarios for systems other than kvpaxos. These scenarios contain
- * system-defined operations, although the `Scenario` type declares kvpaxos operations for backward
- * compatibility.
- */
-export const SYSTEM_SCENARIO_FORMAT = 'linlab/system-scenario@1';
+/** The format tag of scenarios whose operations a system's definition declares. */
+export const SYSTEM_SCENARIO_FORMAT = 'linlab/system-scenario@1' as const;
 
 /**
  * The complete input of one run: the cluster, client operations, faults and random seed. A system
  * can add its own fields through declaration merging.
  */
-export interface Scenario {
-  /** The file format and its version. */
-  readonly format: 'linlab/scenario@1';
+export interface Scenario<Op extends Operation = Operation> {
+  /** The file format and its version: the first for kvpaxos, the second for any other system. */
+  readonly format: 'linlab/scenario@1' | typeof SYSTEM_SCENARIO_FORMAT;
   /** A short name for the scenario. Default: none. */
   readonly name?: string;
   /** A description of the behavior that the scenario demonstrates. Default: none. */
@@ -185,7 +179,7 @@ export interface Scenario {
   /** The cluster options. Default: the system's defaults. */
   readonly cluster?: ClusterPlan;
   /** The clients, which run concurrently. */
-  readonly clients: readonly ClientPlan[];
+  readonly clients: readonly ClientPlan<Op>[];
   /** The faults to inject. */
   readonly faults: readonly Fault[];
   /** Random disturbances. With null, messages arrive in order after a constant delay. */

@@ -5,11 +5,11 @@
 import { pairEvents } from 'linlab/porcupine/internal';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { RunOutcome } from '../run/outcome.ts';
-import type { ClientOperation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import type { Operation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS, locateProcess } from '../scenario/size.ts';
 import { spanOf } from '../scenario/span.ts';
 
-type Invocation = ReturnType<typeof pairEvents<ClientOperation, unknown>>[number];
+type Invocation = ReturnType<typeof pairEvents<Operation, unknown>>[number];
 
 /** Returns the operation's output, or undefined if it has no response. */
 function outputOf(operation: Invocation['operation'] | undefined): unknown {

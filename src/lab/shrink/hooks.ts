@@ -4,7 +4,7 @@ import { SERVER_FAULTS } from '../faults/server-faults.ts';
 import type { FaultDescriptors } from '../faults/descriptor.ts';
 import type { FaultKind } from '../faults/fault.ts';
 import type {
-  ClientOperation,
+  Operation,
   ClusterPlan,
   Override,
   PlannedOperation,
@@ -52,7 +52,7 @@ export interface ShrinkHooks {
   readonly hasFixedSize?: boolean;
   readonly faults: FaultDescriptors;
   /** Returns simpler replacements for an operation, simplest first. */
-  simpler(operation: ClientOperation, scenario: Scenario): Iterable<ClientOperation>;
+  simpler(operation: Operation, scenario: Scenario): Iterable<Operation>;
   /**
    * Resets an operation's system-specific options, such as which replica serves a read. Must return
    * the same object if they are already the defaults.

@@ -2,13 +2,7 @@
 // to know why it fails.
 
 import type { Fault } from '../faults/fault.ts';
-import type {
-  ClientOperation,
-  ClientPlan,
-  Noise,
-  Override,
-  Scenario,
-} from '../scenario/scenario.ts';
+import type { ClientPlan, Noise, Override, Scenario } from '../scenario/scenario.ts';
 import { minimize } from 'linlab/porcupine/internal';
 import type { Part } from './parts.ts';
 import {
@@ -156,10 +150,7 @@ async function mergeClient(
   }
 }
 
-function mapOperations(
-  scenario: Scenario,
-  change: (operation: ClientOperation) => ClientOperation,
-): Scenario {
+function mapOperations(scenario: Scenario, change: (operation: Operation) => Operation): Scenario {
   const clients = scenario.clients.map((plan) => ({
     ...plan,
     operations: plan.operations.map((planned) => ({
@@ -171,12 +162,12 @@ function mapOperations(
 }
 
 /** Keys in use, in order of first use. */
-function keysOf(scenario: Scenario): string[] {
-  const keys = new Set<string>();
+function keysOf(scenario: Scenario): unknown[] {
+  const keys = new Set<unknown>();
   for (const { operations } of scenario.clients) {
     for (const { operation } of operations) {
       // Some operations have no `key` field.
-      const { key }: { readonly key?: string } = operation;
+      const { key } = operation;
       if (key !== undefined) keys.add(key);
     }
   }
@@ -197,7 +188,7 @@ export async function reduceKeys(state: ShrinkState): Promise<void> {
       plan.operations.map(({ operation }) => operation),
     );
     const owner = all.find((operation) => operation.key === first) as Operation;
-    const mustKeepKey = (operation: ClientOperation): boolean =>
+    const mustKeepKey = (operation: Operation): boolean =>
       operation.key === key && state.operations?.mayShareKey?.(operation.kind, owner) === false;
     if (key === first || all.some(mustKeepKey)) continue;
     const moved = mapOperations(state.current, (operation) =>

@@ -4,12 +4,7 @@
 import type { FaultDescriptor } from '../faults/descriptor.ts';
 import type { Fault, FaultKind } from '../faults/fault.ts';
 import { stopPointOf } from '../faults/fault.ts';
-import type {
-  ClientOperation,
-  Override,
-  PlannedOperation,
-  Scenario,
-} from '../scenario/scenario.ts';
+import type { Operation, Override, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import type { ShrinkState } from './state.ts';
 import { tryCandidate, tryCandidates } from './state.ts';
 
@@ -64,7 +59,7 @@ async function simplifyFaults(state: ShrinkState): Promise<void> {
 
 interface Change {
   readonly afterMs?: number;
-  readonly operation?: ClientOperation;
+  readonly operation?: Operation;
 }
 
 /** Applies a change and drops the `read` option if the operation is no longer a `get`. */
@@ -90,10 +85,10 @@ function withOperationChange(
 }
 
 /** Returns the simpler alternatives that the system defines for an operation. */
-function simplerOperations(state: ShrinkState, operation: ClientOperation): ClientOperation[] {
+function simplerOperations(state: ShrinkState, operation: Operation): Operation[] {
   const { operations, shrinking, current } = state;
   if (operations === null) return [...shrinking.simpler(operation, current)];
-  return [...operations.simpler(operation)] as unknown as ClientOperation[];
+  return [...operations.simpler(operation)];
 }
 
 async function simplifyOperations(state: ShrinkState): Promise<void> {

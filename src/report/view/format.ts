@@ -11,9 +11,9 @@ import {
   faultDescriptorOf,
 } from '../../lab/narrative/descriptions.ts';
 import { isKvOperation, kvWordingOf } from '../../lab/narrative/key-value.ts';
-import type { KvInput, KvOutput } from 'linlab/porcupine';
 import type { KvFormatter } from '../../lab/narrative/key-value.ts';
 import type { Wording } from '../../lab/narrative/narrator.ts';
+import type { Operation } from '../../lab/scenario/scenario.ts';
 
 export { escapeInvisible };
 
@@ -41,7 +41,7 @@ export function showKey(key: string, max: number): string {
 }
 
 /** Formats an operation of a system that is not a key-value store, such as `enq("a")`. */
-function showGenericOperation({ kind, ...args }: KvInput, max: number): string {
+function showGenericOperation({ kind, ...args }: Operation, max: number): string {
   const values = Object.values(args).map((value) => truncate(showAnyValue(value), max));
   return `${kind}(${values.join(', ')})`;
 }
@@ -51,7 +51,7 @@ export const createFormatters = (max: number): KvFormatter => ({
   value: (value) => showValue(value, max),
 });
 
-export function showOperation(wording: Wording, operation: KvInput, max: number): string {
+export function showOperation(wording: Wording, operation: Operation, max: number): string {
   const formatters = createFormatters(max);
   const special = wording.describeOperation?.(operation, formatters) ?? null;
   if (special !== null) return special;
@@ -72,8 +72,8 @@ export function showOperation(wording: Wording, operation: KvInput, max: number)
  */
 export function showCompletedOperation(
   wording: Wording,
-  operation: KvInput,
-  output: KvOutput,
+  operation: Operation,
+  output: unknown,
 ): string {
   const call = showOperation(wording, operation, LABEL_TEXT_MAX);
   const special =
@@ -92,7 +92,7 @@ export function showCompletedOperation(
 }
 
 /** Describes the response to a completed operation. Callers match on the `returned: ` prefix. */
-export function showResult(wording: Wording, operation: KvInput, output: KvOutput): string {
+export function showResult(wording: Wording, operation: Operation, output: unknown): string {
   const special =
     wording.describeResult?.(operation, output, createFormatters(FULL_TEXT_MAX)) ?? null;
   if (special !== null) return `returned: ${special}`;

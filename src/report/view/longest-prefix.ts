@@ -1,8 +1,7 @@
 // Finds the longest linearizable prefix of a non-linearizable history and explains why no operation
 // can extend it. Based on the partial linearizations in Porcupine's visualizer (Athalye).
 
-import type { KvInput, KvOutput, Operation } from 'linlab/porcupine';
-import type { PairedOperation } from 'linlab/porcupine/internal';
+import type { History, KvInput, KvOutput, Operation } from 'linlab/porcupine';
 import { ILLEGAL, kvModel, partialLinearizations, UNKNOWN } from 'linlab/porcupine';
 import { pairEvents } from 'linlab/porcupine/internal';
 import type { LongestPrefixView } from './run-view.ts';
@@ -25,7 +24,7 @@ interface IndexedOperation {
 function operationsOnConflictKey({ history, judgement }: ReportedRun): IndexedOperation[] {
   const { verdict, anomaly, core } = judgement;
   if (verdict !== 'violation' || anomaly?.startsWith('guarantee:') === true) return [];
-  const paired = pairEvents(history) as readonly PairedOperation<KvInput, KvOutput>[];
+  const paired = pairEvents(history as History<KvInput, KvOutput>);
   const checked = paired.flatMap(({ operation, invokeIndex }, id) =>
     operation === null ? [] : [{ id, operation, callMs: history[invokeIndex]?.time ?? 0 }],
   );

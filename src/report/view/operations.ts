@@ -1,8 +1,6 @@
 // Converts the operations of a history into timeline bars, with their outcomes, conflicts and
 // linearization points.
 
-import type { KvInput, KvOutput } from 'linlab/porcupine';
-import type { PairedOperation } from 'linlab/porcupine/internal';
 import { pairEvents } from 'linlab/porcupine/internal';
 import { locateProcess, processStride, FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import type { LaneView, OperationView } from './run-view.ts';
@@ -18,8 +16,7 @@ import {
 import type { Wording } from '../../lab/narrative/narrator.ts';
 import type { ReportedRun } from '../plugin.ts';
 import { nodeName, clientName, oneShotNodeOf } from '../../lab/narrative/names.ts';
-
-type KvPairedOperation = PairedOperation<KvInput, KvOutput>;
+import type { RunOperation } from '../../lab/narrative/events.ts';
 
 interface LinearizationPoint {
   readonly order: number;
@@ -32,9 +29,9 @@ interface LinearizationPoint {
  */
 function assignLinearizationPoints(
   record: ReportedRun,
-  checked: readonly KvPairedOperation[],
-): Map<KvPairedOperation, LinearizationPoint> {
-  const points = new Map<KvPairedOperation, LinearizationPoint>();
+  checked: readonly RunOperation[],
+): Map<RunOperation, LinearizationPoint> {
+  const points = new Map<RunOperation, LinearizationPoint>();
   let nowMs = 0;
   (record.judgement.witness ?? []).forEach((id, index) => {
     const paired = checked[id];
@@ -45,11 +42,7 @@ function assignLinearizationPoints(
   return points;
 }
 
-function describeOutcome(
-  wording: Wording,
-  paired: KvPairedOperation,
-  note: string | undefined,
-): string {
+function describeOutcome(wording: Wording, paired: RunOperation, note: string | undefined): string {
   const reasonSuffix = note === undefined ? '' : `: ${escapeInvisible(note)}`;
   switch (paired.outcome) {
     case 'ok': {
@@ -67,7 +60,7 @@ function describeOutcome(
   }
 }
 
-function labelOf(wording: Wording, { input, operation, outcome }: KvPairedOperation): string {
+function labelOf(wording: Wording, { input, operation, outcome }: RunOperation): string {
   if (outcome === 'ok' && operation !== null && operation.return !== null) {
     return showCompletedOperation(wording, input, operation.output);
   }

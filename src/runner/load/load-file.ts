@@ -188,7 +188,7 @@ async function resolveSystem(
   requested: string | undefined,
 ): Promise<SystemUnderTest> {
   if (requested !== undefined) return loadSystem(io, requested);
-  const isKvpaxosScenario = (format as string) !== SYSTEM_SCENARIO_FORMAT;
+  const isKvpaxosScenario = format !== SYSTEM_SCENARIO_FORMAT;
   const name = expected?.system ?? (isKvpaxosScenario ? 'kvpaxos' : null);
   if (name === null) {
     const text = `${file} was written for a user-defined system. Specify the system's module with --system FILE.ts.`;

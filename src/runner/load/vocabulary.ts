@@ -51,7 +51,7 @@ function unknownOperations(
   { name, operations: supported }: SystemUnderTest,
 ): ScenarioProblem[] {
   if (supported === undefined) {
-    const isKvpaxosScenario = (format as string) !== SYSTEM_SCENARIO_FORMAT;
+    const isKvpaxosScenario = format !== SYSTEM_SCENARIO_FORMAT;
     return isKvpaxosScenario
       ? []
       : [

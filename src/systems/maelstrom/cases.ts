@@ -18,7 +18,7 @@ import { pick } from '../../lab/generate/pick.ts';
 import { stageOf } from '../../lab/generate/stage.ts';
 import { allowsStorms, generateStorm } from '../../lab/generate/storms.ts';
 import type { Operation } from '../../lab/run/operations.ts';
-import type { ClientOperation, Noise, Scenario } from '../../lab/scenario/scenario.ts';
+import type { Noise, Scenario } from '../../lab/scenario/scenario.ts';
 import { inPlannedOrder, withExpectedValues } from '../../lab/generate/expected-values.ts';
 import type { MaelstromDefinition } from './definition.ts';
 import { FULL_TEST, LONG_CASE, steadyScenario } from './long-cases.ts';
@@ -127,7 +127,7 @@ function placeOperations(scenario: Scenario, { workload, names }: MaelstromDefin
   const assignKeys = workload.assignKeys?.() ?? ((operation: Operation) => operation);
   const placed = new Map(
     inPlannedOrder(scenario).map((planned) => {
-      const operation = assignKeys(planned.operation as Operation) as unknown as ClientOperation;
+      const operation = assignKeys(planned.operation as Operation);
       return [planned, { ...planned, operation }];
     }),
   );

@@ -2,7 +2,7 @@
 // order, always to the same node.
 
 import type { Operation } from '../../lab/run/operations.ts';
-import type { ClientOperation, PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import type { Call, CallOutcome, Lane } from '../shared/clients.ts';
 import { ClientDriver, lanesOf } from '../shared/clients.ts';
@@ -218,7 +218,7 @@ function* request(
   afterMs: number,
 ): Requests<{ outcome: CallOutcome; isPartial: boolean }> {
   const operation = state?.prepare(planned) ?? planned;
-  const outcome = yield { afterMs, operation: operation as unknown as ClientOperation };
+  const outcome = yield { afterMs, operation: operation };
   const isPartial = outcome.type === 'ok' && state?.observe(operation, outcome.output) === true;
   return { outcome, isPartial };
 }

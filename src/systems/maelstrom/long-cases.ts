@@ -4,7 +4,7 @@
 import { hashToUnitInterval } from '../../base/hash.ts';
 import type { Fault, FaultKind, PartitionShape } from '../../lab/faults/fault.ts';
 import { withExpectedValues } from '../../lab/generate/expected-values.ts';
-import type { ClientOperation, PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
 import type { MaelstromDefinition } from './definition.ts';
 
@@ -99,7 +99,7 @@ export function steadyScenario(
     const afterMs = Math.max(0, Math.floor(atMs) - plan.freeAtMs);
     plan.planned.push({
       afterMs,
-      operation: (assignKeys?.(drawn) ?? drawn) as unknown as ClientOperation,
+      operation: assignKeys?.(drawn) ?? drawn,
     });
     plan.freeAtMs += afterMs + ROUND_TRIP_MS;
     if (nth + 1 >= openingCount) atMs += random(2e6 / rate + 1) / 1000;
@@ -109,7 +109,7 @@ export function steadyScenario(
   );
   const noise = { delayMsMax: 0, diskMsMax: 0, dropPerMille, duplicatePerMille };
   const scenario: Scenario = {
-    format: SYSTEM_SCENARIO_FORMAT as Scenario['format'],
+    format: SYSTEM_SCENARIO_FORMAT,
     name,
     replicas: names.length,
     clients: plans.map(({ planned }) => ({ operations: planned })),

@@ -2,7 +2,7 @@
 
 import type { Operation, Operations } from '../../lab/run/operations.ts';
 import { producersOf } from '../../lab/run/references.ts';
-import type { ClientOperation, PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 import type { CallOutcome, ClientDriver, Lane } from './clients.ts';
 import { wasSkipped } from './results.ts';
@@ -130,7 +130,7 @@ export async function runProbes(
         const sentMs = driver.nowMs() + delayMs;
         const outcome = yield {
           afterMs: delayMs,
-          operation: operation as unknown as ClientOperation,
+          operation: operation,
         };
         delayMs = 0;
         if (outcome.type === 'ok' || wasSkipped(outcome)) break;

@@ -6,7 +6,7 @@ import { pairEvents } from 'linlab/porcupine/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { RunningSystem } from '../../lab/run/system.ts';
-import type { ClientOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { ClientEvent } from '../shared/clients.ts';
 import type { PlannedTransaction, Session } from './schedule.ts';
 import { formatStatements, sessionOf } from './schedule.ts';
@@ -109,7 +109,7 @@ async function runScript(
         kind: 'txn',
         pausesMs: [],
         ...toPlan(each, order),
-      } as unknown as ClientOperation,
+      },
     })),
   }));
   const { outcome, schedule, isExact } = await runScheduled(

@@ -19,7 +19,7 @@ function appendsTo({ outcome }: ObservedRun, key: string): { value: string; isOk
   const appends: { value: string; isOk: boolean }[] = [];
   for (const event of outcome.history) {
     if (event.type === 'invoke') {
-      pending.set(event.process, event.input);
+      pending.set(event.process, event.input as StoreOperation);
       continue;
     }
     const input = pending.get(event.process);

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import {
   FAULT_KINDS,
-  FIRST_FAULT_KINDS,
+  OPERATOR_FAULTS,
   FOLDER_FAULTS,
 } from '../../../src/kvpaxos/testing/faults.ts';
 import { draftArbitrary } from '../../../src/lab/generate/draft-arbitrary.ts';
@@ -83,11 +83,15 @@ describe('the scenario generator', () => {
     }
   });
 
-  test.each(FIRST_FAULT_KINDS)('includes the fault %s in 15% to 85% of cases', (kind) => {
-    const fraction = fractionWhere(({ faults }) => faults.some((fault) => fault.kind === kind));
-    expect(fraction).toBeGreaterThan(0.15);
-    expect(fraction).toBeLessThan(0.85);
-  });
+  const special = new Set([...FOLDER_FAULTS, ...OPERATOR_FAULTS]) as ReadonlySet<string>;
+  test.each(FAULT_KINDS.filter((kind) => !special.has(kind)))(
+    'includes the fault %s in 15% to 85% of cases',
+    (kind) => {
+      const fraction = fractionWhere(({ faults }) => faults.some((fault) => fault.kind === kind));
+      expect(fraction).toBeGreaterThan(0.15);
+      expect(fraction).toBeLessThan(0.85);
+    },
+  );
 
   test.each(FOLDER_FAULTS)(
     'generates the fault %s only with STORE_CASES or when it is explicitly selected',

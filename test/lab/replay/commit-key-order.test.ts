@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import { withExpectation } from '../../../src/lab/run/record.ts';
-import { asOperation } from '../../../src/kvpaxos/kv/commit.ts';
 import { simulateRecord } from '../../report/records.ts';
 import { client, scenario } from '../../kvpaxos/contract/scenarios.ts';
 
-const commit = asOperation({ kind: 'commit', if: { y: null, x: null }, set: { x: 'a', y: 'b' } });
+const commit = { kind: 'commit', if: { y: null, x: null }, set: { x: 'a', y: 'b' } } as const;
 const record = simulateRecord(scenario({ clients: [client([0, commit])] }), null, false);
 const saved = formatScenario(withExpectation(record).scenario);
 

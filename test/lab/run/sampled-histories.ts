@@ -4,12 +4,12 @@
 import type { Operation } from 'porcupine-ts';
 import { operationsOf } from 'porcupine-ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
-import type { KvOperation, KvResult } from '../../../src/kvpaxos/kv/operation.ts';
+import type { KvInput, KvOutput } from 'linlab/porcupine';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 
-export type KvHistory = readonly Operation<KvOperation, KvResult>[];
+export type KvHistory = readonly Operation<KvInput, KvOutput>[];
 
 /** Mutants that return wrong results to clients within a few cases. */
 export const CLIENT_VISIBLE_MUTANTS = [
@@ -28,6 +28,6 @@ export function historiesOf(name: string, cases: number, seed: number): KvHistor
     const { history } = simulate(generateScenario(generator, seed, index), system.code, {
       hash: false,
     });
-    return operationsOf(history);
+    return operationsOf(history) as KvHistory;
   });
 }

@@ -32,7 +32,7 @@ const FAULTS = Array.from({ length: 30 }, (_, nth): Fault => ({
 }));
 const LONG = {
   ...scenario([WRITES], FAULTS),
-  format: SYSTEM_SCENARIO_FORMAT as Scenario['format'],
+  format: SYSTEM_SCENARIO_FORMAT,
 };
 
 type Bug = 'loss' | 'crash' | 'liveness' | 'none';

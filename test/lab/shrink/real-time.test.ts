@@ -16,7 +16,7 @@ import { get, put, scenario } from '../../systems/server/store.ts';
 const PAUSE = { kind: 'pause', target: 0, atMs: 1, forMs: 30 } as const;
 const ORIGINAL = {
   ...scenario([[put('1')], [get()], [get('y')]], [PAUSE, { ...PAUSE, atMs: 900 }]),
-  format: SYSTEM_SCENARIO_FORMAT as Scenario['format'],
+  format: SYSTEM_SCENARIO_FORMAT,
 };
 
 const completedCall = (

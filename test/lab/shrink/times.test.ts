@@ -76,7 +76,7 @@ describe('removePreservingTimes', () => {
     expect(countOperations(timedRemoval.current)).toBe(2);
     const readStartTime = (scenario: Scenario) =>
       simulate(scenario, code).history.find((event) => {
-        return event.type === 'invoke' && event.input?.key === 'x' && event.input.kind === 'get';
+        return event.type === 'invoke' && event.input?.kind === 'get' && event.input.key === 'x';
       })?.time;
     expect(readStartTime(timedRemoval.current)).toBe(readStartTime(PADDED_SCENARIO));
   });

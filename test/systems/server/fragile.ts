@@ -38,7 +38,7 @@ export function around(faults: readonly Fault[], later?: string): Scenario {
   const last = later === undefined ? [] : [during(1000, 1001, put(later, 'y'))];
   const wait = during(1100, 1101, { ...put(''), operation: { kind: 'get', key: 'x' } });
   const steps = [during(0, 1, put('a')), ...last, wait];
-  return { ...scenario([steps], faults), format: SYSTEM_SCENARIO_FORMAT as Scenario['format'] };
+  return { ...scenario([steps], faults), format: SYSTEM_SCENARIO_FORMAT };
 }
 
 export async function runOn(

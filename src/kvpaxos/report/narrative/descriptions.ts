@@ -6,14 +6,15 @@ import { describeCommit, describeCommitResult } from '../../kv/describe-commit.t
 import type { KvResult } from '../../kv/operation.ts';
 import { isStream, describeStream, describeStreamResult } from '../../kv/stream-operations.ts';
 import { STORE_FAULTS } from '../../testing/fault-descriptors.ts';
+import type { StoreOperation } from '../../kv/stream-operations.ts';
 
 export const STORE_WORDING: Wording = {
   faults: STORE_FAULTS,
-  describeOperation(operation, formatter) {
+  describeOperation(operation: StoreOperation, formatter) {
     if (isStream(operation)) return describeStream(operation, formatter);
     return operation.kind !== 'commit' ? null : describeCommit(operation, formatter);
   },
-  describeResult(operation, output, formatter) {
+  describeResult(operation: StoreOperation, output, formatter) {
     if (isStream(operation)) return describeStreamResult(operation, output, formatter);
     return operation.kind === 'commit' ? describeCommitResult(output as KvResult, formatter) : null;
   },

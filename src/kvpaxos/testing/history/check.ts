@@ -13,6 +13,7 @@ import { clientModel, unobservedWritesIn } from './model.ts';
 import { writtenKeys } from './operations.ts';
 import type { JoinedWatches, ModelOperation } from './watches.ts';
 import { joinWatches } from './watches.ts';
+import type { StoreOutcome } from '../store-scenario.ts';
 
 /** Facts about a run that its history lacks. A missing member disables its check. */
 export interface RunContext {
@@ -126,8 +127,8 @@ export function checkClientGuarantees(
     ({ input }) => (input as ModelInput | undefined)?.kind === 'watch-keys',
   );
   if (context.clientOf === undefined && !hasTimedKeys && !hasWatches) return {};
-  const recorded: ModelOperation[] = operationsOf(history).map((operation, origin) =>
-    Object.assign(operation, { origin }),
+  const recorded: ModelOperation[] = operationsOf(history as StoreOutcome['history']).map(
+    (operation, origin) => Object.assign(operation, { origin }),
   );
   const joined = joinWatches(recorded);
   if ('problem' in joined) {

@@ -27,6 +27,9 @@ import type { ReplicaProcessPool } from './process-pool.ts';
 import { unsupportedLiveFaults, LiveFaultInjector } from './lab-faults.ts';
 import { ClientDriver, RunClock } from '../../../systems/shared/clients.ts';
 import { rejectSlowDisks } from '../../../lab/run/slow-disks.ts';
+import type { StoreScenario } from '../store-scenario.ts';
+import { assertStoreScenario } from '../store-scenario.ts';
+import type { StoreStep } from '../store-scenario.ts';
 
 /** Time allowed for a fault-free cluster to elect its first leader. */
 const LEADER_TIMEOUT_MS = 30_000;
@@ -54,7 +57,7 @@ const CLOCK_TOLERANCE_MS = 50;
 
 /** Names the clients for the liveness check. The last client has no plan. */
 function probeClients(
-  { clients: plans }: Scenario,
+  { clients: plans }: StoreScenario,
   clients: readonly LabClient[],
 ): Map<string, ProbeClient> {
   return new Map(
@@ -84,7 +87,7 @@ function failuresOf(cluster: LabCluster, startedMs: number): RunFailure[] {
 
 /** Runs the scenario's operations and returns the history. Rejects if a client fails unexpectedly. */
 function runClients(
-  scenario: Scenario,
+  scenario: StoreScenario,
   clients: readonly LabClient[],
   { nowMs }: RunClock,
 ): Promise<RunOutcome['history']> {
@@ -94,26 +97,26 @@ function runClients(
       schedule: ({ planned: { afterMs } }, start) =>
         afterMs > 0 ? void pause(afterMs).then(start) : start(),
       perform: ({ lane, planned }, complete) =>
-        void clients[lane.client]?.invoke(planned.operation, planned).then((outcome) => {
-          complete(
-            outcome.kind === 'ok'
-              ? { type: 'ok', output: outcome.output }
-              : { type: outcome.kind, note: outcome.reason },
-          );
-        }, reject),
+        void clients[lane.client]
+          ?.invoke((planned as StoreStep).operation, planned)
+          .then((outcome) => {
+            complete(
+              outcome.kind === 'ok'
+                ? { type: 'ok', output: outcome.output }
+                : { type: outcome.kind, note: outcome.reason },
+            );
+          }, reject),
     });
-    void driver
-      .run(scenario)
-      .then(() => resolve(driver.history as unknown as RunOutcome['history']));
+    void driver.run(scenario).then(() => resolve(driver.history));
   });
 }
 
-const isAlwaysVoter = ({ replicas, faults }: Scenario, id: number): boolean =>
+const isAlwaysVoter = ({ replicas, faults }: StoreScenario, id: number): boolean =>
   id < replicas && faults.every(({ kind }) => kind !== 'reconfigure');
 
 async function checkLiveness(
   cluster: LabCluster,
-  scenario: Scenario,
+  scenario: StoreScenario,
   clients: readonly LabClient[],
   requests: readonly OperatorFault[],
 ): Promise<ProgressFailure | null> {
@@ -141,7 +144,7 @@ async function checkLiveness(
 
 async function run(
   cluster: LabCluster,
-  scenario: Scenario,
+  scenario: StoreScenario,
   clients: readonly LabClient[],
 ): Promise<RunOutcome> {
   await waitForLeader(cluster);
@@ -190,7 +193,7 @@ async function run(
 }
 
 /** Throws `HostError` if the scenario uses features that the live host does not support. */
-function rejectUnsupported({ clients, faults, overrides }: Scenario): void {
+function rejectUnsupported({ clients, faults, overrides }: StoreScenario): void {
   rejectSlowDisks(faults, "kvpaxos's live host");
   const kinds = unsupportedLiveFaults(faults);
   if (kinds.length > 0) {
@@ -222,6 +225,7 @@ export async function executeLive(
   code: ProtocolRules,
   scenario: Scenario,
 ): Promise<RunOutcome> {
+  assertStoreScenario(scenario);
   rejectUnsupported(scenario);
   const cluster = await LabCluster.start(scenario, clusterSize(scenario), pool);
   pool.fill(cluster.size);

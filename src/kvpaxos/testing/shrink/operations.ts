@@ -7,6 +7,8 @@ import { buildOperation, argumentsOf, valuesWrittenBy } from '../../kv/operation
 import { OPERATION_KINDS, OPERATIONS } from '../../kv/operations.ts';
 import type { StreamOperation, StoreOperation } from '../../kv/stream-operations.ts';
 import { isStream } from '../../kv/stream-operations.ts';
+import type { StoreScenario } from '../store-scenario.ts';
+import { assertStoreScenario } from '../store-scenario.ts';
 
 const NAMES = 'abcdefghijklmnopqrstuvw';
 
@@ -61,7 +63,7 @@ function simplerStreams(stream: StreamOperation): StreamOperation[] {
 }
 
 /** Returns a short value that no operation in the scenario writes. */
-function unusedValue({ clients }: Scenario): string {
+function unusedValue({ clients }: StoreScenario): string {
   const used = new Set(
     clients.flatMap(({ operations }) => operations.flatMap(({ operation }) => valuesOf(operation))),
   );
@@ -75,6 +77,7 @@ export function simplerKvOperations(
   operation: StoreOperation,
   scenario: Scenario,
 ): StoreOperation[] {
+  assertStoreScenario(scenario);
   if (isStream(operation)) return simplerStreams(operation);
   if (operation.kind === 'commit') return simplerCommits(operation);
   const { kind, key } = operation;
@@ -95,6 +98,7 @@ function createRenamer(names: string): (old: string) => string {
 }
 
 export function shortenNames(scenario: Scenario): Scenario {
+  assertStoreScenario(scenario);
   // The keys that a listing or watch selects depend on their names.
   const hasStreams = scenario.clients.some(({ operations }) =>
     operations.some(({ operation }) => isStream(operation)),

@@ -1,4 +1,4 @@
-// The shrinking hooks for kvpaxos, and the public shrink functions that use them by default.
+// The shrinking hooks for kvpaxos.
 
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { ShrinkHooks } from '../../../lab/shrink/hooks.ts';

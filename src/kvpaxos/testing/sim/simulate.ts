@@ -18,7 +18,7 @@ import { evidenceOf } from '../../replica/evidence.ts';
 import { newReplica } from '../../replica/replica.ts';
 import { step } from '../../replica/step.ts';
 import type { ProtocolRules } from '../protocol-rules.ts';
-import type { DeterministicOutcome, RunOptions, RunOutcome } from '../../../lab/run/outcome.ts';
+import type { RunOptions } from '../../../lab/run/outcome.ts';
 import type { ScheduledAction, ActionResult } from '../world/action.ts';
 import { nextAction } from '../world/scheduler.ts';
 import { applyResult } from '../world/apply-result.ts';
@@ -33,6 +33,7 @@ import { LibraryActor } from './library-actor.ts';
 import { ServerActor } from './server-actor.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import { isSessionInput } from '../client-step.ts';
+import type { StoreOutcome } from '../store-scenario.ts';
 
 /** Replicas and client sessions that live in this process. */
 export interface Actors {
@@ -236,13 +237,17 @@ export function simulate(
   scenario: Scenario,
   code: ProtocolRules,
   options?: RunOptions & { readonly hash?: true },
-): DeterministicOutcome;
-export function simulate(scenario: Scenario, code: ProtocolRules, options?: RunOptions): RunOutcome;
+): StoreOutcome & { readonly traceHash: string };
+export function simulate(
+  scenario: Scenario,
+  code: ProtocolRules,
+  options?: RunOptions,
+): StoreOutcome;
 export function simulate(
   scenario: Scenario,
   code: ProtocolRules,
   options: RunOptions = {},
-): RunOutcome {
+): StoreOutcome {
   const actors = newActors();
   const plan = actorPlan(scenario, code);
   const world = newWorld(scenario, options, code);
@@ -258,7 +263,7 @@ export function runWorld(
   actors: Actors,
   code: ProtocolRules,
   perform: (action: ScheduledAction) => ActionResult,
-): RunOutcome {
+): StoreOutcome {
   const audits: Audit[] = [];
   let divergence: DivergenceAudit | undefined;
   // A mistake in the store can also break the code that encodes its messages or audits its state.

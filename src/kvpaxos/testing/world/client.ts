@@ -4,11 +4,11 @@
 
 import type { SessionTimer } from '../../client/session.ts';
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
-import type { ClientPlan, PlannedOperation, Scenario } from '../../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../../lab/scenario/size.ts';
 import type { Endpoint } from './network.ts';
 import type { ExpiredWait } from '../../../lab/run/observations.ts';
 import type { StoreOperation } from '../../kv/stream-operations.ts';
+import type { StorePlan, StoreScenario, StoreStep } from '../store-scenario.ts';
 
 /**
  * The client ID of the simulated operator, which requests membership changes and leadership
@@ -59,7 +59,7 @@ export interface Client {
    * operation.
    */
   readonly stride: number;
-  plan: ClientPlan;
+  plan: StorePlan;
   /** Index of the next operation in the plan. */
   next: number;
   /** Whether the next operation is already scheduled. */
@@ -85,12 +85,12 @@ export interface Client {
   readonly timers: Map<number, number>;
 }
 
-function countLanes(plans: readonly ClientPlan[]): number {
+function countLanes(plans: readonly StorePlan[]): number {
   return plans.reduce((sum, { pipeline }) => sum + (pipeline ?? 1), 0);
 }
 
 function createClient(
-  plan: ClientPlan,
+  plan: StorePlan,
   index: number,
   processes: readonly number[],
   stride: number,
@@ -131,7 +131,7 @@ function createClient(
   };
 }
 
-export function newClient(plan: ClientPlan, index: number, scenario: Scenario): Client {
+export function newClient(plan: StorePlan, index: number, scenario: StoreScenario): Client {
   const first = countLanes(scenario.clients.slice(0, index));
   const processes = Array.from({ length: plan.pipeline ?? 1 }, (_, lane) => first + lane);
   const firstTarget = (plan.firstReplica ?? index) % scenario.replicas;
@@ -140,7 +140,7 @@ export function newClient(plan: ClientPlan, index: number, scenario: Scenario): 
 
 /** Creates a client that probes `replica` during the final liveness check. */
 export function newProbeClient(
-  plan: ClientPlan,
+  plan: StorePlan,
   index: number,
   replica: number,
   replicas: number,
@@ -151,7 +151,7 @@ export function newProbeClient(
 /** Process IDs from this value up belong to the client that writes while the operator acts. */
 export const FIRST_WRITER_PROCESS = 5_000_000;
 
-export function newWriterClient(plan: ClientPlan, index: number, lanes: number): Client {
+export function newWriterClient(plan: StorePlan, index: number, lanes: number): Client {
   const processes = Array.from(
     { length: Math.max(1, lanes) },
     (_, lane) => FIRST_WRITER_PROCESS + lane,
@@ -162,7 +162,7 @@ export function newWriterClient(plan: ClientPlan, index: number, lanes: number):
 }
 
 /** Returns the client's next operation, or `undefined` at the end of its plan. */
-export function nextOperation({ plan, next }: Client): PlannedOperation | undefined {
+export function nextOperation({ plan, next }: Client): StoreStep | undefined {
   return plan.operations[next];
 }
 

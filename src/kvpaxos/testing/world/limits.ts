@@ -1,7 +1,6 @@
 // Computes the load limits of a scenario's cluster. Liveness checks expect prompt responses only
 // within these limits.
 
-import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import { keysWritten } from '../../kv/commit.ts';
 import { isStream } from '../../kv/stream-operations.ts';
 import { grownUnitsMax, isTooLong } from '../../replica/audit/responses.ts';
@@ -15,6 +14,7 @@ import type { Settings } from '../../protocol/settings.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import { strictestSettings } from './strictest-settings.ts';
 import type { StoreOperation } from '../../kv/stream-operations.ts';
+import type { StoreScenario } from '../store-scenario.ts';
 
 /** The size of the operations in the final liveness check, in UTF-16 code units. */
 const PROBE_UNITS = 2;
@@ -24,7 +24,7 @@ const PROBE_UNITS = 2;
  * undecided data. The calculation assumes that every request is as large as the scenario's largest
  * request.
  */
-export function limitsOf(scenario: Scenario): Settings {
+export function limitsOf(scenario: StoreScenario): Settings {
   const settings = strictestSettings(scenario);
   let largestUnits = PROBE_UNITS;
   for (const { operations } of scenario.clients) {
@@ -39,7 +39,7 @@ export function limitsOf(scenario: Scenario): Settings {
 }
 
 /** Returns an upper bound on the number of pages in a listing: one per key, and two more. */
-export function pagesMax({ clients }: Scenario): number {
+export function pagesMax({ clients }: StoreScenario): number {
   const writes = clients.flatMap(({ operations }) =>
     operations.flatMap(({ operation }) => (!isStream(operation) ? keysWritten(operation) : [])),
   );
@@ -47,7 +47,7 @@ export function pagesMax({ clients }: Scenario): number {
 }
 
 /** Returns an upper bound on the length of a key's value: the size of all writes to the key. */
-function unitsWritten({ clients }: Scenario, key: string): number {
+function unitsWritten({ clients }: StoreScenario, key: string): number {
   let units = 0;
   for (const { operations, rounds = 1 } of clients) {
     for (const { operation } of operations) {
@@ -60,7 +60,7 @@ function unitsWritten({ clients }: Scenario, key: string): number {
 
 /** Returns whether the scenario's limits allow an operation to end with an error without a fault. */
 export function mayFailWhenHealthy(
-  scenario: Scenario,
+  scenario: StoreScenario,
   operation: StoreOperation,
   error: 'fail' | 'info',
 ): boolean {

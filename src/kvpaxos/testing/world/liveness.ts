@@ -5,7 +5,6 @@
 // run, while a cluster that never recovers fails the check.
 
 import { DEFAULT_SESSION_TIMING } from '../../client/timing.ts';
-import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenario.ts';
 import { isStream } from '../../kv/stream-operations.ts';
 import { hasSeenProbe, watchProbe } from '../full-stack.ts';
 import { describeAttempts, isPrompt } from './responsiveness.ts';
@@ -22,6 +21,7 @@ import { clusterSize } from '../../../lab/scenario/size.ts';
 import type { World } from './world.ts';
 import { recordFailure, schedule, scheduleNextOperation } from './world.ts';
 import type { StoreOutcome } from '../client-step.ts';
+import type { StorePlan, StoreStep } from '../store-scenario.ts';
 
 const KEY = 'p';
 /**
@@ -30,25 +30,25 @@ const KEY = 'p';
  */
 const PAUSE_MS = 3;
 
-const PUT: PlannedOperation = {
+const PUT: StoreStep = {
   afterMs: PAUSE_MS,
   operation: { kind: 'put', key: KEY, value: 'p' },
 };
-const GET: PlannedOperation = { afterMs: PAUSE_MS, operation: { kind: 'get', key: KEY } };
+const GET: StoreStep = { afterMs: PAUSE_MS, operation: { kind: 'get', key: KEY } };
 
 /**
  * Read-only clients continue with reads only, so that they do not register a session that they
  * never needed.
  */
-const READS: ClientPlan = { operations: [GET] };
-const WRITES: ClientPlan = { operations: [PUT, GET] };
-const DELETES: ClientPlan = {
+const READS: StorePlan = { operations: [GET] };
+const WRITES: StorePlan = { operations: [PUT, GET] };
+const DELETES: StorePlan = {
   operations: [{ ...PUT, operation: { kind: 'delete', key: KEY } }, GET],
 };
-const PIPELINED: ClientPlan = { operations: [PUT, PUT] };
+const PIPELINED: StorePlan = { operations: [PUT, PUT] };
 
 /** The plan of a probe client: one read that a follower serves locally. */
-const FOLLOWER_READ: ClientPlan = { operations: [{ ...GET, read: 'here' }] };
+const FOLLOWER_READ: StorePlan = { operations: [{ ...GET, read: 'here' }] };
 
 /** The length of a client's first watch. It is usually enough, and keeps the run short. */
 const QUICK_WATCH_MS = 30;
@@ -63,7 +63,7 @@ function watchLimitMs({ limits, nodes, healedQuorum, scenario }: World): number 
   return 2 * limits.heartbeatMs + timeouts * DEFAULT_SESSION_TIMING.retryMs + roundTripsMs;
 }
 
-function livenessPlanFor({ limits }: World, { plan: { operations }, lanes }: Client): ClientPlan {
+function livenessPlanFor({ limits }: World, { plan: { operations }, lanes }: Client): StorePlan {
   const watch = watchProbe(operations, QUICK_WATCH_MS);
   if (watch.length > 0) return { operations: watch };
   if (operations.every(({ operation }) => operation.kind === 'get')) return READS;

@@ -1,13 +1,13 @@
 // Builds the outcome of a finished run from its world.
 
 import { hashHex } from '../../../base/hash.ts';
-import type { RunOutcome } from '../../../lab/run/outcome.ts';
 import { writeOrderOf } from '../full-stack.ts';
 import { clientChecksFor } from '../model-override.ts';
 import type { World } from './world.ts';
+import type { StoreOutcome } from '../store-scenario.ts';
 
 /** Returns the run's outcome. Call it after `nextAction` has returned null. */
-export function outcomeOf(world: World): RunOutcome {
+export function outcomeOf(world: World): StoreOutcome {
   const { scenario, limits: settings, terms, lastTermMs } = world;
   const clocks = { cluster: scenario.cluster ?? {}, settings, terms, lastTermMs, toleranceMs: 3 };
   const context = { clocks, ...(world.wire === null ? {} : writeOrderOf(scenario)) };

@@ -46,6 +46,8 @@ import type { TriggerTarget, PendingTrigger } from './trigger.ts';
 import { takeDueTargets, collectTriggers } from './trigger.ts';
 import { OPERATOR_FAULTS } from '../faults.ts';
 import type { StoreOperation, StoreResult } from '../../kv/stream-operations.ts';
+import type { StoreScenario } from '../store-scenario.ts';
+import { assertStoreScenario } from '../store-scenario.ts';
 
 /** An active partition. Each blocked link is encoded as `from * replicas + to`. */
 export interface ActivePartition {
@@ -54,7 +56,7 @@ export interface ActivePartition {
 }
 
 export interface World {
-  readonly scenario: Scenario;
+  readonly scenario: StoreScenario;
   /**
    * The data directory rules. The simulator owns the disks, so it evaluates these rules on behalf
    * of the replicas.
@@ -157,7 +159,7 @@ export interface World {
   entries: TraceEntry[] | null;
 }
 
-function indexTimingOverrides(scenario: Scenario): Map<string, Override> {
+function indexTimingOverrides(scenario: StoreScenario): Map<string, Override> {
   const overrides = new Map<string, Override>();
   for (const override of scenario.overrides) {
     if (override.kind === 'election-jitter') {
@@ -250,6 +252,7 @@ export function newWorld(
   options: RunOptions = {},
   { rules, hasForerunners = false }: Partial<ProtocolRules> = {},
 ): World {
+  assertStoreScenario(original);
   const scenario = expandRounds(original);
   const pendingTriggers = collectTriggers(scenario);
   const configuration = initialConfiguration(scenario);

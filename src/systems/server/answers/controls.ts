@@ -5,7 +5,7 @@ import { pairEvents } from 'linlab/porcupine/internal';
 import type { Fault } from '../../../lab/faults/fault.ts';
 import type { Operation, Operations } from '../../../lab/run/operations.ts';
 import { DAMAGE_ADVICE } from '../../../lab/run/outcome.ts';
-import type { ClientOperation, ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
+import type { ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../../lab/scenario/size.ts';
 import type { ClientEvent } from '../../shared/clients.ts';
 import { finalReadsFor, operationsIn } from '../../shared/probes.ts';
@@ -26,7 +26,7 @@ const CONTROL_OPTIONS = { isImpatient: true, mayRejectWrites: true, callSites: f
 const inSequence = (operations: readonly Operation[], firstAfterMs = 0): ClientPlan => ({
   operations: operations.map((operation, nth) => ({
     afterMs: nth === 0 ? firstAfterMs : 0,
-    operation: operation as unknown as ClientOperation,
+    operation: operation,
   })),
 });
 

@@ -17,13 +17,16 @@ import { checkRun } from '../../../../src/lab/run/check-run.ts';
 import type { RunOutcome } from '../../../../src/lab/run/outcome.ts';
 import type { Draft } from './random-histories.ts';
 import { CONTEXT, drafts, historyOf } from './random-histories.ts';
+import type { StoreOutcome } from '../../../../src/kvpaxos/testing/store-scenario.ts';
 
 /** Returns the verdict of a search without hints, and expects it from every search with them. */
 function agreedVerdict(history: RunOutcome['history']): string {
-  const recorded: ModelOperation[] = operationsOf(history).map((operation, origin) => ({
-    ...operation,
-    origin,
-  }));
+  const recorded: ModelOperation[] = operationsOf(history as StoreOutcome['history']).map(
+    (operation, origin) => ({
+      ...operation,
+      origin,
+    }),
+  );
   const joined = joinWatches(recorded);
   if ('problem' in joined) throw new Error(joined.problem);
   const operations = [...recorded, ...joined.operations].map((operation, process) => ({
