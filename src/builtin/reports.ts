@@ -77,15 +77,6 @@ export const summarizeVerdict = (record: RunRecord): string =>
 /**
  * Renders the report of one run as a self-contained HTML document. Rejects with `HistoryError` if
  * the run's history is malformed.
- *
- * @example
- * ```ts
- * const page = await renderRunReport(run, {
- *   command: 'npx linlab replay scenario.json',
- *   version: '1.0.0',
- * });
- * await writeFile('report.html', page);
- * ```
  */
 export async function renderRunReport(record: RunRecord, extra: RunReportOptions): Promise<string> {
   return report.renderRunReport(withPlugin(record), extra);
@@ -94,16 +85,6 @@ export async function renderRunReport(record: RunRecord, extra: RunReportOptions
 /**
  * Renders the report of a campaign as a self-contained HTML document. `findings[i]` holds the run
  * of `campaign.findings[i]`, or null to list that finding without a timeline.
- *
- * @example
- * ```ts
- * const runs = campaign.findings.map(() => null);
- * const page = await renderCampaignReport(campaign, runs, {
- *   command: 'npx linlab run --seed 1',
- *   version: '1.0.0',
- * });
- * await writeFile('report.html', page);
- * ```
  */
 export async function renderCampaignReport(
   campaign: CampaignSummary,

@@ -392,12 +392,6 @@ const CAUGHT_UP_SLOTS = 64;
 
 /**
  * The rules of unmodified kvpaxos.
- *
- * @example
- * ```ts
- * // A mutant whose acceptors ignore their promises.
- * const rules: Rules = { ...CORRECT_RULES, mayAccept: () => true };
- * ```
  */
 export const CORRECT_RULES: Rules = {
   ...CORRECT_DIRECTORY_RULES,

@@ -137,11 +137,6 @@ type EventsOf<Spec extends SpecName> = Readonly<z.output<(typeof SCHEMAS)[Spec]>
  * Parses a JSON or YAML history file and returns its events. `spec` selects the allowed operations.
  * For a large file, `text` can be a function that returns it in chunks.
  * Throws `InputError` if the file is invalid.
- *
- * @example
- * ```ts
- * const events = parseHistory(readFileSync('history.json', 'utf8'), 'history.json', 'kv');
- * ```
  */
 export function parseHistory<Spec extends SpecName>(
   text: string | (() => Iterable<string>),

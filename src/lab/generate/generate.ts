@@ -237,12 +237,6 @@ export function scenarioFrom(
 /**
  * Generates the scenario of case `index`, counted from 0. The same arguments always give the same
  * scenario.
- *
- * @example
- * ```ts
- * const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: ['crash'] });
- * const scenario = generateScenario(generator, 42, 0);
- * ```
  */
 export function generateScenario(generator: Generator, seed: number, index: number): Scenario {
   return scenarioFrom(generateCase(generator, seed, index), { seed, case: index });

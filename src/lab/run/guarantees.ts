@@ -213,11 +213,6 @@ class GuaranteeChecker {
  * @param statesMax The checker's state budget per guarantee. Default: `500000`.
  * @param known Results that are already available and need not be recomputed. Default: none.
  * @param model The sequential model. Default: the key-value model.
- *
- * @example
- * ```ts
- * const [result] = checkGuarantees(outcome.history, ['sequential'], sessionMapping(scenario));
- * ```
  */
 export function checkGuarantees(
   history: KvHistory,

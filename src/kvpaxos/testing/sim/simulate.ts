@@ -227,11 +227,6 @@ function audit(
  * Runs a scenario in the deterministic simulator with the given replica and client rules. Returns
  * the history, any failures detected during the run, and the trace hash. It does not check the
  * history for linearizability.
- *
- * @example
- * ```ts
- * const { history, failures, traceHash } = simulate(scenario, CORRECT_CODE);
- * ```
  */
 export function simulate(
   scenario: Scenario,
