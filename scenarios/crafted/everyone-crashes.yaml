@@ -28,4 +28,4 @@ faults:
   - { kind: crash, atMs: 900, forMs: 50, target: 4 }
 progressWithinMs: 5000
 expected:
-  { "system": "kvpaxos", "verdict": "linearizable", "signature": null, "traceHash": "4faa7886da0d0b7c", "protocolVersion": 16 }
+  { "system": "kvpaxos", "verdict": "linearizable", "signature": null, "traceHash": "4faa7886da0d0b7c", "protocolVersion": 17 }

@@ -19,4 +19,4 @@ faults:
   - { kind: partition, atMs: 60, forMs: 800, shape: { kind: isolate, target: leader } }
 progressWithinMs: 5000
 expected:
-  { "system": "kvpaxos", "verdict": "linearizable", "signature": null, "traceHash": "8a588fd97a7e21aa", "protocolVersion": 16 }
+  { "system": "kvpaxos", "verdict": "linearizable", "signature": null, "traceHash": "8a588fd97a7e21aa", "protocolVersion": 17 }

@@ -10,7 +10,7 @@ import { createCliHarness } from './cli-harness.ts';
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-describe.each([3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15])(
+describe.each([3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16])(
   'files saved under protocol version %i',
   (version) => {
     function copyFixture(name: string): string {

@@ -48,8 +48,8 @@ const BUGS = [
   [
     'a write overtakes a commit',
     'client/calls.ts',
-    'this.#waiting.size > 0 || !this.#maySendWrite(call)',
-    "!this.#maySendWrite(call) || (operation.kind === 'commit' && this.#inFlight.size > 0)",
+    'this.#waiting.size > 0 || !this.#maySendWrite()',
+    "!this.#maySendWrite() || (operation.kind === 'commit' && this.#inFlight.size > 0)",
     /reordered|watch/,
   ],
   [

@@ -1,18 +1,22 @@
-// Tests a rolling upgrade from each past release while old and new clients use the cluster.
+// Tests a rolling upgrade from the oldest release that can share a cluster with this version, and
+// the way back, while clients of both versions write.
 
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { pathToFileURL } from 'node:url';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { KvClient } from 'linlab/client';
 import { connect } from 'linlab/client';
 import { ownProgram } from '../../src/runner/workers/own-program.ts';
-import { formatConfig, parseConfig } from '../../src/kvpaxos/schemas/config.ts';
+import { formatConfig } from '../../src/kvpaxos/schemas/config.ts';
 import { findCluster } from '../../src/kvpaxos/runtime/client/cluster.ts';
-import { NEWEST_FORMAT } from '../../src/kvpaxos/protocol/configuration.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
 import { ROOT, spawnProgram, until } from '../cli/child-processes.ts';
 import { LAZY_JIT_FLAGS } from '../setup/own-program.ts';
-import { newFolder, RELEASES, unpack, unpackStore } from './releases.ts';
+import { newFolder, unpack } from './releases.ts';
+import { claimPorts } from '../../src/platform/ports.ts';
 
 /** This test runs in real time and takes much longer on a busy machine. */
 vi.setConfig({ testTimeout: 400_000 });
@@ -20,111 +24,120 @@ const timeoutMs = 60_000;
 /** Each status query costs CPU time on every replica. */
 const POLLING = { timeout: 180_000, interval: 200 };
 
-describe.each(RELEASES)('a cluster running release %s', (release) => {
-  const folder = newFolder();
-  // The released program loads ZeroMQ through this link.
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  const releasedProgram = [
-    ...LAZY_JIT_FLAGS,
-    join(unpack(release, 'kvpaxos', folder), 'dist/cli/kvpaxos.js'),
-  ];
-  const { flags, file } = ownProgram('kvpaxos');
-  const currentProgram = [...flags, file];
+const RELEASE = '0.8.0';
+const folder = newFolder();
+// The released program loads ZeroMQ through this link.
+symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+const released = unpack(RELEASE, 'kvpaxos', folder);
+const releasedProgram = [...LAZY_JIT_FLAGS, join(released, 'dist/cli/kvpaxos.js')];
+const { flags, file } = ownProgram('kvpaxos');
+const currentProgram = [...flags, file];
 
-  const serve = (program: readonly string[], config: string): ProcessHandle => {
-    const argv = [...program, 'serve', '--config', config, '--with-parent'];
-    const replica = spawnProgram(process.execPath, ...argv);
-    onTestFinished(() => replica.kill('SIGKILL'));
-    return replica;
-  };
+function serve(program: readonly string[], config: string): ProcessHandle {
+  const argv = [...program, 'serve', '--config', config, '--with-parent'];
+  const replica = spawnProgram(process.execPath, ...argv);
+  onTestFinished(() => replica.kill('SIGKILL'));
+  return replica;
+}
 
-  it('stays available during a rolling upgrade and switches to the newest format afterwards', async () => {
-    const configs = await unpackStore(release, folder);
-    const [first = ''] = configs;
-    const { replicas } = parseConfig(readFileSync(first, 'utf8'), first);
-    const endpoints = replicas.map(({ client }) => client);
-    const processes = configs.map((config) => serve(releasedProgram, config));
-    const cluster = await findCluster(endpoints, timeoutMs);
-    const store = await connect({ endpoints, timeoutMs });
-    const format = async (): Promise<number> => {
-      const statuses = [...(await cluster.statuses(timeoutMs)).values()];
-      return Math.max(...statuses.map((status) => status?.configuration?.format ?? 0));
-    };
-    const readWithReleasedClient = async (key: string): Promise<string> => {
-      const args = ['get', key, '--endpoints', endpoints.join(',')];
-      const reader = spawnProgram(process.execPath, ...releasedProgram, ...args);
-      expect([await reader.ended, reader.stderr()]).toEqual([0, '']);
-      return reader.stdout();
-    };
+/** Writes the configurations of a new cluster, which compacts its log often. */
+async function createCluster(): Promise<{ configs: string[]; endpoints: string[] }> {
+  const { ports } = await claimPorts(6);
+  const endpoint = (index: number): string => `tcp://127.0.0.1:${String(ports[index])}`;
+  const voters = [0, 1, 2];
+  const replicas = voters.map((id) => ({ id, peer: endpoint(id), client: endpoint(3 + id) }));
+  const settings = { snapshotEverySlots: 20, keepSlots: 5 };
+  const configs = voters.map((replica) => {
+    const dir = join(folder, `r${String(replica)}`);
+    const config = { cluster: '00000000000000ab', replica, dir, voters, replicas, settings };
+    writeFileSync(`${dir}.yaml`, formatConfig(config));
+    execFileSync(process.execPath, [...releasedProgram, 'init', '--config', `${dir}.yaml`]);
+    return `${dir}.yaml`;
+  });
+  return { configs, endpoints: replicas.map(({ client }) => client) };
+}
 
-    const written: string[] = [];
-    let shouldStop = false;
-    const write = async (): Promise<void> => {
-      while (!shouldStop) {
-        const text = `${String(written.length)}.`;
-        await store.append('log', text);
-        written.push(text);
-        // Without a pause, the writes would take most of the CPU time from the restarts.
-        await sleep(25);
+/** Extends the value of one key with appends and commits, until `stop` is called. */
+function startWriter(client: KvClient, key: string) {
+  const writer = { count: 0, acknowledged: '', stop };
+  let shouldStop = false;
+  async function write(): Promise<void> {
+    while (!shouldStop) {
+      const before = writer.acknowledged;
+      const text = `${String(writer.count)}.`;
+      if (writer.count % 2 === 0) await client.append(key, text);
+      else {
+        const result = await client.commit({
+          if: { [key]: before },
+          set: { [key]: before + text },
+        });
+        expect(result).toEqual({ done: true });
       }
-    };
-    const writer = write();
-    await expect.poll(format, POLLING).toBeGreaterThan(0);
-    const oldFormat = await format();
+      writer.acknowledged += text;
+      writer.count++;
+      // Without a pause, the writes would take most of the CPU time from the restarts.
+      await sleep(25);
+    }
+  }
+  const ended = write();
+  function stop(): Promise<void> {
+    shouldStop = true;
+    return ended;
+  }
+  return Object.assign(writer, { client, key, ended });
+}
+
+it(`a rolling upgrade from ${RELEASE} and a rollback lose no acknowledged write`, async () => {
+  const { configs, endpoints } = await createCluster();
+  const processes = configs.map((config) => serve(releasedProgram, config));
+  const library = pathToFileURL(join(released, 'dist/kvpaxos/runtime/client/connect.js')).href;
+  const old = (await import(library)) as { connect: typeof connect };
+  const cluster = await findCluster(endpoints, timeoutMs);
+  const writers = [
+    startWriter(await old.connect({ endpoints, timeoutMs }), 'log/released'),
+    startWriter(await connect({ endpoints, timeoutMs }), 'log/current'),
+  ];
+  onTestFinished(async () => {
+    cluster.close();
+    for (const { client } of writers) await client.close();
+  });
+  const untilWritten = (): Promise<unknown> =>
+    Promise.all(
+      writers.map((writer) => {
+        const target = writer.count + 15;
+        return Promise.race([writer.ended, until(() => writer.count > target)]);
+      }),
+    );
+
+  for (const program of [currentProgram, releasedProgram]) {
     for (const [id, config] of configs.entries()) {
-      expect(await format()).toBe(oldFormat);
       processes[id]?.kill('SIGTERM');
       expect(await processes[id]?.ended).toBe(0);
-      processes[id] = serve(currentProgram, config);
-      const targetCount = written.length + 20;
-      await until(() => written.length > targetCount);
-      const applied = async () => (await cluster.statuses(timeoutMs)).get(id)?.appliedUpTo ?? 0;
-      await expect.poll(applied, POLLING).toBeGreaterThan(targetCount);
-      expect(await readWithReleasedClient(`key-${String(id + 1)}`)).toBe(
-        `value ${String(id + 1)}\n`,
-      );
+      // The others compact their logs meanwhile, so the restarted replica needs a snapshot.
+      await untilWritten();
+      const statuses = [...(await cluster.statuses(500)).values()];
+      const slot = Math.max(...statuses.map((status) => status?.appliedUpTo ?? 0));
+      processes[id] = serve(program, config);
+      const status = async () => (await cluster.statuses(1000)).get(id);
+      await expect
+        .poll(async () => (await status())?.appliedUpTo ?? 0, POLLING)
+        .toBeGreaterThan(slot);
+      expect((await status())?.counters.badFrames ?? 0).toBe(0);
     }
-    await expect.poll(format, POLLING).toBe(NEWEST_FORMAT);
-    const swap = { if: { 'key-1': 'value 1' }, set: { 'key-1': null, 'key-2': 'both' } };
-    expect(await store.commit(swap)).toEqual({ done: true });
-    shouldStop = true;
-    await writer;
-    expect(await store.get('log')).toBe(written.join(''));
-    expect(await readWithReleasedClient('key-2')).toBe('both\n');
-    await store.close();
-    cluster.close();
-  });
-
-  it('accepts the rollback of one upgraded replica, before and after it compacts its log', async () => {
-    const configs = await unpackStore(release, join(folder, 'rollback'));
-    const [first = ''] = configs;
-    const config = parseConfig(readFileSync(first, 'utf8'), first);
-    const settings = { ...config.settings, snapshotEverySlots: 20, keepSlots: 5 };
-    writeFileSync(first, formatConfig({ ...config, settings }));
-    const [, peer] = configs.map((path, id) => (id === 0 ? null : serve(releasedProgram, path)));
-    const store = await connect({
-      endpoints: config.replicas.map(({ client }) => client),
-      timeoutMs,
-    });
-    onTestFinished(() => store.close());
-    // The stored cluster has been down for months. As in a real upgrade, it serves a write first,
-    // which brings the time in its log up to date.
-    await store.put('log', '');
-    // From here on, every write needs the vote of replica 0.
-    peer?.kill('SIGKILL');
-    for (const count of [1, 60]) {
-      for (const program of [currentProgram, releasedProgram]) {
-        const replica = serve(program, first);
-        const write = async (): Promise<string> => {
-          for (let index = 0; index < count; index++) await store.append('log', '.');
-          return 'written';
-        };
-        expect(await Promise.race([write(), replica.ended]), replica.stderr()).toBe('written');
-        replica.kill('SIGTERM');
-        await replica.ended;
-      }
+    // A client of either version connects to, lists and watches a cluster of one version.
+    for (const { connect: connectAgain } of [old, { connect }]) {
+      const client = await connectAgain({ endpoints, timeoutMs });
+      const keys = writers.map(({ key }) => key).sort();
+      const listed: string[] = [];
+      for await (const [key] of client.entries()) listed.push(key);
+      expect(listed).toEqual(keys);
+      const watch = client.watch('log/');
+      expect((await watch.next()).value?.kind).toBe('state');
+      expect((await watch.next()).value?.kind).toBe('change');
+      await client.close();
     }
-    serve(releasedProgram, first);
-    expect(await store.get('log')).toHaveLength(122);
-  });
+  }
+  for (const writer of writers) await writer.stop();
+  for (const { client, key, acknowledged } of writers)
+    expect(await client.get(key)).toBe(acknowledged);
 });

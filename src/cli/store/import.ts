@@ -100,10 +100,10 @@ async function importAll(
 ): Promise<void> {
   const { io } = context;
   const puts = parsePuts(await readText(io, file), file);
-  const { clientOver } = await import('../../kvpaxos/runtime/client/connect.ts');
+  const { createClient } = await import('../../kvpaxos/runtime/client/methods.ts');
   const progress = await createProgressLine(io);
   await withCluster(context, flags, async (connection, timeoutMs) => {
-    const client = clientOver(connection, timeoutMs);
+    const client = createClient(connection, timeoutMs);
     try {
       await putAll(client, puts, file, (count) =>
         progress.update(() => `${formatPercent(count / puts.length)}, ${pluralize(count, 'key')}`),

@@ -82,8 +82,6 @@ async function listKeys(
     for await (const { entries } of view.pages) {
       for (const [key] of entries) matches.push(key);
     }
-    // Replicas of version 0.2.0 return the keys unsorted.
-    matches.sort();
     const next = matches[limit] ?? null;
     const listedKeys = matches.slice(0, limit);
     if (flags.json === true) {

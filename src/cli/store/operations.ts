@@ -37,12 +37,12 @@ export async function runOperation(
   flags: ConnectionFlags,
   work: (client: KvClient) => Promise<OperationResult>,
 ): Promise<void> {
-  const { clientOver } = await import('../../kvpaxos/runtime/client/connect.ts');
+  const { createClient } = await import('../../kvpaxos/runtime/client/methods.ts');
   const { value, values, text, remark, exitCode } = await withCluster(
     context,
     flags,
     async (connection, timeoutMs) => {
-      const client = clientOver(connection, timeoutMs);
+      const client = createClient(connection, timeoutMs);
       try {
         return await work(client);
       } finally {

@@ -111,7 +111,7 @@ async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Prom
     flags.withParent === true ? live.watchParent(() => stop.abort()) : null;
   const completion = live.serve(config, {
     rules: CORRECT_RULES,
-    tell: log,
+    logger: log,
     onListening: (endpoints, getStatus) => {
       status = getStatus;
       printListening(io, config, endpoints, flags.json === true);

@@ -73,7 +73,7 @@ function findLeader(statuses: Iterable<ReplicaStatus | null>): number | null {
 
 /** Returns a line for each setting that is not in effect, and for each fault of the replica. */
 function describeProblems(status: ReplicaStatus): string[] {
-  const { replica, pendingSettings = {}, configuration, comparison, diskStalledSeconds } = status;
+  const { replica, pendingSettings, configuration, comparison, diskStalledSeconds } = status;
   const lines = Object.entries(pendingSettings).map(([name, value]) => {
     const current = configuration?.settings?.[name as keyof ClusterSettings];
     const obstacle =

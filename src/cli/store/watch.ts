@@ -29,12 +29,12 @@ async function streamChanges(
   { limit = Infinity, after, ...connectionFlags }: WatchFlags,
 ): Promise<void> {
   const signal = io.listenForInterrupt('');
-  const { clientOver } = await import('../../kvpaxos/runtime/client/connect.ts');
+  const { createClient } = await import('../../kvpaxos/runtime/client/methods.ts');
   await withCluster({ io, setExitCode }, connectionFlags, async (connection, timeoutMs) => {
     const options = { signal, ...(after === undefined ? {} : { after }) };
     let count = 0;
     try {
-      for await (const event of clientOver(connection, timeoutMs).watch(prefix, options)) {
+      for await (const event of createClient(connection, timeoutMs).watch(prefix, options)) {
         printData(io, `${formatEvent(event)}\n`);
         if (++count >= limit) return;
       }

@@ -4,14 +4,12 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { DenseMap } from '../../base/dense-map.ts';
 import type { KvOperation } from '../kv/operation.ts';
-import { COMMIT_FORMAT } from '../protocol/configuration.ts';
 import type { ReplicaId } from '../protocol/ids.ts';
 import { replicaId } from '../protocol/ids.ts';
 import { IN_FLIGHT_UNITS, operationUnits, scaleLimit, sendableSizes } from '../protocol/limits.ts';
 import type { ClientReply, ReadMode } from '../protocol/message.ts';
 import type { Settings } from '../protocol/settings.ts';
 import { DEFAULT_SETTINGS, withFixedShape } from '../protocol/settings.ts';
-import { checkCommitSupport, COMMITS_UNSUPPORTED } from './commit-support.ts';
 import type { ClientHost, ClientOptions, Hello } from './host.ts';
 import type { OperationOutcome } from './outcome.ts';
 import { Queries } from './queries.ts';
@@ -72,14 +70,12 @@ export class Calls {
   #writesInFlight = 0;
   /** Total size of the in-flight operations, in UTF-16 code units. */
   #inFlightUnits = 0;
-  #commitSupport: 'known' | 'unknown' | 'checking';
 
   /** A `settle` callback must not call this object. */
   constructor(host: ClientHost, options: ClientOptions) {
     this.#host = host;
     this.#options = options;
     this.#settings = Object.assign(withFixedShape(DEFAULT_SETTINGS), options.settings);
-    this.#commitSupport = (options.logFormat ?? Infinity) >= COMMIT_FORMAT ? 'known' : 'unknown';
     this.#session = this.#newSession(options.replicas, replicaId(options.firstReplica), []);
     this.queries = new Queries(host, this.#session.id);
   }
@@ -119,7 +115,7 @@ export class Calls {
     };
     if (isWrite(call)) this.#lastWrite = request;
     this.#host.setTimer('deadline', request, this.#options.timing.deadlineMs);
-    const mustWait = isWrite(call) ? this.#waiting.size > 0 || !this.#maySendWrite(call) : false;
+    const mustWait = isWrite(call) ? this.#waiting.size > 0 || !this.#maySendWrite() : false;
     if (mustWait || this.#isFull()) this.#waiting.set(request, call);
     else this.#send(call);
     return call;
@@ -163,22 +159,8 @@ export class Calls {
     return this.#inFlight.size >= this.#settings.pipelineMax;
   }
 
-  /** Starts the check for commit support if the write needs it. */
-  #maySendWrite({ operation }: Call): boolean {
-    if (this.#inFlightUnits >= scaleLimit(IN_FLIGHT_UNITS, this.#settings)) return false;
-    if (this.#commitSupport === 'known' || operation.kind !== 'commit') return true;
-    if (this.#commitSupport === 'unknown') {
-      this.#commitSupport = 'checking';
-      checkCommitSupport(this.queries, this.#session, (isSupported) => {
-        this.#commitSupport = isSupported ? 'known' : 'unknown';
-        for (const call of isSupported ? [] : this.#waiting.values()) {
-          if (call.operation.kind === 'commit')
-            this.#failWaiting(call, failure(COMMITS_UNSUPPORTED));
-        }
-        this.#sendWaiting();
-      });
-    }
-    return false;
+  #maySendWrite(): boolean {
+    return this.#inFlightUnits < scaleLimit(IN_FLIGHT_UNITS, this.#settings);
   }
 
   #failWaiting(call: Call, outcome: OperationOutcome): void {
@@ -193,7 +175,7 @@ export class Calls {
     let areWritesBlocked = false;
     for (const call of this.#waiting.values()) {
       if (this.#isFull()) return;
-      if (isWrite(call)) areWritesBlocked ||= !this.#maySendWrite(call);
+      if (isWrite(call)) areWritesBlocked ||= !this.#maySendWrite();
       if (isWrite(call) && areWritesBlocked) continue;
       this.#waiting.delete(call.request);
       this.#send(call);

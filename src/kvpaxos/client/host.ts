@@ -1,7 +1,6 @@
 // The interface between the client library and its environment. The library performs no I/O, so the
 // live client and the simulator run the same code.
 
-import type { Format } from '../protocol/configuration.ts';
 import type { ClientId, ReplicaId } from '../protocol/ids.ts';
 import type { SizeLimits } from '../protocol/limits.ts';
 import type { ClientMessage } from '../protocol/message.ts';
@@ -47,6 +46,4 @@ export interface ClientOptions {
   readonly rules?: SessionRules;
   /** The cluster's settings, as far as the client knows them. Default: `DEFAULT_SETTINGS`. */
   readonly settings?: Partial<Settings>;
-  /** The format of the cluster's log when the client connected. Default: the newest format. */
-  readonly logFormat?: Format;
 }

@@ -83,9 +83,9 @@ export class Listing extends Stream<ListedPage> {
     if (answer === null || 'problem' in answer) return this.#onProblem(answer?.problem ?? null);
     if (!('slot' in answer)) return this.#onPage(answer);
     this.#view = answer;
-    this.#part = answer.page?.next === null ? null : 0;
-    if (answer.page === undefined) this.#attempt();
-    else this.#onPage(answer.page);
+    // The replica holds no view for a listing that fits in one page.
+    this.#part = answer.page.next;
+    this.#onPage(answer.page);
   }
 
   #onProblem(problem: string | null): void {

@@ -59,9 +59,9 @@ export type SessionEffect<Output = KvResult> =
     }
   /**
    * The session has ended and all its operations are complete. The next session should try `target`
-   * first. Runs recorded by earlier versions omit `target`.
+   * first.
    */
-  | { readonly kind: 'over'; readonly target?: ReplicaId };
+  | { readonly kind: 'over'; readonly target: ReplicaId };
 
 /** The request ID reserved for the session registration. */
 export const REGISTRATION = 0;

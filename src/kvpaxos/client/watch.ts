@@ -62,7 +62,7 @@ export class Watch extends Stream<readonly WatchEvent[]> {
     // A revision that no replica has reached may belong to another cluster.
     if (hasTriedAll && !this.#isRevisionKnown) return this.#fetchState(from);
     // The first poll to a replica does not wait for changes, so that a dead replica is skipped
-    // quickly. That fails if all replicas are slow or of version 0.2.0, which always waits.
+    // quickly. That fails if all replicas are slow.
     const isProbe = !this.#isReplicaAlive && this.#missedProbes < calls.session.replicas;
     const query = { from, prefix: this.#prefix, isProbe };
     const timeoutMs = isProbe
@@ -87,15 +87,15 @@ export class Watch extends Stream<readonly WatchEvent[]> {
       this.#switchReplica();
       return this.retrySoon(() => this.fetch());
     }
-    const hasFoundReplica = !this.#isReplicaAlive && answer.isCurrent === true;
+    const hasFoundReplica = !this.#isReplicaAlive && answer.isCurrent;
     this.#advanceTo(answer.next);
     const events = answer.changes.map(({ slot, changed }): WatchEvent => {
       return { kind: 'change', revision: slot + 1, changes: changed };
     });
-    if (answer.isCurrent === true) this.#missedProbes = 0;
+    if (answer.isCurrent) this.#missedProbes = 0;
     if (events.length > 0) return this.finish({ kind: 'ok', value: events });
-    // An older replica does not say whether it is partitioned, in which case it sees no changes.
-    if (answer.isCurrent !== true) this.#switchReplica();
+    // A replica without contact to the leader learns of no changes.
+    if (!answer.isCurrent) this.#switchReplica();
     // The rate of polls must not depend on the replica holding them.
     if (hasFoundReplica || waitedMs >= this.context.options.timing.retryMs) this.fetch();
     else this.retrySoon(() => this.fetch());

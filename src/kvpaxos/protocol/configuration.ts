@@ -31,6 +31,9 @@ export type Format = 1 | 2 | 3 | 4;
 /** The newest format that this code reads and writes. */
 export const NEWEST_FORMAT: Format = 4;
 
+/** The format of the messages between clients and replicas, whatever the format of the log. */
+export const CLIENT_FORMAT: Format = 2;
+
 /** The first format in which the log can hold multi-key commits. */
 export const COMMIT_FORMAT: Format = 3;
 
@@ -79,7 +82,7 @@ export function firstConfiguration(
   };
 }
 
-/** Returns the configuration in a form that versions without format 4 can write to a backup. */
+/** Returns the configuration as a backup stores it: in format 3, which has no settings. */
 export function withoutSettings({ settings, ...configuration }: Configuration): Configuration {
   return settings === undefined ? configuration : { ...configuration, format: COMMIT_FORMAT };
 }

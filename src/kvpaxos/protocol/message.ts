@@ -85,14 +85,13 @@ export type PeerMessage =
   /**
    * Rejects `ballot` because `promised` is higher, or because a lease or a newer configuration
    * forbids it. With `state`, it instead reports the sender's digest and requests the receiver's.
-   * Versions up to 0.4.0 drop such a message.
    */
   | {
       readonly kind: 'nack';
       readonly ballot: Ballot;
       readonly promised: Ballot;
       readonly state?: StateDigest;
-      /** Set with `state` if a majority has contradicted it. Version 0.5.0 drops such a message. */
+      /** Set with `state` if a majority has contradicted it. */
       readonly isDiverged?: true;
     }
   /**

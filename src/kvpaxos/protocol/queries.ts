@@ -34,8 +34,8 @@ export interface PageRequest {
 }
 
 export type ViewQuery =
-  /** Opens a view. With `first`, the response includes the first page. */
-  | { readonly open: ViewMode; readonly first?: PageRequest }
+  /** Opens a view and fetches its first page. */
+  | { readonly open: ViewMode; readonly first: PageRequest }
   /** Fetches the page that starts at position `part`. The first page starts at 0. */
   | ({ readonly view: number; readonly part: number } & PageRequest)
   | { readonly close: number };
@@ -61,8 +61,8 @@ export interface OpenedView {
   readonly timeMs: number;
   /** Set if other replicas contradict this data. Only a `stale` view can have such data. */
   readonly isDisputed?: true;
-  /** The first page, if it was requested. Version 0.2.0 omits it. */
-  readonly page?: ViewPage;
+  /** The first page. */
+  readonly page: ViewPage;
 }
 
 /** Explains why a view is unavailable. `isPassing` means that a retry may succeed. */
@@ -78,8 +78,8 @@ export interface ChangesQuery {
   /** The first slot that the client has not seen. */
   readonly from: number;
   readonly prefix: string;
-  /** Requests an immediate response, even if there are no changes. Default: `false`. */
-  readonly isProbe?: boolean;
+  /** Requests an immediate response, even if there are no changes. */
+  readonly isProbe: boolean;
 }
 
 export type ChangesResponse =
@@ -88,8 +88,8 @@ export type ChangesResponse =
       readonly changes: readonly { readonly slot: number; readonly changed: ChangedEntries }[];
       /** The slot from which the client should continue. */
       readonly next: number;
-      /** Whether the replica is a voter in contact with a leader. Version 0.2.0 omits it. */
-      readonly isCurrent?: boolean;
+      /** Whether the replica is a voter in contact with a leader. */
+      readonly isCurrent: boolean;
     }
   /**
    * `forgotten`: the replica no longer has the requested changes. `behind`: the replica has not

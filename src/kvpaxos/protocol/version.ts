@@ -4,4 +4,4 @@
  * The kvpaxos protocol version. It changes whenever a message's encoding or a replica's response to
  * a message changes.
  */
-export const PROTOCOL_VERSION = 16;
+export const PROTOCOL_VERSION = 17;

@@ -52,6 +52,6 @@ export function checkSkippedWrite(
   suspects.add(cause);
   if (acknowledged <= last) return;
   throw new ReplayError(
-    `replaying the log with settings.${cause}: ${String(settings[cause])} would drop an acknowledged write. An earlier version wrote the log with a higher value and did not record it. Put that value in the configuration file, and change it only after the upgrade is complete`,
+    `replaying the log with settings.${cause}: ${String(settings[cause])} would drop an acknowledged write. The log was written with a higher value, which its format does not record. Put that value in the configuration file, and change it only after the upgrade is complete`,
   );
 }

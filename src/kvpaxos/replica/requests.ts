@@ -6,7 +6,6 @@ import { validateCommit } from '../kv/commit.ts';
 import type { KvOperation } from '../kv/operation.ts';
 import { argumentsOf } from '../kv/operation-arguments.ts';
 import type { SessionState } from '../kv/sessions.ts';
-import { minimumFormatOf } from '../protocol/client-format.ts';
 import type { Command } from '../protocol/command.ts';
 import type { ClientId, SessionId } from '../protocol/ids.ts';
 import { IN_FLIGHT_UNITS, scaleLimit } from '../protocol/limits.ts';
@@ -21,6 +20,7 @@ import { serveLocalRead, readAsLeader, readAsFollower } from './reads.ts';
 import { isDisputed, pendingKey, leaderHint } from './replica.ts';
 import { bufferIfOutOfOrder, takeNextBuffered } from './request-order.ts';
 import type { ClusterSettings } from '../protocol/cluster-settings.ts';
+import { COMMIT_FORMAT } from '../protocol/configuration.ts';
 
 type MessageOf<Kind extends ClientMessage['kind']> = ClientMessage & { readonly kind: Kind };
 
@@ -152,6 +152,23 @@ function refuseIfInvalid(
   return true;
 }
 
+/**
+ * Responds `unchanged` to a commit that the log cannot hold yet. The response cannot be `refused`,
+ * because a newer leader may have raised the format and accepted another attempt.
+ */
+function refuseIfFormatLacksCommits(
+  step: Step,
+  { client, request, operation }: MessageOf<'request'>,
+): boolean {
+  const { role } = step.replica;
+  if (role.kind !== 'leader' || operation.kind !== 'commit') return false;
+  if (role.configuration.format >= COMMIT_FORMAT) return false;
+  const reason =
+    'commits and TTLs need a newer data format, to which the cluster switches once every voter runs; see kvpaxos status';
+  reply(step, { kind: 'unchanged', client, request, reason });
+  return true;
+}
+
 function onRequest(step: Step, message: MessageOf<'request'>): void {
   const { role, rules, sessions, clusterSettings: settings } = step.replica;
   const { client, session, request, sequence, acknowledged, operation } = message;
@@ -172,14 +189,7 @@ function onRequest(step: Step, message: MessageOf<'request'>): void {
     return;
   }
   if (role.kind === 'leader' && bufferIfOutOfOrder(step, message)) return;
-  if (role.kind === 'leader' && role.configuration.format < minimumFormatOf(message)) {
-    // The request needs a newer log format than this leader uses. Respond `busy` instead of
-    // reporting a definite failure, because a newer leader may have upgraded the format and
-    // accepted an earlier attempt.
-    recordCoverage(step, 'refused-busy');
-    reply(step, { kind: 'busy', client, request });
-    return;
-  }
+  if (refuseIfFormatLacksCommits(step, message)) return;
   if (refuseIfOverQuota(step, message) || tryEarlyResponse(step, message, state)) return;
   admit(step, client, request, {
     kind: 'request',

@@ -41,7 +41,7 @@ export async function writeBackup(
   const header = { slot, configuration, round, timeMs, chunks: chunks.length, digest };
   const owner = { cluster, replica: BACKUP_REPLICA_ID };
   const contents = { records: [], snapshot: { header, chunks } };
-  // Earlier versions can restore this format, which makes a backup the way to undo an upgrade.
+  // A backup needs expiry times but no settings, which a restored cluster takes from its files.
   const format = COMMIT_FORMAT;
   await formatFiles(dir, contents, { owner, format, fileId, segmentBytes: SEGMENT_BYTES });
   return store.values.size;

@@ -3,8 +3,6 @@
 
 import { Router } from 'zeromq';
 import { DecodeError } from '../../base/bytes.ts';
-import { clientFormat } from '../protocol/client-format.ts';
-import type { Format } from '../protocol/configuration.ts';
 import type { ClientId } from '../protocol/ids.ts';
 import type { SizeLimits } from '../protocol/limits.ts';
 import { sendableSizes } from '../protocol/limits.ts';
@@ -25,13 +23,14 @@ import type { ClientRole } from './roles.ts';
 import { denialOf } from './roles.ts';
 import { DEAD_AFTER_S, KEEPALIVE_OPTIONS, isIpv6 } from './socket-options.ts';
 import type { Logger } from './logger.ts';
+import { CLIENT_FORMAT } from '../protocol/configuration.ts';
 
 export interface ClientSocketOptions {
   readonly config: ReplicaConfig;
   /** Admits connections. Without it, every client is admitted. */
   readonly authenticator?: Authenticator | null;
   readonly counters: Counters;
-  readonly tell: Logger;
+  readonly logger: Logger;
   /** Receives the client messages of one frame, except those that the client's role forbids. */
   readonly onMessages: (messages: readonly ClientMessage[]) => void;
   /**
@@ -56,9 +55,6 @@ const frameBytesMax = ({ keyUnitsMax, valueUnitsMax }: SizeLimits): number =>
 const FRAME_PARTS_MAX = 1 << 16;
 /** Maximum number of unread frames per connection. Further frames stay queued at the client. */
 export const UNREAD_FRAMES_MAX = 16;
-
-/** Denials use the format that every client version can read. */
-const DENIAL_FORMAT: Format = 1;
 
 function routeOf(connection: Buffer, readsCrc: boolean): Route {
   return { name: connection.toString('latin1'), connection, readsCrc };
@@ -118,7 +114,7 @@ export class ClientSocket {
   }
 
   #reportDropped(description: string): void {
-    reportBadFrame(this.#options.counters, this.#options.tell, description);
+    reportBadFrame(this.#options.counters, this.#options.logger, description);
   }
 
   #onFrame(connection: Buffer, bytes: Uint8Array): void {
@@ -160,7 +156,7 @@ export class ClientSocket {
       counters.messagesIn++;
       const denial = denialOf(role, message);
       if (denial !== null) {
-        this.#queue.push(route, 'reply', () => encodePart(denial, DENIAL_FORMAT));
+        this.#queue.push(route, 'reply', () => encodePart(denial, CLIENT_FORMAT));
         this.#queue.flush();
         return;
       }
@@ -197,10 +193,10 @@ export class ClientSocket {
   /**
    * Queues a reply for the next `flush`. The reply is dropped if there is no route to the client.
    */
-  reply(message: ClientReply, format: Format): void {
+  reply(message: ClientReply): void {
     const route = this.#routes.get(message.client);
     if (route === undefined) return;
-    this.#queue.push(route, 'reply', () => encodePart(message, clientFormat(format)));
+    this.#queue.push(route, 'reply', () => encodePart(message, CLIENT_FORMAT));
   }
 
   /** Sends all queued replies, batched into one frame per connection. */

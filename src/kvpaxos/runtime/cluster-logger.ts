@@ -90,7 +90,7 @@ export class ClusterLogger {
       if (this.#loggedSuspects.has(name)) continue;
       this.#loggedSuspects.add(name);
       this.#log(
-        `skipped a write because settings.${name} is ${String(requestedSettings[name])}; if an earlier version wrote the log with a higher value, that write is lost, so restore the backup from before the upgrade`,
+        `skipped a write because settings.${name} is ${String(requestedSettings[name])}; if the log was written with a higher value, that write is lost, so restore the backup from before the upgrade`,
         'warn',
       );
     }

@@ -62,12 +62,8 @@ const CLUSTER_OFFSET = 8;
 const CLUSTER_BYTES = 8;
 const CHECKSUM_OFFSET = 24;
 
-/** Header flags. Older versions set no flags, or only `change`. */
 const FLAGS = {
-  /**
-   * Set if the header's `change` field holds the revision number of the sender's data directory.
-   * Otherwise that field holds a random number.
-   */
+  /** The header's `change` field is valid. Every frame must have this flag. */
   change: 1,
   /** The sender can verify CRC-32 checksums. */
   readsCrc: 2,
@@ -238,6 +234,8 @@ function readHeader(frame: Buffer): FrameHeader {
   if (frame.readUInt32LE(CHECKSUM_OFFSET) !== computeChecksum(frame)) {
     throw new DecodeError('damaged frame', CHECKSUM_OFFSET);
   }
+  if (!hasFlag(frame, FLAGS.change))
+    throw new DecodeError('frame of an unsupported version of kvpaxos', FLAGS_OFFSET);
   const kind = KINDS[frame[5] ?? KINDS.length];
   if (kind === undefined) throw new DecodeError('frame of unknown kind', 5);
   return {
@@ -245,7 +243,7 @@ function readHeader(frame: Buffer): FrameHeader {
     cluster: readCluster(frame),
     from: frame.readUInt16LE(16),
     to: frame.readUInt16LE(18),
-    change: hasFlag(frame, FLAGS.change) ? frame.readUInt32LE(20) : 0,
+    change: frame.readUInt32LE(20),
   };
 }
 

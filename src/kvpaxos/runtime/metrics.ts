@@ -44,7 +44,7 @@ const METRICS: readonly Metric[] = [
   gauge(
     'pending_settings',
     "Settings in this replica's file that are not in effect.",
-    ({ pendingSettings = {} }) => Object.keys(pendingSettings).length,
+    ({ pendingSettings }) => Object.keys(pendingSettings).length,
   ),
   gauge('up_seconds', 'Seconds since this replica started.', ({ upSeconds }) => upSeconds),
   gauge('keys', 'Keys in the store.', ({ keys }) => keys),
@@ -55,24 +55,24 @@ const METRICS: readonly Metric[] = [
   gauge(
     'store_bytes',
     'Size of the store as the quota counts it.',
-    ({ storage }) => storage?.storeBytes,
+    ({ storage }) => storage.storeBytes,
   ),
   gauge(
     'quota_bytes',
     'Store size above which writes are refused.',
-    ({ storage }) => storage?.quotaBytes,
+    ({ storage }) => storage.quotaBytes,
   ),
-  gauge('heap_used_bytes', 'JavaScript heap in use.', ({ storage }) => storage?.heapUsedBytes),
+  gauge('heap_used_bytes', 'JavaScript heap in use.', ({ storage }) => storage.heapUsedBytes),
   gauge(
     'heap_limit_bytes',
     'Limit of the JavaScript heap.',
-    ({ storage }) => storage?.heapLimitBytes,
+    ({ storage }) => storage.heapLimitBytes,
   ),
-  gauge('disk_used_bytes', 'Size of the data directory.', ({ storage }) => storage?.diskUsedBytes),
+  gauge('disk_used_bytes', 'Size of the data directory.', ({ storage }) => storage.diskUsedBytes),
   gauge(
     'disk_free_bytes',
     'Free space on the disk of the data directory.',
-    ({ storage }) => storage?.diskFreeBytes,
+    ({ storage }) => storage.diskFreeBytes,
   ),
   gauge(
     'disk_stalled_seconds',

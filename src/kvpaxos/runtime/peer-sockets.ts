@@ -64,7 +64,7 @@ export interface PeerSocketsOptions {
   /** Returns the change counter of this replica's data directory. */
   readonly change: () => number;
   readonly counters: Counters;
-  readonly tell: Logger;
+  readonly logger: Logger;
   readonly onMessage: (from: ReplicaId, message: PeerMessage) => void;
   /** Called when the connection to a peer is lost. */
   readonly onDisconnect?: (replica: ReplicaId) => void;
@@ -218,7 +218,7 @@ export class PeerSockets {
   }
 
   #reportDropped(description: string): void {
-    reportBadFrame(this.#options.counters, this.#options.tell, description);
+    reportBadFrame(this.#options.counters, this.#options.logger, description);
   }
 
   #onFrame(bytes: Uint8Array): void {

@@ -6,7 +6,6 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import type { Rules } from '../paxos/rules.ts';
 import type { Ballot } from '../protocol/ballot.ts';
-import type { Format } from '../protocol/configuration.ts';
 import { voterOf } from '../protocol/configuration.ts';
 import { replicaId } from '../protocol/ids.ts';
 import type { Settings } from '../protocol/settings.ts';
@@ -49,7 +48,7 @@ import { ReplayError } from '../replica/replay-guard.ts';
 
 export interface ServerOptions {
   readonly rules: Rules;
-  readonly tell: Logger;
+  readonly logger: Logger;
   /**
    * Called with the ballot when the replica becomes the leader, and with null when it steps down.
    */
@@ -67,9 +66,6 @@ export interface BoundEndpoints {
  * lets them be garbage-collected.
  */
 type Files = Omit<OpenFiles, 'recovery'>;
-
-/** The format that every version can read. It is used until the cluster configuration is known. */
-const OLDEST_FORMAT: Format = 1;
 
 /** How long a stopping replica waits for its last messages to be sent. */
 const SHUTDOWN_GRACE_MS = 50;
@@ -109,36 +105,35 @@ export class ReplicaServer {
   readonly #startedMs = nowMs();
   #files: Files | null = null;
   #isInitialVoter = false;
-  #format: Format = OLDEST_FORMAT;
   #isFlushScheduled = false;
   #hasStarted = false;
   #hasEnded = false;
   #resolveEnded: (reason: ReplicaStopReason) => void = () => undefined;
 
   private constructor(config: ReplicaConfig, options: ServerOptions) {
-    const { rules, tell } = options;
+    const { rules, logger } = options;
     this.#config = config;
     this.#options = options;
-    this.#log = tell;
+    this.#log = logger;
     const ids = config.replicas.map(({ id }) => replicaId(id));
     const settings: Settings = { ...LIVE_SETTINGS, ...config.settings };
     this.#replica = newReplica(replicaId(config.replica), ids, rules, settings);
     this.#replica.isWatched = false;
-    this.#clusterLogger = new ClusterLogger(tell, this.#replica);
+    this.#clusterLogger = new ClusterLogger(logger, this.#replica);
     this.#service = new ReplicaService(this.#replica, randomRequestIdBase(), {
       nowMs,
       perform: (effect) => this.#perform(effect),
     });
-    this.#syncMonitor = new SyncMonitor(settings.electionMs, tell);
-    this.#diskWatchdog = new DiskWatchdog(tell, () => {
+    this.#syncMonitor = new SyncMonitor(settings.electionMs, logger);
+    this.#diskWatchdog = new DiskWatchdog(logger, () => {
       if (!this.#hasEnded) this.#files?.probe();
     });
-    this.#capacity = new CapacityMonitor(this.#replica, config.dir, tell);
+    this.#capacity = new CapacityMonitor(this.#replica, config.dir, logger);
     this.#checkpointer = new Checkpointer(this.#replica, async (chosen) =>
       this.#files?.saveMetadata({ peerRevisions: this.#peers.peerChangeCounts, chosen }),
     );
-    this.#authenticator = new Authenticator(config, tell);
-    const shared = { config, tell, counters: this.#counters, authenticator: this.#authenticator };
+    this.#authenticator = new Authenticator(config, logger);
+    const shared = { config, logger, counters: this.#counters, authenticator: this.#authenticator };
     this.#startupProbe = new StartupProbe(config);
     this.#peers = new PeerSockets({
       ...shared,
@@ -289,7 +284,6 @@ export class ReplicaServer {
     return {
       config: this.#config,
       peerChangeCounts: this.#peers.peerChangeCounts,
-      format: this.#format,
       replica: this.#replica,
       isInitialVoter: this.#isInitialVoter,
       counters: this.#counters,
@@ -353,7 +347,7 @@ export class ReplicaServer {
         this.#flushSoon();
         return;
       case 'reply':
-        this.#clients.reply(effect.message, this.#format);
+        this.#clients.reply(effect.message);
         this.#flushSoon();
         return;
       case 'timer':
@@ -368,8 +362,7 @@ export class ReplicaServer {
         this.#end({ kind: 'halted', reason: effect.reason });
         return;
       case 'configure':
-        this.#format = effect.configuration.format;
-        this.#files?.disk.useFormat(this.#format);
+        this.#files?.disk.useFormat(effect.configuration.format);
         this.#peers.configure(effect.configuration);
         this.#clusterLogger.logVoters(effect.configuration);
         return;

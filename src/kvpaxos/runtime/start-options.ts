@@ -1,4 +1,9 @@
+// The options of `startReplica`, and the check that its arguments have no unknown fields.
+
+import { DEFAULT_SETTINGS, withFixedShape } from '../protocol/settings.ts';
+import type { ReplicaAddress, ReplicaConfig, ReplicaKeys } from './config.ts';
 import type { Logger } from './logger.ts';
+import { describeUnknownField } from './unknown-fields.ts';
 
 /** Options for `startReplica`. */
 export interface StartOptions {
@@ -11,16 +16,45 @@ export interface StartOptions {
   readonly bootstrap?: boolean;
   /** Receives the replica's log messages. By default, they are discarded. */
   readonly logger?: Logger;
-  /**
-   * Deprecated alias of `logger`.
-   * @deprecated
-   */
-  readonly tell?: Logger;
 }
 
-/** Returns the logger that the options select. Throws if it is set under both names. */
-export function resolveLogger({ logger, tell }: StartOptions): Logger {
-  if (logger !== undefined && tell !== undefined)
-    throw new TypeError('`logger` and its deprecated alias `tell` are both set. Remove `tell`.');
-  return logger ?? tell ?? (() => undefined);
+/** Lists the fields of a type. The compiler rejects a missing one. */
+const namesOf = <Type>(fields: Record<keyof Type, true>): string[] => Object.keys(fields);
+
+const OPTIONS = namesOf<StartOptions>({ bootstrap: true, logger: true });
+/** `format` lets a program pass a parsed configuration file. */
+const CONFIG_FIELDS = namesOf<ReplicaConfig & { readonly format: string }>({
+  format: true,
+  cluster: true,
+  replica: true,
+  dir: true,
+  replicas: true,
+  voters: true,
+  quorums: true,
+  listen: true,
+  keys: true,
+  settings: true,
+});
+const ADDRESS_FIELDS = namesOf<ReplicaAddress>({ id: true, peer: true, client: true, key: true });
+const KEY_FIELDS = namesOf<ReplicaKeys>({
+  secret: true,
+  clients: true,
+  readWrite: true,
+  readOnly: true,
+});
+const SETTINGS = Object.keys(withFixedShape(DEFAULT_SETTINGS));
+
+/** Throws a `TypeError` if an argument of `startReplica` has an unknown field. */
+export function checkNames(config: ReplicaConfig, options: StartOptions): void {
+  const check = (name: string, fields: object | undefined, known: readonly string[]): void => {
+    const problem = describeUnknownField(name, fields ?? {}, known);
+    if (problem !== null) throw new TypeError(problem);
+  };
+  check('the options of startReplica', options, OPTIONS);
+  check('the configuration', config, CONFIG_FIELDS);
+  for (const address of config.replicas) check('replicas', address, ADDRESS_FIELDS);
+  check('quorums', config.quorums, ['phase1', 'phase2']);
+  check('listen', config.listen, ['peer', 'client']);
+  check('keys', config.keys, KEY_FIELDS);
+  check('settings', config.settings, SETTINGS);
 }

@@ -10,22 +10,13 @@ import { ReplicaServer } from './replica-server.ts';
 import { checkKeyPair } from './keys.ts';
 import { describeStopReason } from './serve.ts';
 import type { ReplicaStatus } from './status.ts';
-import { resolveLogger } from './start-options.ts';
+import { checkNames } from './start-options.ts';
 import type { StartOptions } from './start-options.ts';
 
 export type { ReplicaAddress, ReplicaConfig, ReplicaKeys } from './config.ts';
-export {
-  formatMetrics,
-  /** @deprecated Use `formatMetrics`. */
-  formatMetrics as metricsOf,
-} from './metrics.ts';
+export { formatMetrics } from './metrics.ts';
 export type { ReplicaStatus } from './status.ts';
-export type {
-  Level,
-  Logger,
-  /** @deprecated Use `Logger`. */
-  Logger as Tell,
-} from './logger.ts';
+export type { Logger } from './logger.ts';
 export type { StartOptions } from './start-options.ts';
 
 /** A handle to a replica started by `startReplica`. */
@@ -81,13 +72,14 @@ export async function startReplica(
   options: StartOptions = {},
 ): Promise<RunningReplica> {
   assertZeromqWorks();
-  const logger = resolveLogger(options);
+  checkNames(config, options);
+  const { logger = () => undefined } = options;
   const problem = checkKeyPair(config);
   if (problem !== null) throw new Error(problem);
   await prepareDirectory(config, options.bootstrap ?? false);
   const { server, listening } = await ReplicaServer.start(config, {
     rules: CORRECT_RULES,
-    tell: logger,
+    logger,
   });
   return {
     ...listening,

@@ -4,7 +4,6 @@
 // voter, the cluster would be bootstrapped twice.
 
 import { setTimeout } from 'node:timers/promises';
-import { NEWEST_FORMAT } from '../protocol/configuration.ts';
 import { Connection } from './client/connection.ts';
 import type { ReplicaConfig } from './config.ts';
 import { formatKeyedEndpoint } from './keys.ts';
@@ -82,7 +81,6 @@ export class StartupProbe {
     const connection = new Connection({
       endpoint,
       cluster,
-      format: NEWEST_FORMAT,
       onReply,
       ...(keys === undefined ? {} : { secretKey: keys.secret }),
     });
@@ -96,8 +94,7 @@ export class StartupProbe {
         close();
         return response;
       }
-      // Wait before retrying, because older versions respond to an unknown query with null
-      // immediately.
+      // A response of null can arrive at once, and must not cause a busy loop.
       await this.#pause(RETRY_MS);
     }
     return null;

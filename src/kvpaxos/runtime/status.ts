@@ -2,9 +2,8 @@
 // part of the Paxos protocol.
 
 import { formatBallot } from '../protocol/ballot.ts';
-import { clientFormat } from '../protocol/client-format.ts';
 import type { Configuration, Format } from '../protocol/configuration.ts';
-import { isVoter } from '../protocol/configuration.ts';
+import { isVoter, CLIENT_FORMAT } from '../protocol/configuration.ts';
 import { sendableSizes } from '../protocol/limits.ts';
 import type { QueryText } from '../protocol/queries.ts';
 import type { Settings } from '../protocol/settings.ts';
@@ -17,6 +16,7 @@ import type { Counters } from './counters.ts';
 import { formatKeyedEndpoint } from './keys.ts';
 import type { ClusterSettings } from '../protocol/cluster-settings.ts';
 import { differingSettings, sameSettings } from '../protocol/cluster-settings.ts';
+import type { SizeLimits } from '../protocol/limits.ts';
 
 type StatusQuery = 'hello' | 'status' | 'heard' | 'votes';
 
@@ -31,13 +31,10 @@ export type ReplicaQuery = StatusQuery | QueryText;
 export interface HelloResponse {
   readonly cluster: string;
   readonly replica: number;
-  /** The wire format version that the replica uses with clients. */
+  /** The format in which clients encode their messages. */
   readonly format: Format;
-  /** The format version of the log. Omitted by versions that support only formats 1 and 2. */
-  readonly logFormat?: Format;
-  /** The settings that a client must respect. Omitted by versions up to 0.2.0. */
-  readonly settings?: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'> &
-    Partial<Pick<Settings, 'keyUnitsMax' | 'valueUnitsMax'>>;
+  /** The settings that a client must respect. */
+  readonly settings: Pick<Settings, 'sessionTtlMs' | 'pipelineMax'> & SizeLimits;
   /** Set while `settings` may change without a restart of the replica. */
   readonly isProvisional?: true;
   /** Set if the replica has room only for operators. Other clients must close a new connection. */
@@ -80,13 +77,12 @@ export interface ReplicaStatus {
   readonly keys: number;
   /** Number of open client sessions. */
   readonly sessions: number;
-  /** The size of the data and the room for it. Omitted by versions up to 0.2.0. */
-  readonly storage?: StorageStatus;
+  /** The size of the data and the room for it. */
+  readonly storage: StorageStatus;
   /**
    * The values in the replica's file that differ from `configuration.settings`, which are in effect.
-   * Omitted by versions up to 0.3.0.
    */
-  readonly pendingSettings?: Partial<ClusterSettings>;
+  readonly pendingSettings: Partial<ClusterSettings>;
   /** The latest comparison of this follower's state with the leader's. Omitted if there is none. */
   readonly comparison?: StateComparison;
   /** Set while the replica is out of service, because a majority or a recomputation contradicts its data. */
@@ -119,7 +115,6 @@ export interface VoterResponse {
 export interface StatusContext {
   readonly peerChangeCounts: ReadonlyMap<number, number>;
   readonly config: ReplicaConfig;
-  readonly format: Format;
   readonly replica: Replica;
   /** Whether the replica is a voter in the configuration found on disk at startup. */
   readonly isInitialVoter: boolean;
@@ -134,7 +129,6 @@ export interface StatusContext {
 
 function buildHello({
   config,
-  format,
   isFull,
   replica: { clusterSettings, requestedSettings },
 }: StatusContext): HelloResponse {
@@ -143,14 +137,13 @@ function buildHello({
     id,
     client: formatKeyedEndpoint(client, key),
   }));
-  const formats = { format: clientFormat(format), logFormat: format };
   // A requested value may take effect while the client stays connected.
   const sessionTtlMs = Math.min(clusterSettings.sessionTtlMs, requestedSettings.sessionTtlMs);
   const pipelineMax = Math.min(clusterSettings.pipelineMax, requestedSettings.pipelineMax);
   return {
     cluster,
     replica,
-    ...formats,
+    format: CLIENT_FORMAT,
     settings: { sessionTtlMs, pipelineMax, ...sendableSizes(clusterSettings, requestedSettings) },
     ...(!sameSettings(clusterSettings, requestedSettings) && { isProvisional: true }),
     ...(isFull && { isFull }),

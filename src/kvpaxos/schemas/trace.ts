@@ -139,7 +139,8 @@ const sessionEffectSchema = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('send'), to: count('Receiver.'), message: messageSchema }),
   z.looseObject({ kind: z.literal('timer'), timer: z.string(), request }),
   z.looseObject({ kind: z.literal('complete'), request, outcome: outcomeSchema }),
-  z.looseObject({ kind: z.literal('over') }),
+  // Old runs omit `target`.
+  z.looseObject({ kind: z.literal('over'), target: count('The next replica to try.').default(0) }),
 ]);
 
 const sessionInputSchema = z.discriminatedUnion('kind', [

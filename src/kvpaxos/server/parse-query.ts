@@ -38,7 +38,7 @@ export function parseViewQuery(json: string): ViewQuery | null {
   const { open, close, view, part } = fields;
   if (open === 'here' || open === 'stale') {
     const first = pageRequestOf(fieldsOf(fields['first']));
-    return first === null ? { open } : { open, first };
+    return first === null ? null : { open, first };
   }
   if (isCount(close)) return { close };
   const request = pageRequestOf(fields);

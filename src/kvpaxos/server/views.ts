@@ -23,7 +23,7 @@ import { withoutSettings } from '../protocol/configuration.ts';
 type Respond = (response: OpenedView | ViewPage | ViewUnavailable | null) => void;
 
 interface PendingOpen {
-  readonly first: PageRequest | undefined;
+  readonly first: PageRequest;
   readonly respond: Respond;
   readonly sinceMs: number;
 }
@@ -88,13 +88,13 @@ export class ViewServer {
     }
   }
 
-  #open(first: PageRequest | undefined, nowMs: number): OpenedView | ViewUnavailable {
+  #open(first: PageRequest, nowMs: number): OpenedView | ViewUnavailable {
     const { id, configuration, store, settings, log, highestRound, timeMs } = this.#replica;
     if (configuration === null) return { problem: 'the replica has no data yet', isPassing: true };
     const view = ++this.#lastId;
-    const page = first === undefined ? null : readViewPage(store.index, 0, first, settings);
+    const page = readViewPage(store.index, 0, first, settings);
     // A listing that fits in one page needs no view.
-    if (page?.next !== null) this.#views.open(view, nowMs);
+    if (page.next !== null) this.#views.open(view, nowMs);
     return {
       view,
       parts: endPosition(store.index),
@@ -104,7 +104,7 @@ export class ViewServer {
       round: highestRound,
       timeMs,
       ...(isDisputed(this.#replica) && { isDisputed: true }),
-      ...(page === null ? {} : { page }),
+      page,
     };
   }
 

@@ -23,7 +23,7 @@ const isCurrent = (replica: Replica, nowMs: number): boolean =>
 
 function buildResponse(
   replica: Replica,
-  { from, prefix }: ChangesQuery,
+  { from, prefix }: Omit<ChangesQuery, 'isProbe'>,
   nowMs: number,
 ): ChangesResponse {
   const { log, settings } = replica;
@@ -69,7 +69,7 @@ export class WatchServer {
   /** Handles a poll. `notify` must have been called after the replica's latest step. */
   onQuery(query: ChangesQuery, nowMs: number, respond: Poll['respond']): void {
     const response = buildResponse(this.#replica, query, nowMs);
-    if (query.isProbe === true || 'problem' in response || response.changes.length > 0)
+    if (query.isProbe || 'problem' in response || response.changes.length > 0)
       return respond(response);
     const { prefix } = query;
     const poll = { prefix, respond, sinceMs: nowMs };

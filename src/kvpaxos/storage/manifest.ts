@@ -95,8 +95,8 @@ function readPeerRevisions(bytes: Uint8Array, copyOffset: number): Map<number, n
 }
 
 /**
- * The byte offset of the evidence: two slots and a mark, or zeros if there is none. Version 0.5.0
- * writes no slots, and knows only the mark `DIVERGED`.
+ * The byte offset of the evidence: two slots and a mark, or zeros if there is none. An old manifest
+ * can have the mark `DIVERGED` without slots.
  */
 const EVIDENCE_OFFSET = 399;
 const DIVERGED = 1;

@@ -106,10 +106,10 @@ it.each([
       },
     };
     const lines: string[] = [];
-    const tell = (line: string) => void lines.push(line);
+    const logger = (line: string) => void lines.push(line);
     const { server } = await ReplicaServer.start(cluster.config(0), {
       rules: CORRECT_RULES,
-      tell,
+      logger,
       files: { layer },
     });
     onTestFinished(() => server.stop());
@@ -128,10 +128,10 @@ it('the health check, the status and the log show that the disk of an idle repli
     ...NODE_LAYER,
     open: (path) => stall.then(() => NODE_LAYER.open(path)),
   };
-  const tell = (line: string) => void (cluster.log += line);
+  const logger = (line: string) => void (cluster.log += line);
   const { server } = await ReplicaServer.start(cluster.config(0), {
     rules: CORRECT_RULES,
-    tell,
+    logger,
     files: { layer },
   });
   onTestFinished(() => server.stop());

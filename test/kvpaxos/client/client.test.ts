@@ -104,28 +104,6 @@ test('a write after half the session TTL uses a new session, and a pending read 
   expect(client.outcomes.at(-1)).toEqual({ kind: 'ok', output: 'a' });
 });
 
-test.each([
-  [[2, null, 2], false],
-  [[2, 3], true],
-  [[null, null, null], true],
-])(
-  'with replicas of the formats %j, sending a commit is %s, and later writes wait for that',
-  (formats, isSent) => {
-    const client = scriptedClient({ logFormat: 2 });
-    client.call(COMMIT);
-    client.call(PUT);
-    expect(client.sent).toEqual([]);
-    formats.forEach((format, at) =>
-      client.answer(at, format === null ? null : { configuration: { format } }),
-    );
-    client.register();
-    expect(operationsIn(client.sent)).toEqual(isSent ? [COMMIT, PUT] : [PUT]);
-    expect(client.outcomes).toEqual(
-      isSent ? [] : [{ kind: 'fail', reason: expect.stringContaining('upgrade all replicas') }],
-    );
-  },
-);
-
 test('a failed commit whose values were lost is submitted again if no write followed it', () => {
   const client = scriptedClient();
   client.call(COMMIT);
@@ -182,12 +160,11 @@ test('a watch from a revision that the cluster has not reached yields the curren
   ]);
 });
 
-test('a watch falls back to long polls if no replica answers a first poll at once, as in version 0.2.0', () => {
+test('a watch falls back to long polls if no replica answers a first poll at once', () => {
   const client = scriptedClient();
   client.core.watch('', 0).next(() => undefined);
   for (const ms of [400, 400, 400, 50]) client.advance(ms);
-  client.answer(-1, { view: 1, replica: 0, slot: 7 });
-  client.answer(-1, { entries: [], next: null });
+  client.answer(-1, { view: 1, replica: 0, slot: 7, page: { entries: [], next: null } });
   expect(client.queries.at(-1)?.question).toContain('"isProbe":false');
 });
 

@@ -245,7 +245,7 @@ it('a diverged replica does not stop the leader while the third voter is away', 
   expect(readStray(cluster, 0, 'here')).toMatchObject({ kind: 'reply', result: null });
 });
 
-it('the bare digests that version 0.5.0 reads are enough to outvote a replica', () => {
+it('digests without the mark of divergence are enough to outvote a replica', () => {
   const { cluster } = divergedCluster([2], 3, (envelope) => {
     const { message } = envelope;
     if (message.kind === 'nack') expect(decodeMessage(encodePart(message, 4))).toEqual(message);

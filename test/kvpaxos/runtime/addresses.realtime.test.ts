@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import { Connection } from '../../../src/kvpaxos/runtime/client/connection.ts';
 import { ClientSocket } from '../../../src/kvpaxos/runtime/client-socket.ts';
 import { newCounters } from '../../../src/kvpaxos/runtime/counters.ts';
-import { NEWEST_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
 
 it.each(['tcp://127.0.0.1:*', 'tcp://[::1]:*'])(
   'a replica serves clients at %s',
@@ -14,7 +13,7 @@ it.each(['tcp://127.0.0.1:*', 'tcp://[::1]:*'])(
     const replica = new ClientSocket({
       config: { cluster, replica: 0, dir: '', replicas: [], voters: [0], listen },
       counters: newCounters(),
-      tell: () => undefined,
+      logger: () => undefined,
       onMessages: () => undefined,
       onQuery: (question, respond) => respond(() => JSON.stringify({ question, answer: 'here' })),
       clientBytes: () => Infinity,
@@ -22,7 +21,7 @@ it.each(['tcp://127.0.0.1:*', 'tcp://[::1]:*'])(
     const endpoint = await replica.listen();
     void replica.receive();
     const onReply = (): void => undefined;
-    const connection = new Connection({ endpoint, cluster, format: NEWEST_FORMAT, onReply });
+    const connection = new Connection({ endpoint, cluster, onReply });
     expect(await connection.query('hello', 20_000)).toBe('here');
     connection.close();
     replica.close();

@@ -93,6 +93,16 @@ it.each([undefined, { endpoints: 'tcp://127.0.0.1:1', timeoutMs: -1 }])(
   },
 );
 
+it.each([
+  ['timeout', 'timeoutMs'],
+  ['secret', 'secretKey'],
+  ['endpoint', 'endpoints'],
+])('connect rejects the option %s and suggests %s', async (name, meant) => {
+  await expect(connect({ endpoints: replica.client, [name]: 1 })).rejects.toThrow(
+    `unknown field ${name} in the options of connect; did you mean ${meant}?`,
+  );
+});
+
 it('a cas with a TTL makes the key expire only if the comparison holds', async () => {
   await client.put('held', 'you');
   expect(await client.cas('held', null, 'me', { ttlMs: 1 })).toBe(false);

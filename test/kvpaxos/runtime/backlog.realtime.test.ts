@@ -7,7 +7,6 @@ import { ClientSocket, UNREAD_FRAMES_MAX } from '../../../src/kvpaxos/runtime/cl
 import { newCounters } from '../../../src/kvpaxos/runtime/counters.ts';
 import { PeerSockets } from '../../../src/kvpaxos/runtime/peer-sockets.ts';
 import { RECEIVE_FRAMES_MAX } from '../../../src/kvpaxos/runtime/socket-options.ts';
-import { NEWEST_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
 import { replicaId, slotAt } from '../../../src/kvpaxos/protocol/ids.ts';
 import { waitUntil } from './cluster-harness.ts';
 import { commonSocketOptions, createConfig, cleanups, startRelay } from './tcp-relay.ts';
@@ -71,7 +70,6 @@ it('a replica with a backlog of unread client frames survives a connection reset
   const client = new Connection({
     endpoint,
     cluster: '00000000000000ab',
-    format: NEWEST_FORMAT,
     onReply: () => undefined,
     onLink: (isUp) => linkStates.push(isUp),
   });

@@ -16,7 +16,6 @@ import { ReplicaServer } from '../../../src/kvpaxos/runtime/replica-server.ts';
 import type { ReplicaStatus } from '../../../src/kvpaxos/runtime/status.ts';
 import { Timers } from '../../../src/kvpaxos/runtime/timers.ts';
 import { CORRECT_RULES } from '../../../src/kvpaxos/paxos/rules.ts';
-import { NEWEST_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
 import { replicaId, slotAt } from '../../../src/kvpaxos/protocol/ids.ts';
 import { waitUntil } from './cluster-harness.ts';
 
@@ -69,11 +68,11 @@ it('a follower starts no election if heartbeats arrived while its event loop was
   await formatReplica(config);
   const { server, listening } = await ReplicaServer.start(config, {
     rules: CORRECT_RULES,
-    tell: ignore,
+    logger: ignore,
   });
   cleanups.push(() => server.stop());
   startLeader(listening.peer);
-  const client = { endpoint: listening.client, cluster: CLUSTER, format: NEWEST_FORMAT };
+  const client = { endpoint: listening.client, cluster: CLUSTER };
   const connection = new Connection({ ...client, onReply: ignore });
   cleanups.push(() => connection.close());
   const status = async (): Promise<ReplicaStatus> =>

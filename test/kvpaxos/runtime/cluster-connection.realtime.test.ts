@@ -4,11 +4,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Router } from 'zeromq';
 import { ClusterConnection, findCluster } from '../../../src/kvpaxos/runtime/client/cluster.ts';
 import { newKeyPair } from '../../../src/kvpaxos/runtime/keys.ts';
 import { freePort } from '../../cli/queue/redis.ts';
 import { waitUntil } from './cluster-harness.ts';
 import { SecuredCluster } from './secured-cluster.ts';
+import { encodeFrame, NO_REPLICA } from '../../../src/kvpaxos/runtime/frame.ts';
 
 const pair = newKeyPair();
 const KEYS = { clients: [pair.public] };
@@ -142,4 +144,18 @@ describe('findCluster', () => {
       message: expect.stringMatching(message) as string,
     });
   });
+});
+
+it('findCluster rejects a replica that does not state its limits', async () => {
+  const router = new Router({ linger: 0 });
+  onTestFinished(() => router.close());
+  await router.bind('tcp://127.0.0.1:*');
+  const [cluster, client] = ['00000000000000ab', router.lastEndpoint ?? ''];
+  const discovery = findCluster(client, 60_000);
+  const [connection = ''] = await router.receive();
+  const answer = { cluster, replica: 0, format: 2, replicas: [{ id: 0, client }] };
+  const part = Buffer.from(JSON.stringify({ question: 'hello', answer }));
+  const header = { kind: 'answer', cluster, from: 0, to: NO_REPLICA, change: 0 } as const;
+  await router.send([connection, encodeFrame(header, [part])]);
+  await expect(discovery).rejects.toThrow('does not support; upgrade the cluster');
 });

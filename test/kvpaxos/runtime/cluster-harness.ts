@@ -4,7 +4,7 @@
 import { expect } from 'vitest';
 import { ClusterConnection } from '../../../src/kvpaxos/runtime/client/cluster.ts';
 import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
-import { clientOver } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import { createClient } from '../../../src/kvpaxos/runtime/client/methods.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import { LabClient } from '../../../src/kvpaxos/testing/live/lab-client.ts';
 import { LabCluster } from '../../../src/kvpaxos/testing/live/lab-cluster.ts';
@@ -15,6 +15,8 @@ import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { Recorder } from './recorder.ts';
 import type { StoreOperation, StoreResult } from '../../../src/kvpaxos/kv/stream-operations.ts';
+import { CLIENT_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
+import { LIVE_SETTINGS } from '../../../src/kvpaxos/runtime/config.ts';
 
 const SYSTEM = new URL('../../../src/kvpaxos/testing/registry.ts', import.meta.url).href;
 
@@ -117,7 +119,8 @@ export class WatchVerifier {
   constructor({ cluster, links, size }: LabCluster) {
     const ids = Array.from({ length: size }, (_, id) => id);
     const replicas = ids.map((id) => ({ id, client: links.endpoint(null, id) }));
-    this.#store = clientOver(new ClusterConnection({ cluster, replica: 0, format: 2, replicas }));
+    const hello = { cluster, replica: 0, format: CLIENT_FORMAT, settings: LIVE_SETTINGS, replicas };
+    this.#store = createClient(new ClusterConnection(hello), 10_000);
     this.#watchResult = this.#run().catch((error: unknown) => error);
   }
 

@@ -5,7 +5,6 @@ import { Router } from 'zeromq';
 import { expect, it } from 'vitest';
 import { Connection } from '../../../src/kvpaxos/runtime/client/connection.ts';
 import { ANY_CLUSTER } from '../../../src/kvpaxos/runtime/frame.ts';
-import { NEWEST_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
 
 async function listen(endpoint: string): Promise<Router> {
   const router = new Router({ linger: 0 });
@@ -22,7 +21,6 @@ it('Connection calls onLink when it connects, disconnects and reconnects', async
   const connection = new Connection({
     endpoint,
     cluster: ANY_CLUSTER,
-    format: NEWEST_FORMAT,
     onReply: () => undefined,
     onLink: (isUp) => onStateChange(isUp),
   });

@@ -31,7 +31,7 @@ async function startThreePeers(heartbeatMs: number) {
     const sockets = new PeerSockets({
       config: { ...shared, replica, settings: { heartbeatMs } },
       counters,
-      tell: () => undefined,
+      logger: () => undefined,
       change: () => 1,
       onMessage: (_, message) => void inbox.push([message, counters.framesIn]),
     });

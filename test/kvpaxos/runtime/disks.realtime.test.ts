@@ -11,11 +11,12 @@ import type { ReplicaConfig } from '../../../src/kvpaxos/runtime/config.ts';
 import { formatLearner } from '../../../src/kvpaxos/runtime/bootstrap.ts';
 import { ClusterConnection } from '../../../src/kvpaxos/runtime/client/cluster.ts';
 import type { ReplicaStatus } from '../../../src/kvpaxos/runtime/status.ts';
-import { NEWEST_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
 import type { ReplicaId } from '../../../src/kvpaxos/protocol/ids.ts';
 import { replicaId } from '../../../src/kvpaxos/protocol/ids.ts';
 import { isDamage } from '../../../src/kvpaxos/storage/finding.ts';
 import { invokeOk, Workload, waitUntil, ClusterHarness } from './cluster-harness.ts';
+import { CLIENT_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
+import { LIVE_SETTINGS } from '../../../src/kvpaxos/runtime/config.ts';
 
 /** These tests run in real time, so they take much longer on a loaded machine. */
 vi.setConfig({ testTimeout: 400_000 });
@@ -54,7 +55,8 @@ function connectAsAdmin(cluster: LabCluster): ClusterConnection {
   return new ClusterConnection({
     cluster: cluster.cluster,
     replica: 0,
-    format: NEWEST_FORMAT,
+    format: CLIENT_FORMAT,
+    settings: LIVE_SETTINGS,
     replicas,
   });
 }

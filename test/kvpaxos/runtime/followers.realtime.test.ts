@@ -137,7 +137,7 @@ function createPeerSockets(
   const sockets = new PeerSockets({
     config: { cluster: '00000000000000ab', replica, dir: '', voters: [0, 1], replicas, listen },
     counters: newCounters(),
-    tell: () => undefined,
+    logger: () => undefined,
     change: () => 1,
     onMessage: (_, message) => void receivedMessages.push(message),
   });

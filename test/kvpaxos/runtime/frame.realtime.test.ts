@@ -13,6 +13,7 @@ import {
   NO_REPLICA,
 } from '../../../src/kvpaxos/runtime/frame.ts';
 import { FrameQueue } from '../../../src/kvpaxos/runtime/frame-queue.ts';
+import { hashNumber, mixBytes, newHash } from '../../../src/base/hash.ts';
 
 const header: fc.Arbitrary<FrameHeader> = fc.record(
   {
@@ -55,6 +56,19 @@ describe('frame encoding', () => {
   });
 });
 
+it('decodeFrame rejects a frame whose change counter is a random number', () => {
+  const frame = encodeFrame(
+    { kind: 'peer', cluster: '0'.repeat(16), from: 0, to: 1, change: 9 },
+    [],
+  );
+  frame.writeUInt16LE(0, 6);
+  const hash = newHash();
+  mixBytes(hash, frame, 24);
+  mixBytes(hash, new Uint8Array(0));
+  frame.writeUInt32LE(hashNumber(hash) >>> 0, 24);
+  expect(() => decodeFrame(frame)).toThrow('unsupported version of kvpaxos');
+});
+
 it('frames for different receivers keep their own headers when they contain the same large payload', () => {
   const cluster = '0123456789abcdef';
   const largePart = new Uint8Array(20_000).map((_, offset) => offset);
@@ -72,7 +86,7 @@ describe('checksums of large frames', () => {
   const largePart = new Uint8Array(20_000).fill(7);
   const readChecksum = (frame: Buffer): number => frame.readUInt32LE(24);
 
-  it('a large frame uses the backward-compatible checksum unless the receiver supports CRC-32', () => {
+  it('a large frame uses the default checksum unless the receiver supports CRC-32', () => {
     expect(readChecksum(encodeFrame(head, [largePart]))).toBe(3345197073);
     expect(decodeFrame(encodeFrame(head, [largePart])).readsCrc).toBe(true);
     expect(readChecksum(encodeFrame(head, [largePart], true))).not.toBe(

@@ -39,7 +39,7 @@ async function writeWhileReplicaIsDown(cluster: LabCluster): Promise<void> {
  */
 async function waitForCatchUp({ links, cluster }: LabCluster): Promise<void> {
   const endpoint = links.endpoint(null, LAGGING_REPLICA);
-  const connection = new Connection({ endpoint, cluster, format: 2, onReply: () => undefined });
+  const connection = new Connection({ endpoint, cluster, onReply: () => undefined });
   onTestFinished(() => connection.close());
   await waitUntil('the lagging replica has every key', async () => {
     const status = (await connection.query('status', RETRY_MS)) as ReplicaStatus | null;

@@ -5,7 +5,7 @@ import type { Change } from '../../../src/kvpaxos/protocol/configuration.ts';
 import { replicaId } from '../../../src/kvpaxos/protocol/ids.ts';
 import { changeCluster } from '../../../src/kvpaxos/runtime/client/admin.ts';
 import type { WatchEvent } from '../../../src/kvpaxos/runtime/client/connect.ts';
-import { clientOver } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import { createClient } from '../../../src/kvpaxos/runtime/client/methods.ts';
 import { newKeyPair } from '../../../src/kvpaxos/runtime/keys.ts';
 import { SecuredCluster } from './secured-cluster.ts';
 
@@ -20,7 +20,7 @@ it.each([
   { timeout: 180_000 },
   async (_, keys) => {
     const cluster = await SecuredCluster.start(3, keys);
-    const newClient = async () => clientOver(await cluster.connect(pair), TIMEOUT_MS);
+    const newClient = async () => createClient(await cluster.connect(pair), TIMEOUT_MS);
     const [store, idle, admin] = [
       await newClient(),
       await newClient(),

@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { Connection } from '../../../src/kvpaxos/runtime/client/connection.ts';
 import { ClientSocket } from '../../../src/kvpaxos/runtime/client-socket.ts';
 import { PeerSockets } from '../../../src/kvpaxos/runtime/peer-sockets.ts';
-import { NEWEST_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
 import { replicaId, slotAt } from '../../../src/kvpaxos/protocol/ids.ts';
 import { waitUntil } from './cluster-harness.ts';
 import { commonSocketOptions, createConfig, cleanups, startRelay } from './tcp-relay.ts';
@@ -29,7 +28,6 @@ async function connectThroughRelay(beforeResponse?: (question: string) => Promis
   const client = new Connection({
     endpoint: relay.endpoint,
     cluster: '00000000000000ab',
-    format: NEWEST_FORMAT,
     onReply: () => undefined,
   });
   cleanups.push(

@@ -7,7 +7,7 @@ import { Dealer } from 'zeromq';
 import { Authenticator } from '../../../src/kvpaxos/runtime/authenticator.ts';
 import { changeCluster } from '../../../src/kvpaxos/runtime/client/admin.ts';
 import type { ClusterConnection } from '../../../src/kvpaxos/runtime/client/cluster.ts';
-import { clientOver } from '../../../src/kvpaxos/runtime/client/connect.ts';
+import { createClient } from '../../../src/kvpaxos/runtime/client/methods.ts';
 import { decodeFrame, encodeFrame, NO_REPLICA } from '../../../src/kvpaxos/runtime/frame.ts';
 import { encodePart } from '../../../src/kvpaxos/runtime/frame-parts.ts';
 import type { KeyPair } from '../../../src/kvpaxos/runtime/keys.ts';
@@ -44,8 +44,8 @@ it('only admin keys and replica keys may change the cluster', async () => {
 
 it('a read-only key can read, list and watch what a read-write key wrote', async () => {
   const cluster = await SecuredCluster.start(1, KEYS);
-  await clientOver(await cluster.connect(writer)).put('x', '1');
-  const client = clientOver(await cluster.connect(reader));
+  await createClient(await cluster.connect(writer), 10_000).put('x', '1');
+  const client = createClient(await cluster.connect(reader), 10_000);
   expect(await client.get('x')).toBe('1');
   expect((await client.entries().next()).value).toEqual(['x', '1']);
   expect((await client.watch().next()).value).toMatchObject({ entries: new Map([['x', '1']]) });
@@ -53,7 +53,7 @@ it('a read-only key can read, list and watch what a read-write key wrote', async
 
 it("a read-only key can neither register nor write in another key's session", async () => {
   const cluster = await SecuredCluster.start(1, KEYS);
-  const store = clientOver(await cluster.connect(admin));
+  const store = createClient(await cluster.connect(admin), 10_000);
   await store.put('x', '1');
   const registration = { kind: 'register', ...HEADER, request: 0 } as const;
   const registered = await exchange(await cluster.connect(writer), registration);

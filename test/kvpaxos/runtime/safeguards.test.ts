@@ -77,7 +77,7 @@ it.each<[string, Partial<FrameHeader>]>([
     config,
     counters,
     change: () => 0,
-    tell: vi.fn(),
+    logger: vi.fn(),
     onMessage: vi.fn(),
   });
   const sender = new Push({ linger: 0 });

@@ -1,6 +1,6 @@
 // Tests `startReplica`, which embeds a replica in the calling process.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -147,17 +147,22 @@ it('startReplica rejects bootstrap on a directory that already has data', async 
   );
 });
 
-it.each(['logger', 'tell'])('a replica sends log messages to the `%s` option', async (option) => {
+it('a replica sends log messages to the `logger` option', async () => {
   const lines: string[] = [];
-  const replica = await start(config, { [option]: (line: string) => lines.push(line) });
+  const replica = await start(config, { logger: (line: string) => lines.push(line) });
   const store = await connect({ endpoints: [replica.client] });
   await store.put('x', '1');
   await store.close();
   expect(lines).not.toEqual([]);
 });
 
-it('startReplica rejects `logger` together with its deprecated alias `tell`', async () => {
-  await expect(start(config, { logger: () => undefined, tell: () => undefined })).rejects.toThrow(
-    '`logger` and its deprecated alias `tell` are both set',
-  );
+it.each<[object, object, string]>([
+  [{}, { loger: () => undefined }, 'loger in the options of startReplica; did you mean logger?'],
+  [{}, { tell: () => undefined }, 'the supported fields are bootstrap, logger'],
+  [{ key: {} }, {}, 'key in the configuration; did you mean keys?'],
+  [{ settings: { quota: 1 } }, {}, 'quota in settings; did you mean quotaBytes?'],
+  [{ keys: { readonly: [] } }, {}, 'readonly in keys; did you mean readOnly?'],
+])('startReplica rejects the unknown field in %j or %j', async (fields, options, message) => {
+  await expect(start({ ...config, ...fields }, options)).rejects.toThrow(message);
+  expect(readdirSync(directory)).toEqual([]);
 });

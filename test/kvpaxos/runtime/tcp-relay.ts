@@ -68,6 +68,6 @@ export function createConfig(replica: number, peerEndpoint = 'tcp://127.0.0.1:1'
 
 export const commonSocketOptions = {
   counters: newCounters(),
-  tell: () => undefined,
+  logger: () => undefined,
   change: () => 1,
 };

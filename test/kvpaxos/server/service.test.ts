@@ -77,7 +77,7 @@ test.each([heartbeatMs, 10 * electionMs])(
 test('a client cannot open a view early by using the ID of the read that the view waits for', () => {
   const { service, effects } = electedLeader();
   const answers: unknown[] = [];
-  service.onQuery('view {"open":"here"}', (answer) => answers.push(answer));
+  service.onQuery('view {"open":"here","first":{"range":{}}}', (answer) => answers.push(answer));
   const read = { kind: 'read', request: 1, key: '', mode: 'stale' } as const;
   service.onClientMessages([
     { ...read, client: VIEW_CLIENT },
@@ -143,7 +143,9 @@ test('waiting queries are limited by their total size, and free their room when 
   const { service, heartbeatAfter } = electedLeader();
   const answers: unknown[] = [];
   const open = (): void =>
-    service.onQuery(`view {"open":"here","id":"${LONG}"}`, (answer) => answers.push(answer));
+    service.onQuery(`view {"open":"here","first":{"range":{}},"id":"${LONG}"}`, (answer) =>
+      answers.push(answer),
+    );
   HUNDRED.forEach(open);
   expect(answers).toEqual(Array(93).fill(null));
   for (let beat = 0; beat < 9; beat++) heartbeatAfter(electionMs);

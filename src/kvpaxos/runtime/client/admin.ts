@@ -102,7 +102,7 @@ async function waitUntilSettled(
   do {
     const statuses = await connection.statuses(RETRY_MS);
     for (const status of statuses.values())
-      storeBytes = Math.max(storeBytes, status?.storage?.storeBytes ?? 0);
+      storeBytes = Math.max(storeBytes, status?.storage.storeBytes ?? 0);
     const configurations = new Map(
       [...statuses].map(([id, status]) => [id, status?.configuration ?? null]),
     );

@@ -44,8 +44,8 @@ export interface GetOptions extends CallOptions {
   readonly read?: ReadMode;
 }
 
-/** Options for writing keys that expire. */
-export interface ExpiryOptions {
+/** Options for `KvClient.put` and `KvClient.cas`. */
+export interface PutOptions extends CallOptions {
   /**
    * Time to live, as a positive whole number of milliseconds. Unless the key is written again first, it then expires for all
    * readers at once. It expires at most two heartbeat intervals late, if the replicas' clocks agree.
@@ -53,9 +53,6 @@ export interface ExpiryOptions {
    */
   readonly ttlMs?: number;
 }
-
-/** Options for `KvClient.put` and `KvClient.cas`. */
-export interface PutOptions extends CallOptions, ExpiryOptions {}
 
 /** Options for `KvClient.watch`. */
 export interface WatchOptions {
@@ -69,7 +66,7 @@ export interface WatchOptions {
 }
 
 /** An atomic conditional write to several keys. */
-export interface Commit extends ExpiryOptions {
+export interface Commit extends Pick<PutOptions, 'ttlMs'> {
   /**
    * The value that each key must have for the commit to succeed. Null requires the key to be
    * absent. Default: `{}`.

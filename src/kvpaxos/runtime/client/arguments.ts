@@ -6,6 +6,7 @@ import type { ReadMode } from '../../protocol/message.ts';
 import type { KeyRange } from '../../protocol/queries.ts';
 import { KvError } from './kv-error.ts';
 import type { Commit, Values } from '../../kv/operation.ts';
+import { describeUnknownField } from '../unknown-fields.ts';
 
 type Fields = Readonly<Partial<Record<string, unknown>>>;
 
@@ -101,6 +102,11 @@ export function checkOptions(method: Method, options: unknown): CheckedOptions {
   if (options instanceof AbortSignal)
     throw invalid('options', 'an object like { signal }', options);
   const fields = checkObject('options', options);
+  const problem =
+    method === 'connect'
+      ? describeUnknownField('the options of connect', fields, METHOD_OPTIONS.connect)
+      : null;
+  if (problem !== null) throw new KvError('fail', problem);
   checkSpelling('options', fields, OPTIONS);
   const { signal, read, ttlMs, after } = fields;
   if (signal !== undefined && typeof (Object(signal) as Fields)['addEventListener'] !== 'function')

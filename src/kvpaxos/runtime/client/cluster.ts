@@ -1,7 +1,6 @@
 // Discovers a cluster from any of its endpoints and maintains a connection to each replica.
 
 import { assertZeromqWorks } from '../../../platform/host.ts';
-import { NEWEST_FORMAT } from '../../protocol/configuration.ts';
 import type { ReplicaId } from '../../protocol/ids.ts';
 import { replicaId } from '../../protocol/ids.ts';
 import type { ClientMessage, ClientReply } from '../../protocol/message.ts';
@@ -26,6 +25,13 @@ const ATTEMPT_MS = 250;
 
 const hasKey = ({ client }: { readonly client: string }): boolean =>
   parseKeyedEndpoint(client).key !== null;
+
+const UNSUPPORTED_REPLICA =
+  'the replica runs a version of kvpaxos that this client does not support; upgrade the cluster';
+
+/** A replica that does not state its limits would also give other answers than this client expects. */
+const isSupported = (hello: unknown): hello is HelloResponse =>
+  (hello as Partial<HelloResponse> | undefined)?.settings?.valueUnitsMax !== undefined;
 
 /** A client's connections to all replicas of a cluster. It follows replicas that join or move. */
 export class ClusterConnection {
@@ -72,11 +78,10 @@ export class ClusterConnection {
   }
 
   #connect(id: number, endpoint: string): void {
-    const { cluster, format, replicas } = this.#firstHello;
+    const { cluster, replicas } = this.#firstHello;
     const connection = new Connection({
       endpoint,
       cluster,
-      format,
       ...this.#keys,
       isOperator: this.#isOperator,
       onReply: (reply) => this.#onReply(replicaId(id), reply),
@@ -139,16 +144,6 @@ export class ClusterConnection {
     return new Map(await Promise.all(requests));
   }
 
-  /** @deprecated Use `setHandlers`. */
-  giveRepliesTo(onReply: OnReply, onLink?: OnLink): void {
-    this.setHandlers(onReply, onLink);
-  }
-
-  /** @deprecated Use `query`. */
-  ask(replica: number, query: ReplicaQuery, timeoutMs: number): Promise<unknown> {
-    return this.query(replica, query, timeoutMs);
-  }
-
   close(): void {
     this.isClosed = true;
     this.#timers.cancelAll();
@@ -175,7 +170,6 @@ export async function findCluster(
   checkSecretKey(secretKey, hasKeys);
   const discoveryOptions = {
     cluster: ANY_CLUSTER,
-    format: NEWEST_FORMAT,
     onReply: () => undefined,
   };
   const keys = secretKey === undefined ? {} : { secretKey };
@@ -200,7 +194,9 @@ export async function findCluster(
         }, reject);
       });
       if (hello === null) throw new Error('no response');
-      return hello as HelloResponse;
+      if (isSupported(hello)) return hello;
+      rejections.add(UNSUPPORTED_REPLICA);
+      throw new Error(UNSUPPORTED_REPLICA);
     });
     return new ClusterConnection(await Promise.any(responses), secretKey, isOperator);
   } catch (error) {

@@ -4,7 +4,6 @@
 import { abortable } from './abortable.ts';
 import type { ConnectOptions, KvClient } from './api.ts';
 import { checkOptions, invalid } from './arguments.ts';
-import type { ClusterConnection } from './cluster.ts';
 import { findCluster } from './cluster.ts';
 import type { LabConnectOptions } from './methods.ts';
 import { createClient, LAB_OVERRIDES } from './methods.ts';
@@ -19,9 +18,6 @@ export type {
   Commit,
   CommitResult,
   ConnectOptions,
-  ExpiryOptions,
-  /** @deprecated Use `ExpiryOptions`. */
-  ExpiryOptions as Ending,
   GetOptions,
   KvClient,
   PutOptions,
@@ -29,14 +25,6 @@ export type {
 } from './api.ts';
 
 const TIMEOUT_MS = 10_000;
-
-/**
- * Creates a client on an existing cluster connection. Closing the client also closes the
- * connection. `timeoutMs` limits each operation, in milliseconds. Default: `10000`.
- */
-export function clientOver(connection: ClusterConnection, timeoutMs = TIMEOUT_MS): KvClient {
-  return createClient(connection, timeoutMs);
-}
 
 /**
  * Connects to a kvpaxos cluster. Rejects with a `KvError` with code `fail` if no replica responds

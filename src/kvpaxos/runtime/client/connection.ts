@@ -3,8 +3,6 @@
 
 import { Context, Dealer } from 'zeromq';
 import { DecodeError } from '../../../base/bytes.ts';
-import { requestFormat } from '../../protocol/client-format.ts';
-import type { Format } from '../../protocol/configuration.ts';
 import type { ClientMessage, ClientReply } from '../../protocol/message.ts';
 import { ANY_CLUSTER, decodeFrame, encodeFrame, NO_REPLICA } from '../frame.ts';
 import { FrameQueue } from '../frame-queue.ts';
@@ -22,6 +20,7 @@ import {
 } from '../socket-options.ts';
 import type { HelloResponse, ReplicaQuery } from '../status.ts';
 import { TIMER_MS_MAX } from '../timers.ts';
+import { CLIENT_FORMAT } from '../../protocol/configuration.ts';
 
 export interface ConnectionOptions {
   /** The replica's endpoint, followed by `#` and its public key if it uses encryption. */
@@ -37,7 +36,6 @@ export interface ConnectionOptions {
   readonly onRefused?: (reason: string) => void;
   /** The cluster ID, or `ANY_CLUSTER` during discovery. */
   readonly cluster: string;
-  readonly format: Format;
   readonly onReply: (reply: ClientReply) => void;
   /**
    * Called when the connection is established, and when it is lost or turns out to be unusable.
@@ -212,7 +210,7 @@ export class Connection {
 
   /** Queues a message. Messages from the same event loop iteration are sent together. */
   send(message: ClientMessage): void {
-    this.#push('client', encodePart(message, requestFormat(message, this.#options.format)));
+    this.#push('client', encodePart(message, CLIENT_FORMAT));
   }
 
   #push(channel: Channel, part: Uint8Array): void {

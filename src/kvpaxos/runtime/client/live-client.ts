@@ -109,12 +109,11 @@ export function liveClientOver(
   timeoutMs: number,
   overrides: ClientOverrides = {},
 ): LiveClient {
-  const { replicas, replica, logFormat = 1, settings = {} } = connection.hello;
+  const { replicas, replica, settings } = connection.hello;
   const client: LiveClient = new LiveClient({
     replicas: replicas.length,
     firstReplica: replica,
     timing: { retryMs: RETRY_MS, redirectMs: REDIRECT_MS, deadlineMs: timeoutMs },
-    logFormat,
     settings,
     ...overrides,
     send: (to, message) => connection.send(to, message),

@@ -85,6 +85,10 @@ async function* watchPrefix(
   for (;;) yield* await client.next(watch, signal);
 }
 
+/**
+ * Creates a client on a cluster connection. Closing the client also closes the connection.
+ * `timeoutMs` limits each operation.
+ */
 export function createClient(
   connection: ClusterConnection,
   timeoutMs: number,

@@ -41,8 +41,8 @@ export interface Directory {
 
 /**
  * Pads a truncated segment to its original size and marks the missing sectors as unreadable.
- * Segments are created at full size, so a shorter file has lost data. Older versions did not record
- * the size in the header, but never created a segment smaller than the standard size.
+ * Segments are created at full size, so a shorter file has lost data. A segment whose header records
+ * no size has at least the standard size.
  */
 function padTruncatedSegment(id: number, file: FileContents, segmentBytes: number): FileContents {
   const recordedSectors = readSegmentHeader(file, id)?.header.sectors ?? 0;

@@ -283,7 +283,7 @@ async function resumeLog(
   format: Format,
 ): Promise<Pick<FileDiskState, 'segment' | 'lastSequence'> & { readonly first: number }> {
   const last = end === null ? undefined : image.segments.get(end.segment.id);
-  // Older versions did not record the segment size in the header.
+  // A segment whose header records no size is replaced by one that does.
   if (manifest !== null && end !== null && last !== undefined && end.segment.sectors > 0) {
     const segment = await reopenSegment(directory, end, last);
     return { segment, lastSequence, first: manifest.first };
@@ -323,8 +323,7 @@ async function prepareForWriting(
 ): Promise<FileDiskState> {
   const { manifest: before, snapshots } = recovery;
   const { compactedTo, isDoubtful, snapshot } = recovery.contents;
-  // An earlier version must be able to read the directory until the cluster raises its format.
-  // Without a snapshot the cluster's format is unknown, and every version reads format 1.
+  // Only the cluster raises the format. Without a snapshot, the cluster's format is unknown.
   const { owner, format = snapshot?.header.configuration.format ?? 1 } = options;
   const { path, layer } = directory;
   for (const name of [SPARE_FILE, SPARSE_FILE])

@@ -2,9 +2,8 @@
 // lock that the operating system releases on exit, so a holder is considered dead when its Unix
 // socket stops accepting connections.
 //
-// If there is no socket (an older version, or a file system without sockets), the holder's process
-// ID and start time are checked instead. A holder on another machine cannot be checked and is
-// assumed to be alive.
+// On a file system without sockets, the holder's process ID and start time are checked instead. A
+// holder on another machine cannot be checked and is assumed to be alive.
 
 import * as fs from 'node:fs';
 import { hostname } from 'node:os';
@@ -39,9 +38,7 @@ function bootId(): string {
   }
 }
 
-/**
- * The space-separated fields of the lock file, in order. Older versions wrote only the first two.
- */
+/** The space-separated fields of the lock file, in order. A field that is unknown is empty. */
 interface Holder {
   readonly pid: string;
   readonly startTime: string;

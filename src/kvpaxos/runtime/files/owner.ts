@@ -18,7 +18,7 @@ export function checkDirectoryOwner(
 ): void {
   const { cluster, replica } = expectedOwner;
   const owner = manifest?.owner ?? null;
-  // Older versions recorded only the replica ID, in the log's identity record.
+  // Without an owner in the manifest, the log's identity record still gives the replica ID.
   const identity = contents.records.find((record) => record.kind === 'identity');
   const ownerReplica = owner?.replica ?? identity?.replica ?? replica;
   const ownerCluster = owner?.cluster ?? cluster;

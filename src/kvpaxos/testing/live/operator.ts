@@ -1,6 +1,5 @@
 // The operator of a live cluster, who requests membership changes and leadership transfers.
 
-import { NEWEST_FORMAT } from '../../protocol/configuration.ts';
 import { clientId } from '../../protocol/ids.ts';
 import { Connection } from '../../runtime/client/connection.ts';
 import { LOAD_OPERATION, WARM_UP_WRITES } from '../operator-load.ts';
@@ -27,7 +26,6 @@ export async function requestChange(
     return new Connection({
       endpoint: links.endpoint(null, id),
       cluster,
-      format: NEWEST_FORMAT,
       onReply: ({ kind }) => void replies.add(kind),
     });
   });

@@ -26,7 +26,7 @@ async function serveConfig(file: string, { rules }: ProtocolRules): Promise<void
   const config = JSON.parse(readFileSync(file, 'utf8')) as ReplicaConfig;
   const stopReason = await serve(config, {
     rules,
-    tell: (line, level) => {
+    logger: (line, level) => {
       if (level === 'warn' || level === 'error') console.error(line);
     },
     onLead: (ballot) => report({ kind: 'lead', ballot }),

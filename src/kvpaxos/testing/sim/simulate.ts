@@ -31,7 +31,6 @@ import { addStrayKey } from '../stray-key.ts';
 import { DivergenceAudit } from './divergence-audit.ts';
 import { LibraryActor } from './library-actor.ts';
 import { ServerActor } from './server-actor.ts';
-import type { Format } from '../../protocol/configuration.ts';
 import { isSessionInput } from '../client-step.ts';
 
 /** Replicas and client sessions that live in this process. */
@@ -101,7 +100,6 @@ function libraryOf(
     initialReplicas: replicas,
   }: ScheduledAction & { kind: 'client' },
   { settings, code }: ActorPlan,
-  logFormat: Format,
 ): LibraryActor {
   const existing = libraries.get(name);
   if (existing !== undefined) return existing;
@@ -112,7 +110,6 @@ function libraryOf(
     firstReplica: firstTarget,
     timing,
     settings,
-    logFormat,
     rules,
   });
   libraries.set(name, library);
@@ -161,12 +158,12 @@ export function performAction(
       return { kind: 'digest', digest: replicaDigest(replicaOf(actors, action)) };
     case 'client':
       try {
-        if (action.libraryFormat === null) {
+        if (!action.usesLibrary) {
           assert(isSessionInput(action.input), 'a listing or watch needs the client library');
           const session = sessionOf(actors, action, plan);
           return { kind: 'client', effects: stepSession(session, action.input) };
         }
-        const library = libraryOf(actors, action, plan, action.libraryFormat);
+        const library = libraryOf(actors, action, plan);
         return { kind: 'client', effects: library.step(action) };
       } catch (error) {
         return thrown(error);

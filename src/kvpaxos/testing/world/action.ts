@@ -50,8 +50,8 @@ export type ScheduledAction =
       readonly firstTarget: number;
       readonly deadlineMs: number;
       readonly nowMs: number;
-      /** The cluster's initial format if the client uses the library, or null for a bare session. */
-      readonly libraryFormat: Format | null;
+      /** Whether the client runs the library instead of a bare session. */
+      readonly usesLibrary: boolean;
       /** The number of replicas that existed when the library connected. */
       readonly initialReplicas: number;
       /** If set, the client handles this event instead of `input`. */

@@ -2,7 +2,6 @@
 // timers, records responses and checks invariants.
 
 import { assert, unreachable } from '../../../base/assert.ts';
-import { requestFormat } from '../../protocol/client-format.ts';
 import type { Command } from '../../protocol/command.ts';
 import { useFormat } from '../../storage/simulated.ts';
 import { replicaId } from '../../protocol/ids.ts';
@@ -46,6 +45,7 @@ import {
   timingOverride,
 } from './world.ts';
 import type { ClientInput, ClientEffect, StoreOutcome } from '../client-step.ts';
+import { CLIENT_FORMAT } from '../../protocol/configuration.ts';
 
 /** Sends a message. If the network loses it, its connection breaks. */
 const send: typeof sendFrame = (world, sender, incarnation, to, toNode, message, format) => {
@@ -172,7 +172,7 @@ function onReplicaEffect(world: World, node: Node, effect: Effect): SentFrame | 
       recordOperatorReply(world, effect);
       fireTriggers(world, 'sends', node.id, effect.message.kind);
       const to = clientEndpoint(world, effect.message.client);
-      return send(world, node, incarnation, to, null, effect.message, world.clientFormat);
+      return send(world, node, incarnation, to, null, effect.message, CLIENT_FORMAT);
     }
     case 'timer':
       setReplicaTimer(world, node, effect);
@@ -294,8 +294,7 @@ function onSessionEffect(
       const to = nodeAt(world, effect.to);
       const lane = laneOf(client, effect.message.request);
       if (lane !== undefined) lane.sends++;
-      const format = requestFormat(effect.message, world.clientFormat);
-      return send(world, client, 0, to.endpoint, to, effect.message, format);
+      return send(world, client, 0, to.endpoint, to, effect.message, CLIENT_FORMAT);
     }
     case 'timer': {
       const { timer, request } = effect;
@@ -331,7 +330,7 @@ function onSessionEffect(
       return null;
     }
     case 'over':
-      renewSession(client, effect.target ?? client.firstTarget);
+      renewSession(client, effect.target);
       return null;
   }
   return unreachable(effect);

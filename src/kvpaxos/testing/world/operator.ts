@@ -4,7 +4,7 @@
 
 import type { Membership } from '../faults.ts';
 import type { Format } from '../../protocol/configuration.ts';
-import { majority, NEWEST_FORMAT } from '../../protocol/configuration.ts';
+import { majority, NEWEST_FORMAT, CLIENT_FORMAT } from '../../protocol/configuration.ts';
 import { clientId } from '../../protocol/ids.ts';
 import type { Effect, Input } from '../../replica/io.ts';
 import type { OperatorFault } from '../operator-requests.ts';
@@ -95,7 +95,7 @@ export function requestFor(
   if (!isSafeChange(world, fault)) return null;
   const client = clientId(OPERATOR);
   const request = { kind: 'change', client, request: index, change: changeOf(fault) } as const;
-  const message = (world.wire?.copy(request, world.clientFormat) ?? request) as typeof request;
+  const message = (world.wire?.copy(request, CLIENT_FORMAT) ?? request) as typeof request;
   return { node, input: { kind: 'client', message } };
 }
 

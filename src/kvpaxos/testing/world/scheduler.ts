@@ -3,7 +3,7 @@
 
 import { unreachable } from '../../../base/assert.ts';
 import { replicaId } from '../../protocol/ids.ts';
-import { toReplicaInput, isReply } from '../../replica/inputs.ts';
+import { toReplicaInput, isReply, isClientMessage } from '../../replica/inputs.ts';
 import type { Input } from '../../replica/io.ts';
 import type { DiskEvent } from '../../storage/disk.ts';
 import { copySyncedData, recover } from '../../storage/simulated.ts';
@@ -102,7 +102,7 @@ function clientAction(
     deadlineMs,
     nowMs: world.nowMs,
     initialReplicas: world.hasHellos ? world.scenario.replicas : world.nodes.length,
-    libraryFormat: client.usesLibrary ? (world.memberships[0]?.format ?? null) : null,
+    usesLibrary: client.usesLibrary,
     link: source.link ?? null,
     frame: source.frame,
     payloadHash: source.payloadHash,
@@ -130,7 +130,8 @@ function deliverToReplica(
     return dropMessage(world, event, 'crash');
   if (!event.wasHeld && isPartitioned(world, event.from, event.to))
     return dropMessage(world, event, 'partition');
-  if (event.format > node.software) return dropMessage(world, event, 'unreadable');
+  if (event.format > node.software && !isClientMessage(event.message))
+    return dropMessage(world, event, 'unreadable');
   if (deferIfPaused(node, item)) return null;
   const source = { frame: event.id, payloadHash: event.payloadHash };
   const input = toReplicaInput(replicaId(event.from), event.message);

@@ -7,7 +7,6 @@ import { assert, AssertionError } from '../../../base/assert.ts';
 import type { HistoryEvent } from 'linlab/porcupine';
 import type { Trigger } from '../../../lab/faults/fault.ts';
 import type { Override, Scenario } from '../../../lab/scenario/scenario.ts';
-import { clientFormat } from '../../protocol/client-format.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import type { DirectoryRules } from '../../protocol/directory-rules.ts';
 import { resolveDirectoryRules } from '../../protocol/directory-rules.ts';
@@ -89,8 +88,6 @@ export interface World {
   healedQuorum: ReadonlySet<number> | null;
   /** The time at which all faults were healed. */
   faultsEndedMs: number;
-  /** The wire format of client messages, which every replica supports from the start. */
-  readonly clientFormat: Format;
   /** Encodes and decodes every message. Null unless the scenario runs the full stack. */
   readonly wire: WireCopier | null;
   /** Whether replicas describe the cluster to clients. See `LinkEvent.hello`. */
@@ -272,7 +269,6 @@ export function newWorld(
     halting: [],
     healedQuorum: null,
     faultsEndedMs: Infinity,
-    clientFormat: clientFormat(configuration.format),
     wire: isFullStack(scenario) ? new WireCopier() : null,
     hasHellos: scenario.faults.some(({ kind }) => OPERATOR_FAULTS.some((each) => each === kind)),
     invariants: newInvariants(clusterSize(scenario), hasForerunners),

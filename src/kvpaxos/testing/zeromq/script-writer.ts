@@ -156,9 +156,8 @@ export function writeScripts(
   const world = newWorld(scenario, { ...options, hash: isThorough }, code);
   const plan = actorPlan(scenario, code);
   const { replicas, settings } = plan;
-  const { clientFormat } = world;
   const tamper = options.tamper ?? null;
-  const writer = new ScriptWriter({ replicas, settings, clientFormat, isThorough, tamper }, plan);
+  const writer = new ScriptWriter({ replicas, settings, isThorough, tamper }, plan);
   const outcome = runWorld(world, writer.actors, code, (action) => writer.perform(action));
   // An exception may have left a replica in a state that has no digest.
   if (!outcome.failures.some(({ kind }) => kind === 'crash'))

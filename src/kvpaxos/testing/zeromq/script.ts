@@ -4,7 +4,6 @@
 
 import type { Writer } from '../../../base/bytes.ts';
 import { hashInt, mix, mixString } from '../../../base/hash.ts';
-import { requestFormat } from '../../protocol/client-format.ts';
 import type { Format } from '../../protocol/configuration.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { Settings } from '../../protocol/settings.ts';
@@ -17,6 +16,7 @@ import {
   payloadHash,
 } from '../world/trace-hash.ts';
 import { canonicalJson } from './json.ts';
+import { CLIENT_FORMAT } from '../../protocol/configuration.ts';
 
 export type WorkerAction = Exclude<ScheduledAction, { readonly kind: 'kill' }>;
 export type InputAction = Exclude<WorkerAction, { readonly kind: 'digest' }>;
@@ -57,8 +57,6 @@ export interface RunSetup {
   /** Total number of replicas, including non-voters. */
   readonly replicas: number;
   readonly settings: Settings;
-  /** The wire format of client requests and replies. */
-  readonly clientFormat: Format;
   /** Whether a crash kills the replica's process, and its state is compared after every step. */
   readonly isThorough: boolean;
   readonly tamper: Tamper | null;
@@ -106,7 +104,7 @@ export class StepHasher {
   /** `inputHash` is the hash of the frame that the step received, or 0. */
   hash(inputHash: number, result: ActionResult): number {
     const { hash } = STEP;
-    const { clientFormat, isThorough } = this.#setup;
+    const { isThorough } = this.#setup;
     hash.lo = inputHash;
     hash.hi = 1;
     if (result.kind === 'replica') {
@@ -114,7 +112,7 @@ export class StepHasher {
         foldEffect(STEP, effect);
         const { kind } = effect;
         if (kind === 'send') this.#send(replicaRole(effect.to), effect.message, this.#format);
-        else if (kind === 'reply') this.#send(CLIENTS_ROLE, effect.message, clientFormat);
+        else if (kind === 'reply') this.#send(CLIENTS_ROLE, effect.message, CLIENT_FORMAT);
         else if (kind === 'configure') this.#format = effect.configuration.format;
       }
       foldDigest(STEP, result.digest);
@@ -123,7 +121,7 @@ export class StepHasher {
         foldSessionEffect(STEP, effect);
         if (effect.kind !== 'send') continue;
         const { to, message } = effect;
-        this.#send(replicaRole(to), message, requestFormat(message, clientFormat));
+        this.#send(replicaRole(to), message, CLIENT_FORMAT);
       }
     } else mixString(hash, JSON.stringify(result));
     // The JSON also covers the fields that no encoding includes.
