@@ -21,7 +21,7 @@ type Input = object & { readonly key?: string };
 
 /** Generates a history of `keys` independent registers with `operations` operations each. */
 function independentRegistersCase(keys: number, operations: number, clients: number): Case {
-  const model = models.cas as unknown as Model<unknown, Input, unknown>;
+  const model = models['cas-register'] as unknown as Model<unknown, Input, unknown>;
   const partitions = Array.from({ length: keys }, (_, key) => {
     const history = generate('cas-few', { operations, clients, seed: key });
     return (history.operations as readonly Operation<Input, unknown>[]).map((operation) => ({

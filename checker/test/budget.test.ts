@@ -143,13 +143,17 @@ describe('search limits', () => {
         return ++polls > end;
       },
     });
-    const fullResult = checkOperations(models.cas, operations, { signal: abortAfter(Infinity) });
+    const fullResult = checkOperations(models['cas-register'], operations, {
+      signal: abortAfter(Infinity),
+    });
     expect(fullResult).toMatchObject({ verdict: 'linearizable', states: 0 });
     const total = polls;
     expect(total).toBeGreaterThan(5);
     for (let end = 0; end < total; end++) {
       polls = 0;
-      const result = checkOperations(models.cas, operations, { signal: abortAfter(end) });
+      const result = checkOperations(models['cas-register'], operations, {
+        signal: abortAfter(end),
+      });
       expect(result).toMatchObject({ verdict: 'unknown', cause: 'aborted', openPartitions: 1 });
       expect(polls).toBeLessThanOrEqual(end + 3);
     }

@@ -126,7 +126,6 @@ describe('violations', () => {
 
   it('exposes the built-in models by name', () => {
     expect(models.kv.name).toBe('kv');
-    expect(models.cas).toBe(models['cas-register']);
     expect(models.register.init()).toBe(null);
   });
 });

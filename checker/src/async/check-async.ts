@@ -3,23 +3,15 @@
  * messages and signals are handled.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
+import { CHECK_OPTIONS } from '../check/budget.ts';
 import { nowMs } from '../base/clock.ts';
 import { checkInSteps } from '../check/check.ts';
-import { operationsOf } from '../history.ts';
-import type { History, Operation } from '../history.ts';
+import type { Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 import type { CheckOptions, CheckResult } from '../result.ts';
 
 const YIELD_INTERVAL_MS = 10;
-
-/** Like `checkEvents`, but yields to the event loop regularly. See `checkOperationsAsync`. */
-export async function checkEventsAsync<S, I, O>(
-  model: Model<S, I, O>,
-  events: History<I, O>,
-  options: CheckOptions = {},
-): Promise<CheckResult> {
-  return checkOperationsAsync(model, operationsOf(events), options);
-}
 
 /**
  * Like `checkOperations`, but yields to the event loop about every 10 ms. A model's monitor is not
@@ -36,6 +28,7 @@ export async function checkOperationsAsync<S, I, O>(
   operations: readonly Operation<I, O>[],
   options: CheckOptions = {},
 ): Promise<CheckResult> {
+  assertKnownOptions('checkOperationsAsync', options, CHECK_OPTIONS);
   const steps = checkInSteps(model, operations, options);
   let lastYieldMs = nowMs();
   for (let step = steps.next(); ; step = steps.next()) {

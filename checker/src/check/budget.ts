@@ -1,5 +1,6 @@
 /** Tracks the states, time and memory that a check has used, and reports its progress. */
 
+import { optionNames } from '../base/option-names.ts';
 import { nowMs } from '../base/clock.ts';
 import type { CheckOptions, CheckProgress } from '../result.ts';
 
@@ -7,6 +8,16 @@ const DEFAULT_MAX_MEMORY_BYTES = 2 ** 30;
 const PROGRESS_EVERY_MS = 100;
 /** Ordering this many more responses restarts the `maxStalledMs` limit. */
 const RESPONSES_PER_ADVANCE = 1000;
+
+export const CHECK_OPTIONS: readonly string[] = optionNames<CheckOptions>({
+  maxStates: true,
+  maxMs: true,
+  maxStalledMs: true,
+  maxMemoryBytes: true,
+  signal: true,
+  onProgress: true,
+  progressEveryMs: true,
+});
 
 export interface Budget {
   readonly options: CheckOptions;

@@ -6,6 +6,7 @@
  * A violation in any partition ends the check.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { filterIds, item, toNumberArray, filterByGroup } from '../base/ints.ts';
 import { operationsOf } from '../history.ts';
 import type { History, Operation } from '../history.ts';
@@ -19,7 +20,7 @@ import { mergeOrders, verifyWitness } from '../proof/witness.ts';
 import type { CheckOptions, CheckResult, Undecided, Violation } from '../result.ts';
 import { buildColumns, isPendingRead, buildTimeline } from '../timeline.ts';
 import type { Columns, Partition } from '../timeline.ts';
-import { createStopCheck, newBudget, stopCause } from './budget.ts';
+import { CHECK_OPTIONS, createStopCheck, newBudget, stopCause } from './budget.ts';
 import type { Budget } from './budget.ts';
 import { replayModel } from './record-states.ts';
 import { callsOf, sizeOf, partitionView } from './running-search.ts';
@@ -49,6 +50,7 @@ export function checkEvents<S, I, O>(
   events: History<I, O>,
   options: CheckOptions = {},
 ): CheckResult {
+  assertKnownOptions('checkEvents', options, CHECK_OPTIONS);
   return checkOperations(model, operationsOf(events), options);
 }
 
@@ -74,6 +76,7 @@ export function checkOperations<S, I, O>(
   operations: readonly Operation<I, O>[],
   options: CheckOptions = {},
 ): CheckResult {
+  assertKnownOptions('checkOperations', options, CHECK_OPTIONS);
   const steps = checkInSteps(model, operations, options);
   for (;;) {
     const step = steps.next();

@@ -5,6 +5,7 @@
  * Source: the partial linearizations of Porcupine (Athalye).
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import type { Operation } from '../history.ts';
 import type { Model, PartitionKey } from '../model.ts';
 import type { CheckOptions } from '../result.ts';
@@ -18,7 +19,7 @@ import {
 import type { Search, SearchStatus } from '../search/search.ts';
 import { buildTimeline } from '../timeline.ts';
 import type { Partition } from '../timeline.ts';
-import { newBudget, stopCause } from './budget.ts';
+import { CHECK_OPTIONS, newBudget, stopCause } from './budget.ts';
 import type { CheckContext } from './running-search.ts';
 
 /**
@@ -43,23 +44,21 @@ const DEFAULT_MAX_STATES = 100_000;
 const STATES_PER_POLL = 1 << 10;
 
 /**
- * Limits for `partialLinearizations`. A partition whose search reaches a limit has
- * `isComplete: false`.
- */
-export type PartialOptions = Pick<CheckOptions, 'maxStates' | 'maxMs' | 'signal'>;
-
-/**
  * Returns the longest legal prefixes of each partition, in the order in which the partitions first
  * appear in `operations`. `maxStates` limits the search states across all partitions. Default:
  * `100000`.
  *
  * @throws HistoryError if an operation is malformed.
+ *
+ * A partition whose search reaches a limit of `options` has `isComplete: false`.
  */
 export function partialLinearizations<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  { maxStates = DEFAULT_MAX_STATES, ...limits }: PartialOptions = {},
+  options: CheckOptions = {},
 ): PartialLinearizations[] {
+  assertKnownOptions('partialLinearizations', options, CHECK_OPTIONS);
+  const { maxStates = DEFAULT_MAX_STATES, ...limits } = options;
   const timeline = buildTimeline(model, operations);
   const budget = newBudget(limits, timeline.partitions.length);
   let statesLeft = maxStates;

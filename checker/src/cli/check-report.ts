@@ -153,7 +153,8 @@ export async function checkSources(
   const msSoFar = (): number => Math.round((performance.now() - startTime) * 1000) / 1000;
   if (request.isEventual) return reportEventual(request, history, sources, msSoFar);
   const decision = checkFile(history, {
-    ...request,
+    readOptions: request.readOptions,
+    isStrict: request.isStrict,
     sources,
     limits: {
       ...searchLimits(request.limits, operations.length),
@@ -231,8 +232,7 @@ function reportEventual(
 ): CheckReport {
   const input = checkable(history);
   const { verdict, cause, anomaly, core, sentences, warnings, note } = checkEventualFile(history);
-  // `buildOutput` takes only the number of states from this result.
-  const result = { verdict: 'linearizable', witness: [], states: 0 } as const;
+  const result = { verdict, cause, states: 0 };
   const context = {
     request,
     history,
@@ -249,16 +249,21 @@ function reportEventual(
       { ...found, warnings: history.warnings ?? [], notes: [...history.notes, note] },
       context,
     ),
-    verdict,
     guarantee: 'eventual',
-    cause,
     inconclusive,
     ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
   const check = (other: HistoryFile): string => checkEventualFile(other).verdict;
   const all = [...output.warnings];
   const onWarning = (warning: string): void => void all.push(warning);
-  const doubt = reviewVerdict(history, verdict, { ...request, sources, check, onWarning });
+  const { readOptions, isStrict } = request;
+  const doubt = reviewVerdict(history, verdict, {
+    sources,
+    readOptions,
+    isStrict,
+    check,
+    onWarning,
+  });
   const report = { output: { ...output, warnings: all }, sentences, page: null };
   return doubt ? withdraw(report, doubt) : report;
 }
@@ -280,9 +285,14 @@ interface OutputContext {
   readonly extraWarnings: readonly string[];
 }
 
+/** The result of a check for linearizability or for eventual consistency. */
+interface Decision extends Omit<FileCheck, 'result'> {
+  readonly result: Pick<CheckOutput, 'verdict' | 'states'> & { readonly cause?: string | null };
+}
+
 function buildOutput(
   { model, operations }: CheckInput,
-  { result, anomaly, sentences, core, minimal, closeUp, checks, notes, warnings }: FileCheck,
+  { result, anomaly, sentences, core, minimal, closeUp, checks, notes, warnings }: Decision,
   { request, history, sources, ms, evidence, extraWarnings }: OutputContext,
 ): CheckOutput {
   const evidenceWarnings = evidence?.warnings ?? [];
@@ -294,7 +304,7 @@ function buildOutput(
   return {
     format: 'porcupine-ts/check@1',
     verdict: result.verdict,
-    cause: result.verdict === 'unknown' ? result.cause : null,
+    cause: result.cause ?? null,
     model: history.model,
     operations: history.operations.length,
     partitions: countPartitions(model, operations),
@@ -308,7 +318,7 @@ function buildOutput(
     file: request.name,
     notes: [
       ...notes,
-      ...(result.verdict === 'violation' ? suggestEventual(history) : []),
+      ...(result.verdict === 'violation' && !request.isEventual ? suggestEventual(history) : []),
       ...(isDefaultTimeout ? [{ count: 1, text: TIME_LIMIT_HINT }] : []),
     ],
     evidence: evidence?.evidence ?? null,

@@ -16,7 +16,7 @@ export const HELP = `porcupine-ts: check histories of concurrent operations for 
 
 FILE can also be a Jepsen or Maelstrom test directory, a store directory (the latest test is read),
 or the directory of an etcd robustness report. CSV and JSON files with one row for each operation
-are read as lin-hist.
+have the format table.
 
 Input
   --format NAME      auto (default), ${FORMATS.join(', ')}

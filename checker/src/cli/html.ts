@@ -30,32 +30,15 @@ const PARTIALS_MS_MAX = 3_000;
 const PARTIALS_STATES_MAX = 100_000;
 const PARTIALS_OPERATIONS_MAX = 200_000;
 
-export function renderCheckReport({
-  anomaly,
-  sentences,
-  core,
-  closeUp,
-  doubt,
-  ...rest
-}: ReportInput): Promise<string> {
+export function renderCheckReport(input: ReportInput): Promise<string> {
+  const { title, model, operations, faults, warnings, result, doubt } = input;
+  const history = { title, model, operations, faults, warnings };
   if (doubt) {
-    // The page shows only the verdict of this result, and the explanation in place of its cause.
-    const result = {
-      verdict: 'unknown',
-      cause: 'aborted',
-      partition: '',
-      openPartitions: 0,
-      states: 0,
-    } as const;
-    const explanation = {
-      anomaly: doubt.cause,
-      sentences: [doubt.explanation],
-      core: [],
-      closeUp: null,
-    };
-    return renderPage({ ...rest, result, explanation });
+    const explanation = { anomaly: doubt.cause, sentences: [doubt.explanation], core: [] };
+    return renderPage({ ...history, result: { verdict: 'unknown' }, explanation });
   }
-  const content = { ...rest, partials: findPartials(rest) };
+  const { anomaly, sentences, core, closeUp } = input;
+  const content = { ...history, result, partials: findPartials(input) };
   if (anomaly === null) return renderPage(content);
   return renderPage({ ...content, explanation: { anomaly, sentences, core, closeUp } });
 }

@@ -51,7 +51,8 @@ export async function isolationCommand(
       `--html supports only one history, but received ${entries.length}. Check each file separately.`,
       '--html',
     );
-  const { initial = null } = args.readOptions;
+  const { initial = null, order } = args.readOptions;
+  const { maxMemoryBytes: _, ...limits } = args.limits;
   if (typeof initial === 'object' && initial !== null)
     throw new Refusal(
       'arguments',
@@ -64,7 +65,7 @@ export async function isolationCommand(
       const result = await runJob(io, {
         job: 'isolation',
         history: await entry.open(),
-        options: { ...args.readOptions, ...args.limits, isolation, initial },
+        options: { ...limits, ...(order && { order }), isolation, initial },
       });
       if (args.isJson) print(io, JSON.stringify({ format: FORMAT, file: entry.name, ...result }));
       else printResult(io, entries.length > 1 ? `${entry.name}: ` : '', result, args.shouldExplain);

@@ -3,6 +3,8 @@
  * linearizes it.
  */
 
+import { assertKnownOptions, optionNames } from '../base/option-names.ts';
+import { CHECK_OPTIONS } from '../check/budget.ts';
 import { nowMs } from '../base/clock.ts';
 import { item } from '../base/ints.ts';
 import { checkOperations } from '../check/check.ts';
@@ -14,7 +16,7 @@ import { findCloseUp } from './close-up.ts';
 import type { CloseUp } from './close-up.ts';
 import { reduceViolation } from './core.ts';
 import type { CoreOptions, CoreResult } from './core.ts';
-import { formatOperation, resolveTimeFormatter } from './format-operation.ts';
+import { formatOperation } from './format-operation.ts';
 import type { TimeFormatOptions } from './format-operation.ts';
 import { newWorkLimiter } from './view.ts';
 import type { Anomaly, CoreOperation, CoreView } from './view.ts';
@@ -92,6 +94,15 @@ const MAX_LISTED = 20;
  */
 const LARGE_CORE_SIZE = 9;
 
+export const EXPLAIN_OPTIONS: readonly string[] = [
+  ...CHECK_OPTIONS,
+  ...optionNames<Omit<ExplainOptions<unknown>, keyof CheckOptions>>({
+    result: true,
+    failed: true,
+    formatTime: true,
+  }),
+];
+
 /**
  * Checks a history for linearizability and explains the result in plain text. Explaining can take a
  * few seconds. To get the verdict sooner, call `checkOperations` first and pass its return value as
@@ -112,8 +123,8 @@ export function explain<S, I, O>(
   operations: readonly Operation<I, O>[],
   options: ExplainOptions<I> = {},
 ): Explanation {
-  const formatTime = resolveTimeFormatter(options);
-  const { failed = [], result: previousResult, ...limits } = options;
+  assertKnownOptions('explain', options, EXPLAIN_OPTIONS);
+  const { failed = [], formatTime = String, result: previousResult, ...limits } = options;
   const deadline = limits.maxMs === undefined ? undefined : nowMs() + limits.maxMs;
   const result = previousResult ?? checkOperations(model, operations, limits);
   const describe = (operation: Operation<I, O>): string =>

@@ -42,18 +42,4 @@ function stringify(value: unknown): string {
 export interface TimeFormatOptions {
   /** Formats a timestamp in the explanation. Default: `String`. */
   readonly formatTime?: TimeFormatter;
-  /**
-   * Deprecated alias of `formatTime`.
-   * @deprecated
-   */
-  readonly when?: TimeFormatter;
-}
-
-/** Returns the formatter that the options select. Throws if it is set under both names. */
-export function resolveTimeFormatter({ formatTime, when }: TimeFormatOptions): TimeFormatter {
-  if (formatTime !== undefined && when !== undefined)
-    throw new TypeError(
-      '`formatTime` and its deprecated alias `when` are both set. Remove `when`.',
-    );
-  return formatTime ?? when ?? String;
 }

@@ -51,11 +51,12 @@ export const FORMATS = [
   'linlab',
   'jepsen-text',
   'jepsen-json',
+  'table',
 ] as const;
 /** The name of a supported input format. */
 export type FormatName = (typeof FORMATS)[number];
 
-/** The models that a history file can use. The alias `cas` for `cas-register` is not listed. */
+/** The models that a history file can use. */
 export const MODEL_NAMES = [
   'register',
   'cas-register',

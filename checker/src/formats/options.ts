@@ -24,12 +24,15 @@ const UNUSED_BY_FORMAT: Readonly<Partial<Record<FormatName, readonly OptionName[
   'etcd-log': ['order', 'rename'],
   'jepsen-text': ['order'],
   'lin-hist': ['nil', 'order'],
+  table: ['nil', 'order'],
   linlab: ['nil', 'failures', 'order', 'independent', 'rename', 'outcomes'],
   'etcd-report': ['nil', 'failures', 'order', 'independent', 'model', 'rename', 'outcomes'],
 };
 
 /** Operations whose failure can reveal the state. */
 const OBSERVING_OPERATIONS = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'cas'];
+
+export const READ_OPTIONS: readonly string[] = Object.keys(CHOICES);
 
 /** Drops undefined options, so that defaults apply. Throws RangeError for an invalid value. */
 export function validateOptions(options: ReadOptions): ReadOptions {
@@ -57,7 +60,6 @@ function unusedReason(name: OptionName, { format, model }: HistoryFile): string 
 
 export function unusedOptionWarnings(options: ReadOptions, history: HistoryFile): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
-    if (!(name in CHOICES)) return `${name} has no effect: there is no such option`;
     if (name === 'model' && value === history.model) return [];
     const reason = unusedReason(name as OptionName, history);
     return reason === undefined

@@ -1,5 +1,6 @@
 /** Detects the format of a history and dispatches to the matching parser. */
 
+import { assertKnownOptions } from '../internal/index.ts';
 import { readEtcdLog, ETCD_LOG_MARKER } from './etcd/log.ts';
 import { readEtcdReport } from './etcd/report.ts';
 import { errorAt, isStreamed, previewValue } from './format-error.ts';
@@ -12,7 +13,7 @@ import { hasKeys, readJepsen } from './jepsen/edn.ts';
 import { endOfValue } from './syntax/json-offsets.ts';
 import { readLinlab } from './linlab.ts';
 import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
-import { unusedOptionWarnings, validateOptions } from './options.ts';
+import { READ_OPTIONS, unusedOptionWarnings, validateOptions } from './options.ts';
 import type { ReaderOptions } from './outcomes/outcomes.ts';
 import { resolvePlaceholders } from './outcomes/placeholders.ts';
 import { possibleKeyWarnings } from './verdict/possible-keys.ts';
@@ -37,6 +38,7 @@ const LIN_HIST_HEADER = /"format"\s*:\s*"lin-hist\\?\//;
  * ```
  */
 export function readHistory(text: string, name: string, options: ReadOptions = {}): HistoryFile {
+  assertKnownOptions('readHistory', options, READ_OPTIONS);
   return readSources([{ name, text }], options);
 }
 
@@ -45,6 +47,7 @@ export function readHistory(text: string, name: string, options: ReadOptions = {
  * Throws `FormatError` for invalid input.
  */
 export function readSources(sources: readonly Source[], options: ReadOptions = {}): HistoryFile {
+  assertKnownOptions('readSources', options, READ_OPTIONS);
   const [source] = sources;
   if (source === undefined)
     throw new TypeError('readSources requires at least one source, but received an empty array');
@@ -96,6 +99,8 @@ function runParser(source: Source, sources: readonly Source[], options: ReadOpti
       return readEtcdLog(source, options);
     case 'lin-hist':
       return isTable(headOf(source)) ? readTable(source, options) : readLinHist(source, options);
+    case 'table':
+      return readTable(source, options);
     case 'linlab':
       return readLinlab(source, options);
     case 'etcd-report':
@@ -119,7 +124,7 @@ export function detectFormat(text: string | Source, name: string): FormatName {
     { name, text: head },
     0,
     found,
-    `a history in one of these formats: ${FORMATS.join(', ')}, or CSV or JSON rows with the columns op, value, start and end`,
+    `a history in one of these formats: ${FORMATS.join(', ')} (CSV or JSON rows with the columns op, value, start and end)`,
   );
 }
 
@@ -138,7 +143,7 @@ function findDeclaredFormat(source: Source): FormatName | undefined {
 function detectFromContent(source: Source, head: string): FormatName | undefined {
   const declared = /^\s*\{\s*"/.test(head) ? findDeclaredFormat(source) : undefined;
   if (declared !== undefined) return declared;
-  if (looksLikeJsonRows(head)) return 'lin-hist';
+  if (looksLikeJsonRows(head)) return 'table';
   if (/^\s*\{\s*"/.test(head) && /"clientid"\s*:/i.test(head)) return 'etcd-report';
   if (looksLikeJepsenJson(head)) return 'jepsen-json';
   if (/^[\s,\ufeff]*[[({#;]/.test(head) && /:(?:process|type|f)[\s,]/.test(head)) {
@@ -147,10 +152,10 @@ function detectFromContent(source: Source, head: string): FormatName | undefined
   if (/^[\s,\ufeff]*[[(]\s*[\])]\s*$/.test(head)) return 'jepsen-edn';
   if (head.includes(ETCD_LOG_MARKER)) return 'etcd-log';
   if (looksLikeJepsenText(head)) return 'jepsen-text';
-  return looksLikeCsv(head) ? 'lin-hist' : undefined;
+  return looksLikeCsv(head) ? 'table' : undefined;
 }
 
-/** Tables share the name `lin-hist`, because a new name would change the released `FormatName`. */
+/** The format `lin-hist` also accepts a table, which has named columns in place of the header. */
 function isTable(text: string): boolean {
   const head = text.slice(0, DETECTION_LENGTH);
   return !LIN_HIST_HEADER.test(head) && (looksLikeJsonRows(head) || looksLikeCsv(head));

@@ -46,14 +46,6 @@ export function streamHistory(history: HistoryFile, format: OutputFormat): Itera
   }
 }
 
-/**
- * Serializes a history as lin-hist: a JSON header line followed by one line per operation, in call
- * order.
- */
-export function writeLinHist(history: HistoryFile): string {
-  return writeHistory(history, 'lin-hist');
-}
-
 function* streamLinHist(history: HistoryFile): Generator<string> {
   const { model, initial, isKeyed } = history;
   const operations = sortByCall(history);
@@ -83,17 +75,6 @@ function initialOf({ model, initial }: HistoryFile): unknown {
   return model === 'kv' && initial === '' ? undefined : initial;
 }
 
-/**
- * Serializes a history as Jepsen EDN, with one event per line. A cas that returned false becomes a
- * `:fail` with the error `:precondition-failed`, as in Jepsen. A process that invokes an operation
- * while another is pending gets a new process number.
- *
- * To read the output back with the same meaning, use `failures: 'observed'` and `nil: 'absent'`.
- */
-export function writeEdn(history: HistoryFile): string {
-  return writeHistory(history, 'jepsen-edn');
-}
-
 function* streamEdn(history: HistoryFile): Generator<string> {
   const { model, isKeyed, initial } = history;
   if (model === 'kv' ? initial !== '' : initial !== undefined && initial !== null) {
@@ -119,14 +100,6 @@ function formatEdnEvent(model: ModelName, isKeyed: boolean, event: OutputEvent):
   if (key !== undefined) fields.push(`:key ${key}`);
   fields.push(`:value ${value}`, ...(isRejected ? [':error :precondition-failed'] : []));
   return `{${fields.join(', ')}}\n`;
-}
-
-/**
- * Serializes a history in linlab's format. Supports kv, register and cas-register histories without
- * an initial value or independent keys, and throws `FormatError` otherwise.
- */
-export function writeLinlab(history: HistoryFile): string {
-  return writeHistory(history, 'linlab');
 }
 
 function* streamLinlab(history: HistoryFile): Generator<string> {

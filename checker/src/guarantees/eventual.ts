@@ -5,6 +5,7 @@
  * Source: the broadcast and pn-counter workloads of Maelstrom.
  */
 
+import { assertKnownOptions, optionNames } from '../base/option-names.ts';
 import { maxOf } from '../base/ints.ts';
 import type { CompletedOperation, Operation, PendingOperation } from '../history.ts';
 import type { CounterInput, CounterOutput } from '../models/counter.ts';
@@ -115,6 +116,8 @@ function checkFinalReads<I extends { readonly kind: string }, O>(
   };
 }
 
+const EVENTUAL_OPTIONS = optionNames<EventualOptions<unknown>>({ isFinal: true, failed: true });
+
 /**
  * Checks a grow-only set, such as a broadcast system, for eventual consistency. Every element that
  * is read must have been added. A final read must contain every element that was acknowledged or
@@ -133,6 +136,7 @@ export function checkEventualSet(
   operations: readonly Operation<SetAllInput, SetAllOutput>[],
   options: EventualOptions<SetAllInput> = {},
 ): EventualResult {
+  assertKnownOptions('checkEventualSet', options, EVENTUAL_OPTIONS);
   // For each element, `id` is the first operation to confirm it, and `known` is its return time.
   const elements = new Map<unknown, { added: number; known: number; id: number }>();
   for (const [id, { input, call, return: end }] of operations.entries()) {
@@ -218,6 +222,7 @@ export function checkEventualCounter(
   operations: readonly Operation<CounterInput, CounterOutput>[],
   options: EventualOptions<CounterInput> & { readonly initial?: number } = {},
 ): EventualResult {
+  assertKnownOptions('checkEventualCounter', options, [...EVENTUAL_OPTIONS, 'initial']);
   const { initial = 0 } = options;
   const amountsOf = (isPending: boolean): number[] =>
     operations.flatMap(({ input, return: end }) =>

@@ -8,6 +8,7 @@
  * sequential consistency does not compose.
  */
 
+import { CHECK_OPTIONS } from '../check/budget.ts';
 import type { PartitionKey } from '../model.ts';
 import type { CheckOptions, UnknownCause } from '../result.ts';
 
@@ -24,6 +25,8 @@ export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
 
 /** Identifies a session. Names are compared like `Map` keys. */
 export type SessionName = string | number;
+
+export const GUARANTEE_OPTIONS: readonly string[] = [...CHECK_OPTIONS, 'sessionOf'];
 
 /** Options shared by `checkSequential` and `checkSessionGuarantees`. */
 export interface GuaranteeOptions extends CheckOptions {

@@ -12,6 +12,7 @@
  * search within the configured limits.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { nowMs } from '../base/clock.ts';
 import { item } from '../base/ints.ts';
 import { checkOperations } from '../check/check.ts';
@@ -30,7 +31,7 @@ import type { Operation } from '../history.ts';
 import type { Model, PartitionKey } from '../model.ts';
 import type { CheckOptions, UnknownCause } from '../result.ts';
 import type { GuaranteeOptions, SequentialResult } from './guarantee.ts';
-import { undecidedResult } from './guarantee.ts';
+import { GUARANTEE_OPTIONS, undecidedResult } from './guarantee.ts';
 import type { OrderSearchResult, SearchLimiter } from './sequential-search.ts';
 import { findOrder } from './sequential-search.ts';
 
@@ -66,6 +67,7 @@ export function checkSequential<S, I, O>(
   operations: readonly Operation<I, O>[],
   options: GuaranteeOptions = {},
 ): SequentialResult {
+  assertKnownOptions('checkSequential', options, GUARANTEE_OPTIONS);
   const { maxStates = Infinity, maxMs = Infinity } = options;
   const deadline = nowMs() + maxMs;
   const check = { model, operations, options, maxStates, deadline, states: 0 };

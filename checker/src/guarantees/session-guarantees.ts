@@ -11,6 +11,7 @@
  * ordered. Combined with the other two guarantees, they detect far more violations.
  */
 
+import { assertKnownOptions, optionNames } from '../base/option-names.ts';
 import { newBudget, stopCause } from '../check/budget.ts';
 import type { Budget } from '../check/budget.ts';
 import { reduceToCore } from '../explain/reduce.ts';
@@ -19,12 +20,11 @@ import { HistoryError } from '../history-error.ts';
 import type { UnknownCause } from '../result.ts';
 import { item } from '../base/ints.ts';
 import type { GuaranteeOptions, SessionGuarantee, SessionResult } from './guarantee.ts';
-import { SESSION_GUARANTEES, undecidedResult } from './guarantee.ts';
+import { GUARANTEE_OPTIONS, SESSION_GUARANTEES, undecidedResult } from './guarantee.ts';
 import type { KvHistoryOperation } from './observations.ts';
 import type { Decision } from './session-check.ts';
 import { decideSessionGuarantees } from './session-check.ts';
 import { describeSessionViolation } from './session-messages.ts';
-import { resolveTimeFormatter } from '../explain/format-operation.ts';
 import type { TimeFormatOptions, TimeFormatter } from '../explain/format-operation.ts';
 
 /** Options for `checkSessionGuarantees`. */
@@ -49,6 +49,14 @@ interface Check {
   cause: UnknownCause | null;
 }
 
+const SESSION_OPTIONS = [
+  ...GUARANTEE_OPTIONS,
+  ...optionNames<Omit<SessionOptions, keyof GuaranteeOptions>>({
+    guarantees: true,
+    formatTime: true,
+  }),
+];
+
 /**
  * Checks whether a key-value history satisfies the requested session guarantees together. All keys
  * are initially absent. Each value read must identify the writes that produced it; otherwise the
@@ -65,7 +73,8 @@ export function checkSessionGuarantees(
   operations: readonly KvHistoryOperation[],
   options: SessionOptions = {},
 ): SessionResult {
-  const formatTime = resolveTimeFormatter(options);
+  assertKnownOptions('checkSessionGuarantees', options, SESSION_OPTIONS);
+  const { formatTime = String } = options;
   operations.forEach(validateTimestamps);
   const { guarantees = SESSION_GUARANTEES } = options;
   for (const name of guarantees) {

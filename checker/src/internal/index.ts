@@ -7,6 +7,8 @@
 export { assertKnownOptions, optionNames } from '../base/option-names.ts';
 export { classifyKv } from '../explain/anomaly.ts';
 export { minimize } from '../async/minimize.ts';
+export { CHECK_OPTIONS } from '../check/budget.ts';
+export { EXPLAIN_OPTIONS } from '../explain/explain.ts';
 export { minimalCore } from '../explain/core.ts';
 export { formatOperation } from '../explain/format-operation.ts';
 export { SESSION_GUARANTEES } from '../guarantees/guarantee.ts';

@@ -3,6 +3,7 @@
  * transfers.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { hashData } from '../base/hash-data.ts';
 import { classifyBank } from '../explain/classify/bank.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
@@ -33,6 +34,7 @@ type OutputOrUnknown = BankOutput | typeof UNKNOWN;
  * ```
  */
 export function bank(options: { readonly initial?: Balances } = {}): BankModel {
+  assertKnownOptions('bank', options, ['initial']);
   const initial = new Map(
     Object.entries(options.initial ?? {}).filter(([, balance]) => balance !== 0),
   );

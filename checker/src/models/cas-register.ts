@@ -3,6 +3,7 @@
  * systems.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { classifyRegister } from '../explain/classify/register.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
@@ -17,6 +18,7 @@ export type CasRegisterModel = Model<RegisterValue, CasRegisterInput, CasRegiste
 
 /** Creates a model of a compare-and-set register that starts with the value `initial`. */
 export function casRegister(options: { readonly initial: RegisterValue }): CasRegisterModel {
+  assertKnownOptions('casRegister', options, ['initial']);
   return withMonitor<RegisterValue, CasRegisterInput, CasRegisterOutput>(
     {
       name: 'cas-register',

@@ -39,8 +39,6 @@ import type { SwapRegisterModel } from './swap-register.ts';
 export interface Models {
   readonly register: RegisterModel;
   readonly 'cas-register': CasRegisterModel;
-  /** An alias for `cas-register`. */
-  readonly cas: CasRegisterModel;
   readonly kv: KvModel;
   readonly counter: CounterModel;
   readonly set: SetModel;
@@ -64,7 +62,6 @@ export interface Models {
 export const models: Models = {
   register: registerModel,
   'cas-register': casRegisterModel,
-  cas: casRegisterModel,
   kv: kvModel,
   counter,
   set,

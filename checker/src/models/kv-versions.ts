@@ -4,6 +4,7 @@
  * search.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { classifyVersions } from '../explain/classify/kv-versions.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
@@ -23,6 +24,7 @@ export type VersionedKvModel = Model<Versioned, KvInput, VersionedOutput>;
  * increments the version, even if the value stays the same.
  */
 export function versionedKv(options: { readonly initial: string | null }): VersionedKvModel {
+  assertKnownOptions('versionedKv', options, ['initial']);
   return withMonitor(
     {
       name: 'versioned-kv',

@@ -3,6 +3,7 @@
  * the value of one key. An absent key is null, which is different from the empty string.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { classifyKey } from '../explain/classify/kv.ts';
 import { exploreKey } from '../frontiers/kv.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
@@ -30,6 +31,7 @@ export type KvModel = Model<KvState, KvInput, KvOutput>;
  * ```
  */
 export function kv(options: { readonly initial: string | null }): KvModel {
+  assertKnownOptions('kv', options, ['initial']);
   return withMonitor<KvState, KvInput, KvOutput>(
     {
       name: 'kv',

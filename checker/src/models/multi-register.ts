@@ -1,5 +1,6 @@
 /** Models a group of registers that a transaction can read and write atomically. */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { hashData } from '../base/hash-data.ts';
 import { sameData } from '../base/same-data.ts';
 import { classifyMultiRegister } from '../explain/classify/multi-register.ts';
@@ -34,6 +35,7 @@ export type MultiRegisterModel = Model<Registers, MultiRegisterInput, MultiRegis
  * values, and unlisted registers start as null. Default: `{}`.
  */
 export function multiRegister(options: { readonly initial?: Registers } = {}): MultiRegisterModel {
+  assertKnownOptions('multiRegister', options, ['initial']);
   const initial = options.initial ?? {};
   const model: MultiRegisterModel = {
     name: 'multi-register',

@@ -1,5 +1,6 @@
 /** Models a register: a single value that is read and written atomically. */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { classifyRegister } from '../explain/classify/register.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
@@ -14,6 +15,7 @@ export type RegisterModel = Model<RegisterValue, RegisterInput, RegisterOutput>;
 
 /** Creates a model of a read-write register that starts with the value `initial`. */
 export function register(options: { readonly initial: RegisterValue }): RegisterModel {
+  assertKnownOptions('register', options, ['initial']);
   return withMonitor<RegisterValue, RegisterInput, RegisterOutput>(
     {
       name: 'register',

@@ -1,5 +1,6 @@
 /** Models a counting semaphore, to detect that clients hold more permits than exist. */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
 import type { MutexOutput } from './mutex.ts';
@@ -23,7 +24,9 @@ const takes = ({ kind, permits = 1 }: SemaphoreInput): boolean =>
  * means that the request was rejected, because too few permits were free (`acquire`) or held
  * (`release`).
  */
-export function semaphore({ permits: capacity }: { readonly permits: number }): SemaphoreModel {
+export function semaphore(options: { readonly permits: number }): SemaphoreModel {
+  assertKnownOptions('semaphore', options, ['permits']);
+  const { permits: capacity } = options;
   return {
     name: 'semaphore',
     init: () => capacity,

@@ -3,6 +3,7 @@
  * out twice.
  */
 
+import { assertKnownOptions } from '../base/option-names.ts';
 import { classifySwapRegister } from '../explain/classify/swap-register.ts';
 import { ILLEGAL, UNKNOWN } from '../model.ts';
 import type { Model } from '../model.ts';
@@ -23,6 +24,7 @@ export type SwapRegisterModel = Model<RegisterValue, SwapRegisterInput, Register
  * previous value.
  */
 export function swapRegister(options: { readonly initial: RegisterValue }): SwapRegisterModel {
+  assertKnownOptions('swapRegister', options, ['initial']);
   return withMonitor<RegisterValue, SwapRegisterInput, RegisterValue>(
     {
       name: 'swap-register',

@@ -4,6 +4,7 @@
  * linearizable prefixes.
  */
 
+import { assertKnownOptions, optionNames } from '../internal/index.ts';
 import type { CheckResult, Model, Operation } from '../index.ts';
 import { CLIENT } from './client-source.ts';
 import { renderCoreDiagram } from './core-diagram.ts';
@@ -20,8 +21,8 @@ export interface PageInput<S, I, O> {
   readonly model: Model<S, I, O>;
   /** The operations of the history. */
   readonly operations: readonly Operation<I, O>[];
-  /** The result of checking `operations` against `model`. */
-  readonly result: CheckResult;
+  /** The result of checking `operations` against `model`. An `unknown` verdict needs no other field. */
+  readonly result: CheckResult | { readonly verdict: 'unknown' };
   /**
    * The result of `explain()`. If omitted, the page reports a violation without highlighting the
    * conflicting operations.
@@ -44,6 +45,17 @@ export interface PageInput<S, I, O> {
   readonly warnings?: readonly string[];
 }
 
+const PAGE_INPUTS = optionNames<PageInput<unknown, unknown, unknown>>({
+  title: true,
+  model: true,
+  operations: true,
+  result: true,
+  explanation: true,
+  partials: true,
+  faults: true,
+  warnings: true,
+});
+
 /**
  * Renders a checked history as a self-contained HTML page. The page takes about 15 KB plus 15 bytes
  * per operation.
@@ -56,6 +68,7 @@ export interface PageInput<S, I, O> {
  * ```
  */
 export async function renderPage<S, I, O>(input: PageInput<S, I, O>): Promise<string> {
+  assertKnownOptions('renderPage', input, PAGE_INPUTS);
   const { title, model, operations, result, explanation, partials = [], faults = [] } = input;
   const witness = result.verdict === 'linearizable' ? result.witness : [];
   const core = explanation?.core ?? [];

@@ -4,7 +4,7 @@
  */
 
 import { escapeHtml } from './markup.ts';
-import type { RaceFile, SequenceDiagram, SequenceDiagramRow } from './race-file.ts';
+import type { RaceFile, SavedFinding, SequenceDiagram, SequenceDiagramRow } from './race-file.ts';
 import { CAUSE_TITLE } from './race-file.ts';
 import { STYLE } from './style.ts';
 
@@ -36,7 +36,7 @@ li, h2, .verdict { overflow-wrap: anywhere; }
 #head path { fill: var(--soft); }
 .scene .timer { fill: var(--select); }
 .scene .soft { fill: var(--soft); }
-.again { white-space: pre-wrap; overflow-wrap: anywhere; }
+.replay { white-space: pre-wrap; overflow-wrap: anywhere; }
 .scene .end { font-weight: 650; }
 pre { white-space: pre; overflow-x: auto; font: 13px/1.45 ui-monospace, monospace; }
 `;
@@ -51,7 +51,7 @@ pre { white-space: pre; overflow-x: auto; font: 13px/1.45 ui-monospace, monospac
  * ```
  */
 export function renderRace(file: RaceFile): string {
-  const { name, others = [] } = file;
+  const { name, others } = file;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -72,13 +72,11 @@ ${others.length === 0 ? renderFinding(file) : renderFindings([file, ...others])}
 `;
 }
 
-type Finding = NonNullable<RaceFile['others']>[number];
-
 const renderText = (text: string): string =>
   escapeHtml(text).replaceAll(/`([^`]+)`/g, '<code>$1</code>');
 
-function renderFindings(findings: readonly Finding[]): string {
-  const titles = findings.map(({ summary = '' }) => renderText(summary));
+function renderFindings(findings: readonly SavedFinding[]): string {
+  const titles = findings.map(({ summary }) => renderText(summary));
   const links = titles.map((title, at) => `<li><a href="#finding-${at + 1}">${title}</a></li>`);
   const sections = findings.map(
     (finding, at) =>
@@ -87,16 +85,16 @@ function renderFindings(findings: readonly Finding[]): string {
   return `<p>${findings.length} findings, worst first:</p>\n<ol>${links.join('')}</ol>\n${sections.join('\n')}`;
 }
 
-function renderFinding({ again, message, scene }: Finding, isFolded = false): string {
+function renderFinding({ replay, message, scene }: SavedFinding, isFolded = false): string {
   const [headline = ''] = message;
   const text = `<pre>${escapeHtml(message.join('\n'))}</pre>`;
   const start = message.indexOf(CAUSE_TITLE);
   const lines = start < 0 ? [] : message.slice(start, message.indexOf('', start));
   const cause = start < 0 ? '' : `<pre>${escapeHtml(lines.join('\n'))}</pre>\n`;
   return `<p class="verdict violation">${renderText(headline)}</p>
-${scene === undefined ? text : `${cause}<details${isFolded ? '' : ' open'}><summary>Sequence diagram</summary>${renderDiagram(scene)}</details>\n<details><summary>Test output</summary>${text}</details>`}
+${scene === null ? text : `${cause}<details${isFolded ? '' : ' open'}><summary>Sequence diagram</summary>${renderDiagram(scene)}</details>\n<details><summary>Test output</summary>${text}</details>`}
 <p>To reproduce the failure, pass this string to <code>race()</code> as the <code>replay</code> option:</p>
-<pre class="again">${escapeHtml(again)}</pre>`;
+<pre class="replay">${escapeHtml(replay)}</pre>`;
 }
 
 function renderDiagram({ clients, rows }: SequenceDiagram): string {

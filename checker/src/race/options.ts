@@ -1,61 +1,49 @@
-/** Resolves deprecated option names and finds options that have no effect. */
+/** Lists the options of `race()`, and finds those that have no effect. */
 
+import { assertKnownOptions, optionNames } from '../internal/index.ts';
 import type { MethodArbitraries } from './search/generate.ts';
 import type { Invariant } from './engine/invariant.ts';
 import type { Call } from './engine/plan.ts';
 import type { CallTiming, RaceOptions } from './types.ts';
-import { unknownOptions } from './unknown-options.ts';
 
-const RACE_OPTIONS = [
-  'object',
-  'calls',
-  'setup',
-  'then',
-  'services',
-  'reset',
-  'instances',
-  'crashes',
-  'close',
-  'invariant',
-  'compareData',
-  'ignore',
-  'reference',
-  'model',
-  'input',
-  'mayRefuse',
-  'inMemory',
-  'allowInconclusive',
-  'clients',
-  'runs',
-  'thorough',
-  'seed',
-  'replay',
-  'exhaustive',
-  'lateMs',
-  'name',
-  'keep',
-  'accepted',
-] as const;
+type Option = keyof RaceOptions<object>;
 
-type Option = (typeof RACE_OPTIONS)[number];
+const RACE_OPTIONS = optionNames<RaceOptions<object>>({
+  object: true,
+  calls: true,
+  setup: true,
+  then: true,
+  services: true,
+  reset: true,
+  instances: true,
+  crashes: true,
+  close: true,
+  invariant: true,
+  compareData: true,
+  ignore: true,
+  reference: true,
+  model: true,
+  input: true,
+  mayRefuse: true,
+  inMemory: true,
+  allowInconclusive: true,
+  clients: true,
+  runs: true,
+  thorough: true,
+  seed: true,
+  replay: true,
+  exhaustive: true,
+  lateMs: true,
+  name: true,
+  keep: true,
+  accepted: true,
+});
 
-const ALIASES = { again: 'replay', every: 'exhaustive', like: 'reference' } as const;
-
-/** Copies the options, replacing deprecated names. Throws if an option is set under both names. */
-export function resolveAliases(test: object): AnyRaceOptions {
+/** Returns a copy of the options. Throws a TypeError if one of them is unknown. */
+export function copyOptions(test: object): AnyRaceOptions {
+  assertKnownOptions('race', test, RACE_OPTIONS);
   // Keep the prototype, because the options may be a class instance with methods.
-  const options: Record<string, unknown> = { __proto__: Object.getPrototypeOf(test), ...test };
-  for (const [alias, name] of Object.entries(ALIASES)) {
-    if (options[alias] !== undefined) {
-      if (options[name] !== undefined)
-        throw new TypeError(
-          `race: \`${name}\` and its deprecated alias \`${alias}\` are both set. Remove \`${alias}\`.`,
-        );
-      options[name] = options[alias];
-    }
-    delete options[alias];
-  }
-  return options as unknown as AnyRaceOptions;
+  return Object.assign(Object.create(Reflect.getPrototypeOf(test)) as AnyRaceOptions, test);
 }
 
 export function isThorough({ thorough }: AnyRaceOptions): boolean {
@@ -73,7 +61,7 @@ export function ignoredOptions(
   test: Partial<Record<Option, unknown>>,
   name: string | null,
 ): string[] {
-  const warnings = unknownOptions('race', test, RACE_OPTIONS);
+  const warnings: string[] = [];
   const has = (option: Option): boolean => test[option] !== undefined && test[option] !== false;
   const ignore = (options: readonly Option[], reason: string): void => {
     const optionNames = options.filter(has).map((option) => `\`${option}\``);
@@ -111,7 +99,7 @@ export function ignoredOptions(
  */
 export interface AnyRaceOptions extends Omit<
   RaceOptions<Record<string, () => unknown>>,
-  'calls' | 'then' | 'setup' | 'input' | 'invariant' | 'exhaustive' | keyof typeof ALIASES
+  'calls' | 'then' | 'setup' | 'input' | 'invariant' | 'exhaustive'
 > {
   readonly calls: MethodArbitraries;
   readonly setup?: readonly Call[];

@@ -4,10 +4,9 @@ import { performance } from 'node:perf_hooks';
 import type { Clock } from './engine/conditions.ts';
 import { runExclusively } from './engine/install.ts';
 import { assertSupportedRuntime } from './engine/platform.ts';
-import type { Slow } from './engine/slow.ts';
 import type { AnyRaceOptions } from './options.ts';
-import { ignoredOptions, isThorough, resolveAliases } from './options.ts';
-import { saveAccepted } from './outcome/accepted.ts';
+import { copyOptions, ignoredOptions, isThorough } from './options.ts';
+import { addAccepted } from './outcome/accepted.ts';
 import type { Baseline } from './outcome/baseline.ts';
 import { loadBaseline } from './outcome/baseline.ts';
 import { decide, groupByDamage } from './outcome/decide.ts';
@@ -16,7 +15,7 @@ import type { Observed } from './outcome/investigation.ts';
 import { Investigation } from './outcome/investigation.ts';
 import type { TestId } from './outcome/saved-failures.ts';
 import { currentTest, saveFailure } from './outcome/saved-failures.ts';
-import { NAMING, interruptedMethods } from './outcome/signature.ts';
+import { interruptedMethods } from './outcome/signature.ts';
 import { redactError } from './report/errors.ts';
 import type { FindingReport, ReportContext } from './report/finding.ts';
 import { reportFinding } from './report/finding.ts';
@@ -52,12 +51,12 @@ import { validateRaceOptions } from './validate.ts';
  * ```
  */
 export function race<C extends object, const I = unknown>(
-  test: RaceOptions<C, I, Slow & { readonly slow: Slow; readonly instance: number }>,
+  test: RaceOptions<C, I>,
 ): Promise<RaceResult> {
   const id = typeof test.name === 'string' ? { name: test.name } : currentTest();
   return runExclusively(async () => {
     assertSupportedRuntime();
-    const options = resolveAliases(test);
+    const options = copyOptions(test);
     validateRaceOptions(options);
     for (const warning of ignoredOptions(options, id.name)) console.warn(`race: ${warning}`);
     const thorough = isThorough(options) && !options.exhaustive;
@@ -107,7 +106,7 @@ async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<Ra
 /** Adds the findings that `RACE_ACCEPT` has selected to the file of accepted findings. */
 function accept(
   { findings, newlyAccepted }: Observed,
-  { accepted, acceptedFile }: Baseline,
+  { acceptedFile }: Baseline,
   context: ReportContext,
 ): void {
   if ((acceptedFile === null ? findings : newlyAccepted).length === 0) return;
@@ -115,9 +114,9 @@ function accept(
     const { summary, harm, damage, methods, replay } = reportFinding([finding], context);
     const { trigger } = finding;
     const interrupted = interruptedMethods(finding.run);
-    return { summary, harm, damage, methods, trigger, interrupted, naming: NAMING, replay };
+    return { summary, harm, damage, methods, trigger, interrupted, replay };
   });
-  if (acceptedFile !== null) saveAccepted(acceptedFile, [...accepted, ...added]);
+  if (acceptedFile !== null) addAccepted(acceptedFile, added);
   reportAccepted(added, acceptedFile, context);
 }
 
@@ -129,11 +128,11 @@ function save(
   const [worst, ...others] = reports.flatMap(({ summary, message, scene, replay, isRepeatable }) =>
     replay === null || !isRepeatable
       ? []
-      : [{ summary, message: message.split('\n'), scene, again: replay }],
+      : [{ summary, message: message.split('\n'), scene, replay }],
   );
   if (file === null || name === null || worst === undefined) return null;
   return {
     file,
-    isWritten: saveFailure(file, { name, ...worst, ...(others.length > 0 && { others }) }),
+    isWritten: saveFailure(file, { name, ...worst, others }),
   };
 }

@@ -6,7 +6,7 @@
 import type { Evidence } from '../internal/index.ts';
 import type { UNKNOWN } from '../index.ts';
 import type { Arbitrary, ResultArbitrary } from './arbitrary.ts';
-import type { Slow } from './engine/slow.ts';
+import type { ObjectTools } from './engine/slow.ts';
 
 type Method = (...args: never[]) => unknown;
 
@@ -138,12 +138,12 @@ export interface CompletedCall {
 }
 
 /** The options of `race()`. */
-export interface RaceOptions<C extends object, I = unknown, Tools extends Slow = Slow> {
+export interface RaceOptions<C extends object, I = unknown> {
   /**
    * Creates a fresh object under test for every run. Wrap each of its asynchronous dependencies in
    * `slow`, which it receives as `slow` or as `{ slow }`.
    */
-  readonly object: (slow: Tools) => C | Promise<C>;
+  readonly object: (slow: ObjectTools) => C | Promise<C>;
   /** The methods to call, each with one fast-check arbitrary per argument. */
   readonly calls: Calls<NoInfer<C>>;
   /**
@@ -274,21 +274,6 @@ export interface RaceOptions<C extends object, I = unknown, Tools extends Slow =
    * `RACE_ACCEPT=1` adds the current findings. Default: `NAME.accepted.json` in the `keep` directory.
    */
   readonly accepted?: string;
-  /**
-   * Deprecated alias of `replay`.
-   * @deprecated
-   */
-  readonly again?: string;
-  /**
-   * Deprecated alias of `exhaustive`.
-   * @deprecated
-   */
-  readonly every?: boolean | readonly (readonly CallOf<NoInfer<C>>[])[];
-  /**
-   * Deprecated alias of `reference`.
-   * @deprecated
-   */
-  readonly like?: () => ReferenceImplementation<NoInfer<C>>;
 }
 
 /** The part of its plan that a search has finished. */
@@ -314,7 +299,7 @@ export interface RaceFinding {
    */
   readonly harm: 'invariant' | 'data' | 'hang' | 'uncaught' | 'result' | 'rejection';
   /** The tables and columns, the assertion, the errors or the result fields that identify the finding. */
-  readonly damage?: readonly string[];
+  readonly damage: readonly string[];
   /** The methods of the calls that raced. */
   readonly methods: readonly string[];
   /** One line that names the harm, the methods and the difference. */
@@ -338,18 +323,18 @@ export interface RaceResult {
    * `partial` means that planned work is left, and `inconclusive` that only `allowInconclusive` let the
    * test pass. The property is not enumerable.
    */
-  readonly verdict?: 'passed' | 'partial' | 'inconclusive';
+  readonly verdict: 'passed' | 'partial' | 'inconclusive';
   /** Totals over all runs. The property is not enumerable, so equality assertions ignore it. */
-  readonly evidence?: Evidence;
+  readonly evidence: Evidence;
   /** Describes each internal limit that cut the search short. The property is not enumerable. */
-  readonly limits?: readonly string[];
+  readonly limits: readonly string[];
   /** Everything that the test left unchecked, with a code and its effect on the verdict. The property is not enumerable. */
-  readonly unchecked?: readonly {
+  readonly unchecked: readonly {
     readonly code: string;
     readonly message: string;
     /** The property is not enumerable, so equality assertions ignore it. */
-    readonly effect?: 'fatal' | 'gap' | 'partial' | 'warning' | 'limit' | 'remark';
+    readonly effect: 'fatal' | 'gap' | 'partial' | 'warning' | 'limit' | 'remark';
   }[];
   /** The work that the search has finished. A replay has none. The property is not enumerable. */
-  readonly coverage?: Coverage;
+  readonly coverage: Coverage | undefined;
 }

@@ -3,6 +3,7 @@
  * that can be checked for linearizability.
  */
 
+import { assertKnownOptions, optionNames } from '../internal/index.ts';
 import type { EventType } from '../internal/index.ts';
 import type { History, HistoryEvent } from '../index.ts';
 
@@ -20,6 +21,8 @@ export interface RecordOptions {
    */
   readonly now?: () => number;
 }
+
+const RECORD_OPTIONS = optionNames<RecordOptions>({ hadNoEffect: true, now: true });
 
 /** A synchronous or asynchronous result. A write may return nothing. */
 type CallResult<O> = O | void | PromiseLike<O | void>;
@@ -56,6 +59,7 @@ export function record<C, I = unknown, O = unknown>(
   object: C,
   options: RecordOptions = {},
 ): Recorder<C, I, O> {
+  assertKnownOptions('record', options, RECORD_OPTIONS);
   const { hadNoEffect = () => false, now = () => performance.now() } = options;
   const history: HistoryEvent<I, O>[] = [];
   const numbers = new ProcessNumbers();

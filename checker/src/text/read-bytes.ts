@@ -1,6 +1,6 @@
 /** Reads files and streams, up to the maximum text size at a time. */
 
-import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { TEXT_MAX, tooLargeError } from './limit.ts';
 
 /**
@@ -25,28 +25,4 @@ export async function bytesOfStream(stream: AsyncIterable<Uint8Array>): Promise<
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
-}
-
-const PART_BYTES = 1 << 20;
-
-/**
- * Yields a UTF-8 file in parts, each of which ends before a line that starts with `{`. Throws if the
- * file has another encoding, or if such lines are more than a megabyte apart.
- */
-export function* eventPartsOfFile(path: string): Generator<string> {
-  const file = openSync(path, 'r');
-  const buffer = Buffer.allocUnsafe(PART_BYTES);
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  try {
-    for (let position = 0, length = PART_BYTES; length === PART_BYTES;) {
-      length = readSync(file, buffer, 0, PART_BYTES, position);
-      const end = length < PART_BYTES ? length : buffer.lastIndexOf('\n{') + 1;
-      if (end === 0 && length > 0)
-        throw new RangeError('the file does not have one event on each line');
-      yield decoder.decode(buffer.subarray(0, end));
-      position += end;
-    }
-  } finally {
-    closeSync(file);
-  }
 }

@@ -1,5 +1,6 @@
 /** Checks a history of transactions against every isolation level at once. */
 
+import { assertKnownOptions, optionNames } from '../base/option-names.ts';
 import { item } from '../base/ints.ts';
 import { describeCycle, describeFindings, describeVisibilityCycle } from './anomalies.ts';
 import type { CycleClass } from './cycles.ts';
@@ -117,6 +118,13 @@ function validateOptions({ isolation, initial, maxStates, maxMs }: IsolationOpti
       throw new TypeError(`${name} must be a number of at least 0, but is ${String(limit)}`);
 }
 
+const ISOLATION_OPTIONS = optionNames<IsolationOptions>({
+  isolation: true,
+  initial: true,
+  maxStates: true,
+  maxMs: true,
+});
+
 /**
  * Checks the isolation of list-append or rw-register transactions. `events` must be in real-time
  * order, and each value may be written to a key only once. Throws `HistoryError` for a malformed event.
@@ -136,6 +144,7 @@ export function checkTransactions(
   events: Iterable<TransactionEvent>,
   options: IsolationOptions = {},
 ): IsolationResult {
+  assertKnownOptions('checkTransactions', options, ISOLATION_OPTIONS);
   const { isolation = 'serializable', initial = null } = options;
   validateOptions({ ...options, isolation, initial });
   const log = readEvents(events, initial);

@@ -18,7 +18,7 @@ import {
   explain,
   operationsOf,
 } from '../index.ts';
-import { formatOperation } from '../internal/index.ts';
+import { assertKnownOptions, EXPLAIN_OPTIONS, formatOperation } from '../internal/index.ts';
 import type { ExplainOptions, Explanation, History, Model, Operation } from '../index.ts';
 
 /** The options of `toBeLinearizable`. */
@@ -59,14 +59,17 @@ function toBeLinearizable<S, I, O>(
   this: { readonly isNot: boolean },
   received: unknown,
   model: Model<S, I, O>,
-  { strict, ...options }: MatcherOptions<I> = {},
+  matcherOptions: MatcherOptions<I> = {},
 ): MatcherResult {
+  assertKnownOptions('toBeLinearizable', matcherOptions, [...EXPLAIN_OPTIONS, 'strict']);
+  const { strict, ...options } = matcherOptions;
+  const { result: knownResult, failed, formatTime: _, ...limits } = options;
   const operations = toOperations<I, O>(received);
-  const result = options.result ?? checkOperations(model, operations, options);
+  const result = knownResult ?? checkOperations(model, operations, limits);
   if (result.verdict === 'linearizable' && !this.isNot && strict !== false) {
     const { warnings } =
       received === operations
-        ? evidenceOfOperations(operations, options.failed)
+        ? evidenceOfOperations(operations, failed)
         : evidenceOfEvents(received as History<I, O>);
     if (strict && warnings.length > 0) return { pass: false, message: () => warnings.join('\n') };
     for (const warning of warnings)

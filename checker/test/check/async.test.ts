@@ -2,14 +2,12 @@
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
-  checkEvents,
   checkOperations,
   checkOperationsAsync,
   HistoryError,
   kvModel,
   models,
 } from '../../src/index.ts';
-import { checkEventsAsync } from '../../src/async/check-async.ts';
 import type { CounterInput, Operation } from '../../src/index.ts';
 import type { CounterOutput } from '../../src/models/counter.ts';
 import { parseKv } from '../notation.ts';
@@ -73,13 +71,7 @@ describe('asynchronous checks', () => {
     expect(result.states).toBeGreaterThan(0);
   });
 
-  it('checkEventsAsync matches checkEvents, and checkOperationsAsync rejects a malformed history', async () => {
-    const events = [
-      { process: 0, type: 'invoke', time: 0, input: { kind: 'read' } },
-      { process: 0, type: 'ok', time: 1, output: 5 },
-    ] as const;
-    const result = await checkEventsAsync(models.register, events);
-    expect(result).toEqual(checkEvents(models.register, events));
+  it('checkOperationsAsync rejects a malformed history', async () => {
     await expect(checkOperationsAsync(kvModel, parseKv('a: put x 1 [3,1]'))).rejects.toThrow(
       HistoryError,
     );

@@ -58,7 +58,7 @@ it('a kv model without its partition function treats all keys as one', () => {
 
 it.each([
   ['register', register, models.register],
-  ['cas-register', casRegister, models.cas],
+  ['cas-register', casRegister, models['cas-register']],
 ] as const)(
   'a %s created with an initial value still uses its monitor',
   (_, createModel, fromNull) => {

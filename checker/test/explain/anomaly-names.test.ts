@@ -59,7 +59,7 @@ describe('registers', () => {
       ],
     ],
   ]);
-  testAnomalies(models.cas, [
+  testAnomalies(models['cas-register'], [
     ['two-successful-cas', [0, 1], [op(cas(null, 1), true, 0, 5), op(cas(null, 2), true, 1, 5)]],
     ['refused-cas', [0, 1], [op(write(1), null, 0), op(cas(1, 2), false, 2)]],
     ['refused-cas', [0], [op(cas(null, 2), false, 0)]],

@@ -10,14 +10,7 @@ describe.each<[string, (options: TimeFormatOptions) => unknown]>([
   ['explain', (options) => explain(kvModel, history, options)],
   ['checkSessionGuarantees', (options) => checkSessionGuarantees(history, options)],
 ])('%s', (_, check) => {
-  it('formats timestamps with `formatTime` or its deprecated alias `when`', () => {
+  it('formats timestamps with `formatTime`', () => {
     expect(JSON.stringify(check({ formatTime }))).toContain('2 ticks');
-    expect(check({ when: formatTime })).toEqual(check({ formatTime }));
-  });
-
-  it('rejects `formatTime` together with `when`', () => {
-    expect(() => check({ formatTime, when: formatTime })).toThrow(
-      '`formatTime` and its deprecated alias `when` are both set',
-    );
   });
 });

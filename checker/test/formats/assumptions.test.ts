@@ -137,7 +137,6 @@ describe('reader options', () => {
     ['--order has no effect', '0\t:invoke\t:write\t1\n', { order: 'time' }],
     ['--nil has no effect: the stack model', edn('push', '1'), { nil: 'anything' }],
     ['--failures has no effect', edn('acquire', '1'), { failures: 'observed' }],
-    ['inital has no effect', edn('write', '1'), { inital: 1 } as ReadOptions],
     [
       '"key" names separate',
       edn('write', '1 :key 1') + edn('write', '1 :key 2'),

@@ -47,6 +47,11 @@ INFO  jepsen.util - 1	:fail	:cas	[4 3]
 [1,"get","k0",null,"a",1,2]
 [1,"append","k0","b",null,4,null]
 `,
+  table: `client,op,key,value,start,end
+1,put,x,a,0,3
+2,get,x,a,1,2
+2,put,x,b,4,
+`,
   'etcd-report': `{"ClientId":0,"Input":{"Type":"txn","Txn":{"Conditions":[{"Key":"a","ExpectedRevision":0}],"OperationsOnSuccess":[{"Type":"put-operation","Put":{"Key":"a","Value":{"Value":"1","Hash":0},"LeaseID":0}}],"OperationsOnFailure":[]}},"Call":1,"Output":{"Txn":{"Failure":false,"Results":[{"KVs":null,"Count":0,"Deleted":0}]},"Revision":2,"Error":""},"Return":3}
 {"ClientId":1,"Input":{"Type":"range","Range":{"Start":"a","End":"","Limit":0,"Revision":0}},"Call":2,"Output":{"Range":{"KVs":[{"Key":"a","Value":{"Value":"1","Hash":0},"ModRevision":2}],"Count":1},"Revision":2,"Error":""},"Return":5}
 `,

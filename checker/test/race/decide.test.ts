@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadAccepted } from '../../src/race/outcome/accepted.ts';
+import { loadAccepted, migrateEntry } from '../../src/race/outcome/accepted.ts';
 import type { Facts, Policy } from '../../src/race/outcome/decide.ts';
 import { decide } from '../../src/race/outcome/decide.ts';
 import type { Harm, Signature } from '../../src/race/outcome/signature.ts';
@@ -40,7 +40,9 @@ describe('the outcome of a race', () => {
     const input = { unchecked: codes.map((code) => ({ code })), ...policy };
     const findings = [finding('rejection', 'ab')];
     expect(outcomeOf(input).verdict).toBe(verdict);
-    expect(outcomeOf({ ...input, recognized: findings, accepted: findings }).verdict).toBe(verdict);
+    expect(
+      outcomeOf({ ...input, recognized: findings, accepted: findings.map(migrateEntry) }).verdict,
+    ).toBe(verdict);
     expect(outcomeOf({ ...input, findings }).verdict).toBe('failed');
   });
 
@@ -72,7 +74,9 @@ describe('the outcome of a race', () => {
     ['a sequential failure', finding('result', 'ab', 'sequence'), false, false],
   ])('with an accepted wrong result, new or of version 0.5, judges %s', (_, found, ...verdicts) => {
     const { damage, ...old } = finding('result', 'ab');
-    expect([{ ...old, damage }, old].map((entry) => accepts(entry, found, 'x'))).toEqual(verdicts);
+    expect(
+      [{ ...old, damage }, old].map((entry) => accepts(migrateEntry(entry), found, 'x')),
+    ).toEqual(verdicts);
   });
 
   it.each([
@@ -80,7 +84,7 @@ describe('the outcome of a race', () => {
     [finding('data', 'ab', 'overlap', ['y']), false],
     [finding('data', 'a', 'fault'), false],
   ])('lets %j accept the damage x in a race of a and b: %s', (entry, verdict) => {
-    expect(accepts(entry, finding('data', 'ab'), 'x')).toBe(verdict);
+    expect(accepts(migrateEntry(entry), finding('data', 'ab'), 'x')).toBe(verdict);
   });
 
   it.each([
@@ -90,7 +94,9 @@ describe('the outcome of a race', () => {
     ['the former rival with itself', 'bb', 'b', false],
   ])('with accepted data damage, judges a race of %s', (_, methods, exposed, verdict) => {
     const entry = { ...finding('data', 'ab'), interrupted: ['a'] };
-    expect(accepts(entry, { ...finding('data', methods), exposed: [exposed] }, 'x')).toBe(verdict);
+    expect(
+      accepts(migrateEntry(entry), { ...finding('data', methods), exposed: [exposed] }, 'x'),
+    ).toBe(verdict);
   });
 
   it('names the races of other methods that an entry of version 0.6 accepts', () => {
@@ -107,9 +113,10 @@ describe('the outcome of a race', () => {
   it('calls an entry obsolete if only a milder finding remains', () => {
     const [kept, fixed] = [finding('data', 'aa'), finding('data', 'bb', 'overlap', ['y'])];
     const recognized = [kept, finding('rejection', 'bb')];
-    expect(outcomeOf({ recognized, accepted: [kept, fixed] })).toMatchObject({
-      accepted: [kept],
-      obsolete: [fixed],
+    const accepted = [kept, fixed].map(migrateEntry);
+    expect(outcomeOf({ recognized, accepted })).toMatchObject({
+      accepted: [accepted[0]],
+      obsolete: [accepted[1]],
     });
   });
 });

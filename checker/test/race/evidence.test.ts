@@ -115,11 +115,9 @@ describe('race searches that find no failure', () => {
 
 describe('race options', () => {
   it.each([
-    [{ numRuns: 5 }, '`numRuns` has no effect'],
     [{ input: String }, '`input` has no effect without `model`'],
     [{ replay: '[["op"]]' }, '`runs`, `seed` have no effect with `replay`'],
     [{ exhaustive, clients: 4 }, '`clients`, `seed` have no effect when `exhaustive`'],
-    [{ object: (slow: Slow) => atomic(slow, { fail: true }) }, 'slow: `fail` has no effect'],
     [{ object: (slow: Slow) => atomic(slow, { timeoutMs: 1 }) }, 'without `real: true`'],
   ])('warns once about the ineffective options %o', async (options, warning) => {
     const warn = vi.spyOn(console, 'warn').mockReturnValue();

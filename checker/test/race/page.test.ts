@@ -42,7 +42,8 @@ it('links each response in the diagram to its request', () => {
 });
 
 it('renders a failure file without a diagram as plain text', async () => {
-  const { scene: _, ...older } = parseRaceFile(readFileSync(file, 'utf8'), file);
+  const { name, message, replay } = parseRaceFile(readFileSync(file, 'utf8'), file);
+  const older = { format: 'porcupine-ts/race@1', name, again: replay, message };
   const path = join(directory, 'older.json');
   writeFileSync(path, JSON.stringify(older, null, 2));
   expect(await runInProcess(['page', path])).toMatchObject({ code: 0 });

@@ -70,7 +70,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
     const content: unknown = JSON.parse(
       readFileSync(join(directory, 'the-cache-x-y.json'), 'utf8'),
     );
-    expect(content).toMatchObject({ format: 'porcupine-ts/race@1', name: 'The cache: "x"/y' });
+    expect(content).toMatchObject({ format: 'porcupine-ts/race@2', name: 'The cache: "x"/y' });
     class StoreWithExtraRead extends CachedStore {
       override async get(key: string): Promise<string | null> {
         await this.table.get('settings');

@@ -1,5 +1,6 @@
 /** Reads Jepsen's list-append and rw-register histories, in EDN or JSON, for `checkTransactions`. */
 
+import { assertKnownOptions } from '../../internal/index.ts';
 import type { TransactionEvent } from '../../index.ts';
 import { streamMaps } from '../syntax/edn-reader.ts';
 import type { Edn } from '../syntax/edn.ts';
@@ -185,17 +186,6 @@ export function* parseTransactions(
 }
 
 /**
- * Yields the transaction events of consecutive parts of a file, in line order. A part may end anywhere.
- * Faults, and operations that neither read nor write, are skipped.
- */
-export function streamTransactions(
-  parts: Iterable<string>,
-  name: string,
-): Generator<RecordedTransactionEvent> {
-  return parseTransactions(parts, name, newTally());
-}
-
-/**
  * Reads the events of a list-append or rw-register history in real-time order. Throws `FormatError`
  * for invalid syntax, or if the order is ambiguous. `onNote` receives a count of each kind of skipped event.
  *
@@ -210,6 +200,7 @@ export function readTransactions(
   name: string,
   options: { readonly order?: OrderBy; readonly onNote?: (note: Note) => void } = {},
 ): readonly TransactionEvent[] {
+  assertKnownOptions('readTransactions', options, ['order', 'onNote']);
   const tally = newTally();
   const events = orderEvents(
     { name, text },

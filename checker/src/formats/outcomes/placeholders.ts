@@ -114,7 +114,7 @@ export function findUnwritten(history: HistoryFile): string | undefined {
 /** Returns the result of `zeroResult`, unless the format defines the initial value of a register. */
 export function possibleInitial(history: HistoryFile): Scalar | undefined {
   const { format } = history;
-  return format === 'lin-hist' || format === 'jepsen-json' ? zeroResult(history) : undefined;
+  return ['lin-hist', 'table', 'jepsen-json'].includes(format) ? zeroResult(history) : undefined;
 }
 
 /**

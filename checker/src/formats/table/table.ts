@@ -111,7 +111,7 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
     : operations;
   const history = buildHistory(model, expanded, {
     source,
-    format: 'lin-hist',
+    format: 'table',
     initial,
     isKeyed,
     options,

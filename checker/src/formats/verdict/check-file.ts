@@ -1,7 +1,12 @@
 /** Checks and explains a parsed history file, for both command lines. */
 
 import { checkOperations, explain } from '../../index.ts';
-import { formatOperation } from '../../internal/index.ts';
+import {
+  assertKnownOptions,
+  optionNames,
+  CHECK_OPTIONS,
+  formatOperation,
+} from '../../internal/index.ts';
 import type { CheckOptions, CheckResult } from '../../index.ts';
 import { checkable } from './checkable.ts';
 import { collectHints } from './hints.ts';
@@ -19,6 +24,13 @@ export interface FileCheckOptions extends Pick<
   /** The limits of each search. Default: `{}`. */
   readonly limits?: CheckOptions;
 }
+
+const FILE_CHECK_OPTIONS = optionNames<FileCheckOptions>({
+  sources: true,
+  readOptions: true,
+  isStrict: true,
+  limits: true,
+});
 
 /** The result of checking a history file. */
 export interface FileCheck {
@@ -80,11 +92,13 @@ function decide(
  * ```
  */
 export function checkFile(history: HistoryFile, options: FileCheckOptions): FileCheck {
-  const { limits = {} } = options;
+  assertKnownOptions('checkFile', options, FILE_CHECK_OPTIONS);
+  const { limits = {}, ...reviewOptions } = options;
+  assertKnownOptions('checkFile: limits', limits, CHECK_OPTIONS);
   const decision = decide(history, limits);
   const warnings = [...(history.warnings ?? [])];
   const doubt = reviewVerdict(history, decision.result.verdict, {
-    ...options,
+    ...reviewOptions,
     check: (other, states) => {
       const cap = states && { maxStates: Math.min(states, limits.maxStates ?? states) };
       return decide(other, { ...limits, ...cap }).result.verdict;
@@ -118,6 +132,7 @@ export function explainFile(
   check: FileCheck,
   limits: CheckOptions = {},
 ): FileCheck {
+  assertKnownOptions('explainFile', limits, CHECK_OPTIONS);
   const { result } = check;
   if (check.doubt || check.anomaly !== null || result.verdict === 'linearizable') return check;
   const { model, operations } = checkable(history);

@@ -60,11 +60,11 @@ function withNotes(result: IsolationResult, tally: Tally): NotedResult {
 export function checkTransactionText(
   open: () => Iterable<string>,
   name: string,
-  options: IsolationOptions & { readonly order?: OrderBy },
+  { order, ...options }: IsolationOptions & { readonly order?: OrderBy },
 ): NotedResult {
   try {
     const tally = newTally();
-    const events = requireLineOrder(parseTransactions(open(), name, tally), options.order);
+    const events = requireLineOrder(parseTransactions(open(), name, tally), order);
     return withNotes(checkTransactions(events, options), tally);
   } catch (error) {
     // Events that do not pair up can be the first sign of another order.
@@ -77,7 +77,7 @@ export function checkTransactionText(
       parseTransactions(open(), name, tally),
       ({ process, type, time, index, line }, at) => ({ process, type, time, index, line, at }),
     ),
-    options,
+    order === undefined ? {} : { order },
     tally,
   ).map(({ at }) => at);
   const events = rearrange(parseTransactions(open(), name, newTally()), ranks);

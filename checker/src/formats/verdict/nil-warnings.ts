@@ -3,6 +3,7 @@
  * other setting.
  */
 
+import { assertKnownOptions, CHECK_OPTIONS } from '../../internal/index.ts';
 import { checkOperations } from '../../index.ts';
 import type { CheckOptions, CheckResult } from '../../index.ts';
 import { FormatError } from '../format-error.ts';
@@ -61,6 +62,7 @@ export function nilWarnings(
   reread: Reread,
   limits: CheckOptions = {},
 ): string[] {
+  assertKnownOptions('nilWarnings', limits, CHECK_OPTIONS);
   const sensitivity = history.nil && SENSITIVE_VERDICTS[history.nil];
   if (sensitivity?.verdict !== verdict) return [];
   const { other, assumption, outcome } = sensitivity;

@@ -6,7 +6,7 @@
 import type { Scalar } from '../../internal/index.ts';
 import { ednToScalar } from '../syntax/edn.ts';
 import type { Edn } from '../syntax/edn.ts';
-import type { HistoryFile } from '../history-file.ts';
+import type { FormatName, HistoryFile } from '../history-file.ts';
 
 /** The values that a reader ignores in one operation or event, by name. */
 export type IgnoredFields = ReadonlyMap<string, Edn>;
@@ -39,10 +39,12 @@ export class KeySurvey {
   }
 }
 
+const hasColumns = (format: FormatName): boolean => format === 'table' || format === 'lin-hist';
+
 function keyRemedy({ format, model }: HistoryFile, names: readonly string[]): string {
   const hasKey = names.includes('key');
   const rename = names.length > 1 ? 'give the key one field named key' : 'rename it to key';
-  if (format === 'lin-hist') return hasKey ? 'use --independent' : rename;
+  if (hasColumns(format)) return hasKey ? 'use --independent' : rename;
   // In events, only the kv model reads a key field.
   if (model !== 'register' && model !== 'cas-register')
     return 'record each value as a [key value] pair';
@@ -51,7 +53,7 @@ function keyRemedy({ format, model }: HistoryFile, names: readonly string[]): st
 
 /** Completes a sentence that ends in "whether", and adds the remedy for each answer. */
 export function describeKeyQuestion(history: HistoryFile, names: readonly string[]): string {
-  const singular = history.format === 'lin-hist' ? 'column' : 'field';
+  const singular = hasColumns(history.format) ? 'column' : 'field';
   const noun = names.length > 1 ? `${singular}s` : singular;
   const quoted = names.map((name) => JSON.stringify(name.slice(0, 40))).join(', ');
   const verb = names.length > 1 ? 'name' : 'names';

@@ -1,5 +1,7 @@
 /** Withdraws a verdict that the history file does not support. */
 
+import { READ_OPTIONS } from '../options.ts';
+import { assertKnownOptions, optionNames } from '../../internal/index.ts';
 import { FormatError } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
 import type { HistoryFile, ReadOptions } from '../history-file.ts';
@@ -30,6 +32,14 @@ export interface ReviewOptions {
   readonly onWarning?: (warning: string) => void;
 }
 
+const REVIEW_OPTIONS = optionNames<ReviewOptions>({
+  sources: true,
+  readOptions: true,
+  isStrict: true,
+  check: true,
+  onWarning: true,
+});
+
 /** The reason why a verdict must be reported as `unknown`. */
 export interface VerdictDoubt {
   readonly cause: 'ambiguous' | 'inconclusive';
@@ -58,6 +68,8 @@ export function reviewVerdict(
   verdict: string,
   options: ReviewOptions,
 ): VerdictDoubt | undefined {
+  assertKnownOptions('reviewVerdict', options, REVIEW_OPTIONS);
+  assertKnownOptions('readOptions', options.readOptions ?? {}, READ_OPTIONS);
   if (verdict === 'unknown') return undefined;
   return reviewValues(history, verdict, options) ?? reviewKeys(history, verdict, options);
 }

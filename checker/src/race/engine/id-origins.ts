@@ -41,7 +41,7 @@ export class IdOrigins {
 
   /**
    * Adds the `id` fields of a result that the calls may have issued from a counter in memory or in a
-   * script. No experiment can move such a counter, and released tests rely on this convention. The
+   * script. No experiment can move such a counter, so the name of the field is the only evidence. The
    * outcome names each field in which it excused a difference.
    */
   addDeclared(result: unknown, owner: string): void {

@@ -7,9 +7,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { RequestFault, TurnKind } from './pending-event.ts';
 
-/** The fault that ends an instance. The public type omits it, because no user's schedule is offered it. */
-export const CRASH = 'crash' as string as RequestFault;
-
 /** Fenced code with more timers and requests is retrying forever. */
 const RETRIES_MAX = 12;
 

@@ -21,20 +21,17 @@ export type StepLimits = Readonly<Record<StepLimit, number>>;
 
 export const DEFAULT_STEP_LIMITS: StepLimits = LOW_STEPS;
 
-/** The released type `World` fixes these names. The last two are caveats of a finding, and no run reaches them. */
 export type Limit =
   | StepLimit
   | 'jobs'
   | 'orders'
   | 'divergence'
-  | 'real work'
+  | 'real-work'
   | 'time'
   | 'concurrency'
-  | 'saved failure'
+  | 'saved-failure'
   | 'waiting'
-  | 'lag'
-  | 'samples'
-  | 'shrinking';
+  | 'lag';
 
 const isStepLimit = (limit: Limit): limit is StepLimit => limit in LOW_STEPS;
 

@@ -10,13 +10,16 @@
  */
 export type TurnKind = 'call' | 'question' | 'answer' | 'push' | 'timer';
 
-export const REQUEST_FAULTS = ['refused', 'lost', 'twice'] as const;
+export const DEPENDENCY_FAULTS = ['refused', 'lost', 'twice'] as const;
 
 /**
- * A fault injected into a request: the request never arrives (`refused`), its response is dropped
- * (`lost`), or it is executed twice (`twice`).
+ * A fault of a dependency: the request never arrives (`refused`), its response is dropped (`lost`),
+ * or it is executed twice (`twice`).
  */
-export type RequestFault = (typeof REQUEST_FAULTS)[number];
+export type DependencyFault = (typeof DEPENDENCY_FAULTS)[number];
+
+/** A fault injected into a request. `crash` ends the instance that has sent it. */
+export type RequestFault = DependencyFault | 'crash';
 
 /** The tables, keys or files that a request uses. The name `*` stands for all of them. */
 export interface Access {

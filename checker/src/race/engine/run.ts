@@ -22,7 +22,7 @@ import type { Reference } from './references.ts';
 import { Results, referencesIn } from './references.ts';
 import { describeServerError, toPlainResult } from '../libraries/service-results.ts';
 import { drain, finishBackground, runCalls, runOption } from './settle.ts';
-import type { KnownFacts, Slow } from './slow.ts';
+import type { KnownFacts, ObjectTools, Slow } from './slow.ts';
 import { createSlow } from './slow.ts';
 import type { ExecutedStep, Schedule, PendingEvent } from './pending-event.ts';
 import { defaultSchedule } from './pending-event.ts';
@@ -49,7 +49,7 @@ export interface ObjectFactory {
   readonly prepare?:
     | ((world: World, slow: Slow, conditions: Conditions) => Promise<unknown>)
     | undefined;
-  make(slow: Slow): unknown;
+  make(slow: ObjectTools): unknown;
   readonly knownFacts: KnownFacts;
   readonly limits?: Limits;
 }

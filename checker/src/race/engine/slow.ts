@@ -3,13 +3,13 @@
  * when each request and response is delivered.
  */
 
+import { assertKnownOptions, optionNames } from '../../internal/index.ts';
 import { validateFaults, validateOptionTypes } from '../validate.ts';
 import { Channel } from './channel.ts';
 import { Dependency } from './dependency.ts';
 import { Discoveries } from './discoveries.ts';
-import { unknownOptions } from '../unknown-options.ts';
-import type { RequestFault } from './pending-event.ts';
-import { REQUEST_FAULTS } from './pending-event.ts';
+import type { DependencyFault } from './pending-event.ts';
+import { DEPENDENCY_FAULTS } from './pending-event.ts';
 import type { Method } from './values.ts';
 import { isReference } from './values.ts';
 import type { World } from './world.ts';
@@ -31,7 +31,7 @@ export interface SlowOptions {
    * executed, but the caller gets a timeout error. `twice` executes the request twice. `true` means
    * `['refused', 'lost']`. Default: `false`.
    */
-  readonly fails?: boolean | readonly RequestFault[];
+  readonly fails?: boolean | readonly DependencyFault[];
   /**
    * Declares that the dependency does real I/O. The scheduler waits for the I/O, and controls when
    * each request starts and when its response is delivered. Default: `false`.
@@ -51,25 +51,33 @@ export interface SlowOptions {
  */
 export type Slow = <T extends object>(target: T, options?: string | SlowOptions) => T;
 
+/** The argument of the `object` option: `slow` itself, with the index of the instance to create. */
+export type ObjectTools = Slow & { readonly slow: Slow; readonly instance: number };
+
 /** The facts that `Discoveries` keeps between runs. */
 export type KnownFacts = Set<string>;
 
 const OPTION_TYPES = { name: 'string', inOrder: 'boolean', real: 'boolean', timeoutMs: 'number' };
 
-/** Every run calls `slow` again, but each warning is printed once. */
-const printedWarnings = new Set<string>();
+const SLOW_OPTIONS = optionNames<SlowOptions>({
+  name: true,
+  inOrder: true,
+  fails: true,
+  real: true,
+  timeoutMs: true,
+});
+
+/** Every run calls `slow` again, but the warning is printed once. */
+let hasWarned = false;
 
 function checkArguments(target: unknown, options: SlowOptions): void {
   if (!isReference(target))
     throw new TypeError(`slow() takes an object or a function, not ${String(target)}`);
   validateOptionTypes(options, OPTION_TYPES, 'slow');
-  const warnings = unknownOptions('slow()', options, [...Object.keys(OPTION_TYPES), 'fails']);
-  if (options.timeoutMs !== undefined && options.real !== true)
-    warnings.push('`timeoutMs` has no effect without `real: true`.');
-  for (const warning of warnings) {
-    if (!printedWarnings.has(warning)) console.warn(`slow: ${warning}`);
-    printedWarnings.add(warning);
-  }
+  assertKnownOptions('slow', options, SLOW_OPTIONS);
+  if (hasWarned || options.timeoutMs === undefined || options.real === true) return;
+  hasWarned = true;
+  console.warn('slow: `timeoutMs` has no effect without `real: true`.');
 }
 
 /** Creates `slow` for one run. */
@@ -90,7 +98,7 @@ export function createSlow(world: World, knownFacts: KnownFacts): Slow {
     const name = occurrence === 1 ? baseName : `${baseName}${occurrence}`;
     const faults = validateFaults(
       fails === true ? ['refused', 'lost'] : fails || [],
-      REQUEST_FAULTS,
+      DEPENDENCY_FAULTS,
       'slow',
     );
     const countFaults = (count: number): void =>

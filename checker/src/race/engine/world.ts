@@ -211,8 +211,6 @@ export class World {
   #ids: IdOrigins | undefined;
   /** The number of unfinished calls. It is counted only in a run with services. */
   activeCalls = 0;
-  /** @deprecated This map is always empty. */
-  readonly generatedIds = new Map<string, Set<string>>();
   stepLimits: StepLimits = DEFAULT_STEP_LIMITS;
   /** The number of steps that created the object. They do not count toward the step limits. */
   setupSteps = 0;
@@ -484,7 +482,7 @@ export class World {
       }
       await drainMicrotasks();
     }
-    this.limitsReached.add('real work');
+    this.limitsReached.add('real-work');
   }
 }
 

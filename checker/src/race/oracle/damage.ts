@@ -36,16 +36,15 @@ const NAME_LENGTH_MAX = 200;
 /** A stack in a message or an error page holds the paths of one machine. */
 export const STACK: RegExp = /(?: {4}|&nbsp;)at [^]*/;
 /** The groups of a UUID do not always have digits, and can start with an argument. */
-const UUIDS = new RegExp(UUID.source, 'gi');
+export const UUIDS: RegExp = new RegExp(UUID.source, 'gi');
 /** Matches adjacent parts with digits in a word, such as `17-x4` in `upload-17-x4-small`. */
 const NUMBERED = /(?:^[-_]+|(?<![a-z\d]))[a-z]*\d[a-z\d]*(?:[-_]+[a-z]*\d[a-z\d]*)*(?:[-_]+$)?/gi;
 /** An argument must fill its part of a word, but a number may follow a name, as in `ann2`. */
 const ARGUMENT = { start: '(?<![a-zA-Z\\d])', end: '(?=(?:(?<=\\D)\\d+)?(?![a-zA-Z\\d]))' };
-const FORMER_ARGUMENT = { start: '(?<![a-zA-Z])', end: '(?![a-zA-Z])' };
 
-type Generalize = (text: string) => string;
+export type Generalize = (text: string) => string;
 
-function stringArguments({ history }: Run): string[] {
+export function stringArguments({ history }: Run): string[] {
   const strings = new Set<string>();
   const args = history.map(({ input }) => (input?.resolved ?? input?.plannedCall.call)?.slice(1));
   deepCopy(args, (part) => {
@@ -57,7 +56,7 @@ function stringArguments({ history }: Run): string[] {
   return [...strings].sort((a, b) => b.length - a.length);
 }
 
-function maskArguments(
+export function maskArguments(
   text: string,
   args: readonly string[],
   { start, end }: typeof ARGUMENT,
@@ -71,7 +70,7 @@ function maskArguments(
 }
 
 /** Makes a generated part look like any other number. A part of an argument is masked with that argument. */
-const toNumber = (part: string, args: readonly string[]): string =>
+export const toNumber = (part: string, args: readonly string[]): string =>
   args.some((value) => value.includes(part)) ? part : '0';
 
 /** Replaces a listed directory by its name, and arguments, numbers and generated parts by `*`. */
@@ -93,27 +92,18 @@ export function createMask(run: Run): Generalize {
   return (text) => mask(text, args, run.vocabulary);
 }
 
-/** Versions up to 0.7 also found arguments inside a UUID, so one bug could have many names there. */
-function createFormerMasks(run: Run): Generalize[] {
-  const args = stringArguments(run);
-  const exact: Generalize = (text) =>
-    maskArguments(text, args, FORMER_ARGUMENT).replaceAll(WORD, (word) =>
-      /\d/.test(word) ? '*' : word,
-    );
-  return [exact, (text) => exact(text.replaceAll(UUIDS, (id) => toNumber(id, args)))];
-}
+type BuildName = (generalize: Generalize) => string;
 
-const formerNames = new WeakMap<Run, Map<string, readonly string[]>>();
+const nameBuilders = new WeakMap<Run, Map<string, BuildName>>();
 
-/** Returns the names under which the accept files of versions up to 0.7 list a damage of this run. */
-export const formerNamesOf = (name: string, run: Run): readonly string[] =>
-  formerNames.get(run)?.get(name) ?? [];
+/** Returns the name that a damage of this run has under another mask. */
+export const renameDamage = (name: string, run: Run, generalize: Generalize): string =>
+  nameBuilders.get(run)?.get(name)?.(generalize) ?? name;
 
-function createName(run: Run, build: (generalize: Generalize) => string): string {
+function createName(run: Run, build: BuildName): string {
   const name = build(createMask(run));
-  const names = formerNames.get(run) ?? new Map<string, readonly string[]>();
-  names.set(name, createFormerMasks(run).map(build));
-  formerNames.set(run, names);
+  const builders = nameBuilders.get(run) ?? new Map<string, BuildName>();
+  nameBuilders.set(run, builders.set(name, build));
   return name;
 }
 

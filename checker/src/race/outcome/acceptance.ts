@@ -2,22 +2,19 @@
 
 import type { Run } from '../engine/run.ts';
 import type { Acceptance, Damage } from '../oracle/damage.ts';
-import { formerNamesOf } from '../oracle/damage.ts';
 import { looksRejected } from '../search/coverage.ts';
 import type { AcceptedEntry } from './accepted.ts';
-import type { Accepted, Calls, Harm, Signature } from './signature.ts';
-import { NAMING, accepts, callsOf, interruptedMethods, keyOf } from './signature.ts';
+import type { Calls, Harm, Signature } from './signature.ts';
+import { accepts, callsOf, interruptedMethods, keyOf } from './signature.ts';
 
 export class AcceptedDamage {
-  readonly entries: Accepted[];
+  readonly entries: AcceptedEntry[];
   readonly recognized = new Map<string, Signature>();
   /** The names in a committed file contain no passwords. */
   readonly #redact: (text: string) => string;
 
   constructor(entries: readonly AcceptedEntry[], redact: (text: string) => string) {
-    this.entries = entries.map((entry) =>
-      entry.replay && !entry.damage ? { ...entry, shown: [] } : entry,
-    );
+    this.entries = [...entries];
     this.#redact = redact;
   }
 
@@ -29,7 +26,9 @@ export class AcceptedDamage {
       methods,
       trigger,
       interrupted,
-      naming: NAMING,
+      shown: null,
+      replay: null,
+      namesOf: (name: string) => [name],
     };
     this.entries.push(entry);
     this.recognized.set(keyOf(entry), entry);
@@ -40,8 +39,8 @@ export class AcceptedDamage {
     const acceptedNames = (harm: Harm, name: string): string[] =>
       this.entries.flatMap((entry) => {
         const found = { ...(calls ??= callsOf(run)), harm };
-        const formerNames = entry.naming === undefined ? formerNamesOf(name, run) : [];
-        return [name, ...formerNames]
+        return entry
+          .namesOf(name, run)
           .map(this.#redact)
           .filter((each) => accepts(entry, found, each));
       });
@@ -60,12 +59,12 @@ export class AcceptedDamage {
   }
 
   /**
-   * Lets an entry of version 0.5, which names no damage, cover that of its replay. Returns false
+   * Lets an entry that names no damage cover that of its replay. Returns false
    * if the code now does a harm that the entry did not stand for.
    */
   addShown(index: number, { harm, damage }: Damage, { history }: Run): boolean {
     const entry = this.entries[index];
-    if (entry?.shown === undefined) return false;
+    if (!entry?.shown) return false;
     const isSameHarm =
       harm === entry.harm ||
       (entry.harm === 'invariant' && harm === 'data') ||

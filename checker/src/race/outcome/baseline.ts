@@ -5,7 +5,7 @@ import type { AnyRaceOptions } from '../options.ts';
 import type { AcceptedEntry } from './accepted.ts';
 import { harmsToAccept, loadAccepted } from './accepted.ts';
 import type { TestId } from './saved-failures.ts';
-import { failureFilePath } from './saved-failures.ts';
+import { failureFilePaths } from './saved-failures.ts';
 import type { Harm } from './signature.ts';
 
 export interface Baseline {
@@ -29,11 +29,7 @@ export function loadBaseline(test: AnyRaceOptions, { name, path }: TestId): Base
       accepted: [],
       harmsToAccept: [],
     };
-  // Up to version 0.5, the path of a file depended only on the name of its test.
-  const files =
-    keep === false || name === null
-      ? []
-      : [failureFilePath(keep, name, path), failureFilePath(keep, name)];
+  const files = keep === false || name === null ? [] : failureFilePaths(keep, name, path);
   const choose = (paths: readonly string[]): string | null =>
     paths.find(existsSync) ?? paths[0] ?? null;
   const acceptedFile =

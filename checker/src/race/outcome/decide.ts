@@ -37,7 +37,7 @@ export interface Outcome<F> {
   /** The accepted entries that occurred, and those that did not. */
   readonly accepted: readonly Accepted[];
   readonly obsolete: readonly Accepted[];
-  /** The failures that pass only because an entry of version 0.6 covers all methods. */
+  /** The failures that pass only because an entry covers all methods. */
   readonly unrelated: readonly Signature[];
 }
 

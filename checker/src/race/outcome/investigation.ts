@@ -258,7 +258,7 @@ export class Investigation {
     const deadlineMs = runner.now() + realMs;
     for (let seed = 0; seed < SAVED_FAILURE.schedules && !this.#isStopped; seed++)
       for (const plan of passed) {
-        if (runner.now() > deadlineMs) return void runner.limits.reached.add('saved failure');
+        if (runner.now() > deadlineMs) return void runner.limits.reached.add('saved-failure');
         const createSchedule = (): Schedule => runner.randomSchedule(seed, seed % 3 === 2);
         await this.#triage.record(await runner.attemptFully(plan, createSchedule), null);
       }

@@ -46,6 +46,15 @@ export function failureFilePath(keep: string, name: string, testPath?: string): 
   return existsSync(file) ? file : join(directory, `${portableStem(stem)}.json`);
 }
 
+/**
+ * Returns the paths at which a test's failure file may be, starting with the one to save to. Up to
+ * version 0.5, the path depended only on the name of the test.
+ */
+export const failureFilePaths = (keep: string, name: string, testPath?: string): string[] => [
+  failureFilePath(keep, name, testPath),
+  failureFilePath(keep, name),
+];
+
 /** Returns the saved replay strings, or none if the file cannot be read. Throws if it is malformed. */
 export function loadReplayStrings(file: string): string[] {
   let text: string;
@@ -55,14 +64,14 @@ export function loadReplayStrings(file: string): string[] {
     return [];
   }
   const saved = parseRaceFile(text, file);
-  return [saved, ...(saved.others ?? [])].map(({ again }) => again);
+  return [saved, ...saved.others].map(({ replay }) => replay);
 }
 
 /**
  * Saves a failure. Returns false if the file cannot be written, for example on a read-only CI
  * machine.
  */
-export function saveFailure(file: string, content: Omit<RaceFile, 'format'>): boolean {
+export function saveFailure(file: string, content: RaceFile): boolean {
   try {
     mkdirSync(join(file, '..'), { recursive: true });
     writeFileSync(file, serializeRaceFile(content));

@@ -37,18 +37,13 @@ export interface Signature extends Calls, Damage {}
 
 export interface Accepted extends Calls {
   readonly harm: Harm;
-  /** An entry of version 0.5 has none. */
-  readonly damage?: readonly string[];
-  /** The methods that are known not to be atomic. Entries up to version 0.6 have none, and cover all methods. */
-  readonly interrupted?: readonly string[] | undefined;
-  /** The version of the rules that named the damage. Entries up to version 0.7 have none. */
-  readonly naming?: number;
-  /** The damage that the replay of such an entry shows. Undefined if it has no replay. */
-  readonly shown?: readonly Damage[];
+  /** Null if the entry names no damage, and is matched by its calls. */
+  readonly damage: readonly string[] | null;
+  /** The methods that are known not to be atomic. Null if the entry covers all methods. */
+  readonly interrupted: readonly string[] | null;
+  /** The damage that the replay of an entry without `damage` shows. Null for other entries. */
+  readonly shown: readonly Damage[] | null;
 }
-
-/** The current value of `Accepted.naming`. */
-export const NAMING = 2;
 
 export const keyOf = ({ harm, damage, trigger, methods }: Signature): string =>
   [harm, damage, trigger, methods].join();
@@ -145,14 +140,14 @@ export function accepts(entry: Accepted, found: Omit<Signature, 'damage'>, name:
   const { harm } = found;
   // Unrelated bugs can spoil the same reply, so these names need the calls too.
   const isVague = isOfReply(harm) || harm === 'hang' || name === RETURNED_FALSE;
-  if (entry.damage !== undefined) {
+  if (entry.damage !== null) {
     if (entry.harm !== harm || !entry.damage.includes(name)) return false;
     if (isVague) return containsCalls(entry, found);
-    if (entry.interrupted !== undefined && !isRelated(entry, found)) return false;
+    if (entry.interrupted !== null && !isRelated(entry, found)) return false;
     return [found.trigger, 'sequence'].includes(entry.trigger) || found.trigger === 'fault';
   }
   if (!containsCalls(entry, found)) return false;
-  if (entry.harm === harm && (isVague || entry.shown === undefined)) return true;
+  if (entry.harm === harm && (isVague || entry.shown === null)) return true;
   if (isOfReply(harm) && RANKS[entry.harm] < RANKS[harm]) return true;
   return entry.shown?.some((each) => each.harm === harm && each.damage.includes(name)) === true;
 }

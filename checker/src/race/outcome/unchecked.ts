@@ -119,9 +119,7 @@ export interface Unchecked {
   readonly finding?: Finding;
 }
 
-export const fromLimit = (limit: Limit): Unchecked => ({
-  code: `limit:${limit.replace(' ', '-')}` as Code,
-});
+export const fromLimit = (limit: Limit): Unchecked => ({ code: `limit:${limit}` });
 
 export const hasEffect = ({ code }: Unchecked, effect: Effect): boolean =>
   (CODES[effect] as readonly Code[]).includes(code);

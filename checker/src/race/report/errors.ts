@@ -11,18 +11,12 @@ export class RaceError extends Error {
   override readonly name = 'RaceError';
   /** The replay string of the worst finding, or null if the call arguments cannot be serialized. */
   readonly replay: string | null;
-  /**
-   * Deprecated alias of `replay`.
-   * @deprecated
-   */
-  readonly again: string | null;
   /** The findings that are not accepted, worst first. The property is not enumerable. */
   declare readonly findings: readonly RaceFinding[];
 
-  constructor(message: string, replay: string | null, findings: readonly RaceFinding[] = []) {
+  constructor(message: string, replay: string | null, findings: readonly RaceFinding[]) {
     super(message);
     this.replay = replay;
-    this.again = replay;
     // Test runners print the enumerable properties of an error, which would repeat the details.
     Object.defineProperty(this, 'findings', { value: findings });
   }
@@ -36,14 +30,20 @@ export class InconclusiveError extends Error {
   override readonly name = 'InconclusiveError';
   readonly evidence: Evidence;
   /** Everything that the test left unchecked, with a code for each. The property is not enumerable. */
-  declare readonly unchecked?: RaceResult['unchecked'];
+  declare readonly unchecked: RaceResult['unchecked'];
 
-  constructor(reasons: readonly string[], evidence: Evidence, mayBeAllowed = true) {
+  constructor(
+    reasons: readonly string[],
+    evidence: Evidence,
+    unchecked: RaceResult['unchecked'],
+    mayBeAllowed: boolean,
+  ) {
     const advice = mayBeAllowed ? '\nTo accept this result, set `allowInconclusive: true`.' : '';
     super(
       `race: inconclusive: ${reasons.join('\nAlso, ').replace(/(?<=\nAlso, )[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase())}${advice}`,
     );
     this.evidence = evidence;
+    Object.defineProperty(this, 'unchecked', { value: unchecked });
   }
 }
 

@@ -11,7 +11,7 @@ import { nameRejection } from '../oracle/damage.ts';
 import { groupOf } from '../oracle/stored-data.ts';
 import type { Group } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
-import type { Accepted, Harm } from '../outcome/signature.ts';
+import type { Harm, Signature } from '../outcome/signature.ts';
 import { describeThrown, isThrown } from './diagram.ts';
 import { describeDifference, describeValue, isOpaque } from './difference.ts';
 import { createAbbreviator } from './tokens.ts';
@@ -174,7 +174,7 @@ function describeSymptom({ harm, damage, run, fault, diagnosis, differences }: F
   return allowed.length === 0 || full.length > SYMPTOM_LENGTH_MAX ? outcome : full;
 }
 
-export const formatSignature = ({ harm, methods, trigger }: Accepted): string =>
+export const formatSignature = ({ harm, methods, trigger }: Omit<Signature, 'damage'>): string =>
   `${HARMS[harm]} in ${methods.join(trigger === 'sequence' ? ', ' : ' + ')}${trigger === 'fault' ? ' after a fault' : ''}`;
 
 export const listRaces = (findings: readonly Finding[]): string =>

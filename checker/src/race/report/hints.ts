@@ -1,6 +1,5 @@
 /** Advice that accompanies a finding. */
 
-import { CRASH } from '../engine/instance.ts';
 import type { Run } from '../engine/run.ts';
 import { BACKGROUND_MS } from '../services/shared-clock.ts';
 import { SETUP_OWNER, instanceOf } from '../engine/world.ts';
@@ -81,8 +80,8 @@ function timeOrderHints({ run, diagnosis, differences }: Finding): string[] {
 /** Returns advice for the failures that are typical of services. */
 function serviceHints(headline: string, run: Run, failure: Finding['fault']): string[] {
   const hints: string[] = [];
-  const fault = run.trace.find(({ mishap }) => mishap !== null && mishap !== CRASH)?.turn.kind;
-  const crash = run.trace.findIndex(({ mishap }) => mishap === CRASH);
+  const fault = run.trace.find(({ mishap }) => mishap !== null && mishap !== 'crash')?.turn.kind;
+  const crash = run.trace.findIndex(({ mishap }) => mishap === 'crash');
   if (
     crash >= 0 &&
     run.trace.slice(crash).some(({ turn }) => turn.owner === SETUP_OWNER && turn.of !== '')

@@ -42,11 +42,18 @@ function describeFully(each: Unchecked, context: ReportContext): string {
   return each.finding ? `${text}\n  ${formatBriefly(each.finding, context, true)}` : text;
 }
 
+/** Adds properties that are not enumerable, so that equality assertions ignore them. */
+function withHidden<V extends object, H extends object>(visible: V, hidden: H): V & H {
+  const result = { ...visible, ...hidden };
+  for (const key of Object.keys(hidden)) Object.defineProperty(result, key, { enumerable: false });
+  return result;
+}
+
 const listUnchecked = (conclusion: Conclusion): RaceResult['unchecked'] =>
   conclusion.unchecked.map((each) => {
     const entry = { code: each.code, message: describeFully(each, conclusion) };
     const isGap = conclusion.gaps.includes(each) && !hasEffect(each, 'fatal');
-    return Object.defineProperty(entry, 'effect', { value: isGap ? 'gap' : effectOf(each) });
+    return withHidden(entry, { effect: isGap ? 'gap' : effectOf(each) });
   });
 
 /** Says which entries of the file of accepted findings need an update. */
@@ -146,8 +153,7 @@ export function createInconclusiveError(conclusion: Conclusion): InconclusiveErr
     const failure = each.finding ? `\n\n${reportFinding([each.finding], conclusion).message}` : '';
     return describeWithRemedy(each, conclusion) + failure;
   });
-  const error = new InconclusiveError(reasons, evidence, !isFatal);
-  return Object.defineProperty(error, 'unchecked', { value: listUnchecked(conclusion) });
+  return new InconclusiveError(reasons, evidence, listUnchecked(conclusion), !isFatal);
 }
 
 export function reportAccepted(
@@ -233,14 +239,10 @@ export function reportPass(conclusion: Conclusion): RaceResult {
   const limits = unchecked
     .filter((each) => hasEffect(each, 'limit'))
     .map((each) => redact(describeReason(each)));
-  return Object.defineProperties(
+  const { verdict: decided } = conclusion;
+  const verdict = decided === 'passed' || decided === 'partial' ? decided : 'inconclusive';
+  return withHidden(
     { runs, complete },
-    {
-      verdict: { value: conclusion.verdict === 'allowed' ? 'inconclusive' : conclusion.verdict },
-      evidence: { value: evidence },
-      limits: { value: limits },
-      coverage: { value: coverage },
-      unchecked: { value: listUnchecked(conclusion) },
-    },
+    { verdict, evidence, limits, coverage, unchecked: listUnchecked(conclusion) },
   );
 }

@@ -48,7 +48,7 @@ export async function searchExhaustively(
       else if (!scheduler.advance()) break;
     }
   }
-  const isFinished = [...limits.reached].every((limit) => limit === 'saved failure');
+  const isFinished = [...limits.reached].every((limit) => limit === 'saved-failure');
   const progress = exhaustiveProgress(
     clients > 1 ? Object.keys(test.calls) : [],
     plans,

@@ -98,7 +98,7 @@ export class Background {
       if (world.faults.size > 0 && timer._repeat === null && usesRealTimers(false))
         this.#driverTimers.set(timer, world.nowMs + timer._idleTimeout);
     } else if (type === 'Immediate') {
-      if (this.#immediateCount++ >= IMMEDIATES_MAX) world.limitsReached.add('real work');
+      if (this.#immediateCount++ >= IMMEDIATES_MAX) world.limitsReached.add('real-work');
       else if (usesRealTimers(true)) track(() => Reflect.get(resource, '_destroyed') !== true);
     } else if (type === 'ZLIB') this.#streams.push(resource);
     // The synchronous variant of a crypto job has no callback.

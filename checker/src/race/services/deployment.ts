@@ -3,7 +3,7 @@
 import { Instance, instanceStorage } from '../engine/instance.ts';
 import type { Instances } from '../engine/real-services.ts';
 import { runOption } from '../engine/settle.ts';
-import type { Slow } from '../engine/slow.ts';
+import type { ObjectTools } from '../engine/slow.ts';
 import type { World } from '../engine/world.ts';
 import { SETUP_OWNER } from '../engine/world.ts';
 import { Workers } from './workers.ts';
@@ -43,7 +43,7 @@ export class Deployment implements Instances {
   }
 
   /** Starts the instances one after another, and returns the object of the first. */
-  async start(make: (slow: Slow) => unknown, slow: Slow): Promise<unknown> {
+  async start(make: (slow: ObjectTools) => unknown, slow: ObjectTools): Promise<unknown> {
     this.#make = (instance) => make(Object.assign(slow, { instance }));
     this.workers = null;
     const objects: object[] = [];

@@ -1,6 +1,5 @@
 /** Decides which faults a run may still get. A run gets at most one. */
 
-import { CRASH } from '../engine/instance.ts';
 import type { RequestFault } from '../engine/pending-event.ts';
 import type { World } from '../engine/world.ts';
 import { SETUP_OWNER } from '../engine/world.ts';
@@ -22,7 +21,7 @@ export class Faults {
     if (mayCrash) world.faults.set('crashes', 0);
     for (const { name, faults, losesResponses } of services) {
       this.#lists
-        .set(`${name} question`, mayCrash ? [...faults, CRASH] : [...faults])
+        .set(`${name} question`, mayCrash ? [...faults, 'crash'] : [...faults])
         .set(`${name} answer`, losesResponses ? ['lost'] : []);
       if (faults.length > 0 || losesResponses) world.faults.set(name, 0);
     }
@@ -34,8 +33,9 @@ export class Faults {
 
   /** Records a fault that a schedule chose. Returns false if it cannot be injected. */
   take(world: World, fault: RequestFault, { origin, service }: Message): boolean {
-    if (isFenced(origin) || (fault === CRASH && !(this.mayCrash && origin.instance))) return false;
-    world.faults.set(fault === CRASH ? 'crashes' : service.name, 1);
+    if (isFenced(origin) || (fault === 'crash' && !(this.mayCrash && origin.instance)))
+      return false;
+    world.faults.set(fault === 'crash' ? 'crashes' : service.name, 1);
     this.hasOccurred = true;
     this.end('crash');
     return true;
@@ -52,7 +52,7 @@ export class Faults {
 
   end(kind: 'crash' | 'network'): void {
     if (kind === 'crash') this.mayCrash = false;
-    const isKept = (fault: RequestFault): boolean => (fault === CRASH) !== (kind === 'crash');
+    const isKept = (fault: RequestFault): boolean => (fault === 'crash') !== (kind === 'crash');
     for (const list of this.#lists.values()) list.splice(0, Infinity, ...list.filter(isKept));
   }
 }

@@ -4,10 +4,10 @@ import { lookup } from 'node:dns/promises';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import type { RequestFault } from '../engine/pending-event.ts';
+import { assertKnownOptions, optionNames } from '../../internal/index.ts';
+import type { DependencyFault } from '../engine/pending-event.ts';
 import type { ServiceOptions } from '../types.ts';
-import { unknownOptions } from '../unknown-options.ts';
-import { validateOptionTypes, validateFaults } from '../validate.ts';
+import { listMethods, validateOptionTypes, validateFaults } from '../validate.ts';
 import { className, isPlain, isReference } from '../engine/values.ts';
 import { http, https } from '../../wire/http.ts';
 import { mongodb } from '../../wire/mongodb.ts';
@@ -18,7 +18,7 @@ import { redis } from '../../wire/redis.ts';
 
 interface Settings {
   readonly name: string;
-  readonly faults: readonly RequestFault[];
+  readonly faults: readonly DependencyFault[];
   /** Whether the fault `unanswered` is enabled. It is injected as the fault `lost` of a response. */
   readonly losesResponses: boolean;
   readonly timeoutMs: number;
@@ -77,6 +77,15 @@ const FAULTS = ['refused', 'lost', 'unanswered'] as const;
 
 const WRITE_ENTRY = /^((?:POST|PUT|PATCH|DELETE) [/*][^\s?]*)(?: key=(\S+))?$/;
 
+const SERVICE_OPTIONS = optionNames<ServiceOptions>({
+  url: true,
+  name: true,
+  fails: true,
+  writes: true,
+  allowRemote: true,
+  timeoutMs: true,
+});
+
 const OPTION_TYPES = { name: 'string', allowRemote: 'boolean', timeoutMs: 'number' };
 
 const serviceError = (index: number, reason: string): TypeError =>
@@ -87,7 +96,9 @@ export function parseServices(entries: unknown): readonly ServiceSettings[] {
     throw new TypeError('race: `services` must be a list, such as [process.env.DATABASE_URL]');
   const names = new Set<string>();
   return entries.map((entry: unknown, index) => {
-    const hasOptions = isReference(entry) && isPlain(entry) && 'url' in entry;
+    // An embedded database has methods.
+    const hasOptions =
+      isReference(entry) && isPlain(entry) && ('url' in entry || listMethods(entry).length === 0);
     const settings = parseService((hasOptions ? entry : { url: entry }) as ServiceOptions, index);
     let { name } = settings;
     for (let count = 2; names.has(name); count++) name = `${settings.name}${count}`;
@@ -105,13 +116,7 @@ function parseService(options: ServiceOptions, index: number): ServiceSettings {
   } = options;
   const owner = `race: services[${index}]`;
   validateOptionTypes(options, OPTION_TYPES, owner);
-  for (const warning of unknownOptions(`services[${index}]`, options, [
-    ...Object.keys(OPTION_TYPES),
-    'url',
-    'fails',
-    'writes',
-  ]))
-    console.warn(`race: ${warning}`);
+  assertKnownOptions(owner, options, SERVICE_OPTIONS);
   const writes = parseWrites(options, index);
   const listed = validateFaults(fails === true ? ['refused', 'lost'] : fails || [], FAULTS, owner);
   const faults = listed.filter((fault) => fault !== 'unanswered');

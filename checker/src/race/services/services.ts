@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import type { Change } from '../engine/changes.ts';
 import type { Conditions } from '../engine/conditions.ts';
 import { SERVICE_BATCH_SIZE, drainMicrotasks } from '../engine/event-loop.ts';
-import { CRASH, instanceStorage } from '../engine/instance.ts';
+import { instanceStorage } from '../engine/instance.ts';
 import type { PendingEvent, RequestFault } from '../engine/pending-event.ts';
 import { defaultSchedule } from '../engine/pending-event.ts';
 import { realNow } from '../engine/real-calls.ts';
@@ -300,7 +300,7 @@ export class Services implements Host, RealServices<World> {
         isWaiting() && this.#faults.hasOccurred && this.#firedDriverTimers < DRIVER_TIMERS_MAX;
       if (mayFire && this.#background.fireDriverTimer(world.firstTimerMs)) {
         this.clock.advance(true);
-        if (++this.#firedDriverTimers === DRIVER_TIMERS_MAX) world.limitsReached.add('real work');
+        if (++this.#firedDriverTimers === DRIVER_TIMERS_MAX) world.limitsReached.add('real-work');
         continue;
       }
       if (await this.clock.awaitTimer(isWaiting(), sleep)) continue;
@@ -405,7 +405,7 @@ export class Services implements Host, RealServices<World> {
   #inject(world: World, fault: RequestFault, message: Message): RequestFault | null {
     if (!this.#faults.take(world, fault, message)) return null;
     this.heal();
-    if (fault !== CRASH || message.origin.instance === undefined) return fault;
+    if (fault !== 'crash' || message.origin.instance === undefined) return fault;
     this.deployment?.crash(world, message.origin.instance);
     for (const server of this.#servers)
       this.gate.delay(outsideSimulation(() => server.dropFenced()));
