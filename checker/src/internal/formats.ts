@@ -9,5 +9,5 @@ export { InitialValueError } from '../formats/verdict/checkable.ts';
 export type { InvariantCheck } from '../formats/verdict/invariants.ts';
 export { parseRename } from '../formats/operations/rename.ts';
 export { detectFormat } from '../formats/read.ts';
-export { OUTPUT_FORMATS, streamHistory, writeHistory } from '../formats/write.ts';
+export { OUTPUT_FORMATS, streamHistory } from '../formats/write.ts';
 export type { OutputFormat } from '../formats/write.ts';

@@ -104,7 +104,16 @@ function recordsOrder(log: TransactionLog, level: IsolationLevel): boolean {
   return true;
 }
 
-function validateOptions({ isolation, initial, maxStates, maxMs }: IsolationOptions): void {
+const ISOLATION_OPTIONS = optionNames<IsolationOptions>({
+  isolation: true,
+  initial: true,
+  maxStates: true,
+  maxMs: true,
+});
+
+function validateOptions(options: IsolationOptions): void {
+  assertKnownOptions('checkTransactions', options, ISOLATION_OPTIONS);
+  const { isolation, initial, maxStates, maxMs } = options;
   if (!ISOLATION_LEVELS.some((level) => level === isolation))
     throw new TypeError(
       `isolation must be one of ${ISOLATION_LEVELS.join(', ')}, but is ${String(isolation)}`,
@@ -117,13 +126,6 @@ function validateOptions({ isolation, initial, maxStates, maxMs }: IsolationOpti
     if (typeof limit !== 'number' || !(limit >= 0))
       throw new TypeError(`${name} must be a number of at least 0, but is ${String(limit)}`);
 }
-
-const ISOLATION_OPTIONS = optionNames<IsolationOptions>({
-  isolation: true,
-  initial: true,
-  maxStates: true,
-  maxMs: true,
-});
 
 /**
  * Checks the isolation of list-append or rw-register transactions. `events` must be in real-time
@@ -144,7 +146,6 @@ export function checkTransactions(
   events: Iterable<TransactionEvent>,
   options: IsolationOptions = {},
 ): IsolationResult {
-  assertKnownOptions('checkTransactions', options, ISOLATION_OPTIONS);
   const { isolation = 'serializable', initial = null } = options;
   validateOptions({ ...options, isolation, initial });
   const log = readEvents(events, initial);

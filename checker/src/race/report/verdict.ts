@@ -240,7 +240,8 @@ export function reportPass(conclusion: Conclusion): RaceResult {
     .filter((each) => hasEffect(each, 'limit'))
     .map((each) => redact(describeReason(each)));
   const { verdict: decided } = conclusion;
-  const verdict = decided === 'passed' || decided === 'partial' ? decided : 'inconclusive';
+  const verdict: RaceResult['verdict'] =
+    decided === 'passed' || decided === 'partial' ? decided : 'inconclusive';
   return withHidden(
     { runs, complete },
     { verdict, evidence, limits, coverage, unchecked: listUnchecked(conclusion) },
