@@ -1,5 +1,6 @@
 /** Checks a history of transactions against every isolation level at once. */
 
+import { assertKnownOptions, optionNames } from '../base/option-names.ts';
 import { item } from '../base/ints.ts';
 import { describeCycle, describeFindings, describeVisibilityCycle } from './anomalies.ts';
 import type { CycleClass } from './cycles.ts';
@@ -103,7 +104,16 @@ function recordsOrder(log: TransactionLog, level: IsolationLevel): boolean {
   return true;
 }
 
-function validateOptions({ isolation, initial, maxStates, maxMs }: IsolationOptions): void {
+const ISOLATION_OPTIONS = optionNames<IsolationOptions>({
+  isolation: true,
+  initial: true,
+  maxStates: true,
+  maxMs: true,
+});
+
+function validateOptions(options: IsolationOptions): void {
+  assertKnownOptions('checkTransactions', options, ISOLATION_OPTIONS);
+  const { isolation, initial, maxStates, maxMs } = options;
   if (!ISOLATION_LEVELS.some((level) => level === isolation))
     throw new TypeError(
       `isolation must be one of ${ISOLATION_LEVELS.join(', ')}, but is ${String(isolation)}`,
