@@ -21,14 +21,30 @@ import { fileNameFor } from './runner/files.ts';
 import type { CampaignResult, Progress } from './lab/campaign/campaign.ts';
 import { runCampaign } from './lab/campaign/campaign.ts';
 import { describeErrors } from './lab/campaign/findings/error-log.ts';
-import { InconclusiveError, withUndecidedCases } from './lab/campaign/library.ts';
+import {
+  checkIsSystem,
+  FAULT_LIST,
+  InconclusiveError,
+  libraryFrontEnd,
+  warnOfDoubts,
+  withUndecidedCases,
+} from './lab/campaign/library.ts';
 import type { FaultKind } from './lab/faults/fault.ts';
 import type { CampaignStrategy } from './lab/generate/strategies.ts';
 import { describeRate } from './lab/run/rate.ts';
 import type { RunRecord } from './lab/run/record.ts';
 import type { HostName, SystemUnderTest } from './lab/run/system.ts';
 import { defaultHost, hasPlan } from './lab/run/system.ts';
-import { warnIgnoredOption, warnUnknownOptions, warnOfDoubts } from './lab/run/warnings.ts';
+import type { OptionRules, Rule } from './lab/run/check-options.ts';
+import {
+  BOOLEAN,
+  checkOptions,
+  listFrom,
+  NON_NEGATIVE_INTEGER,
+  oneOf,
+  POSITIVE_INTEGER,
+  POSITIVE_NUMBER,
+} from './lab/run/check-options.ts';
 import type { Guarantee } from './lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from './lab/scenario/guarantee.ts';
 import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
@@ -101,76 +117,38 @@ export class ViolationError extends Error {
   }
 }
 
-const OPTIONS = Object.keys({
-  cases: 0,
-  runs: 0,
-  seconds: 0,
-  until: 0,
-  seed: 0,
-  host: 0,
-  faults: 0,
-  strategies: 0,
-  guarantees: 0,
-  shrink: 0,
-  allowInconclusive: 0,
-  out: 0,
-  replay: 0,
-  signal: 0,
-} satisfies Record<keyof TestOptions, 0>);
+const PATH: Rule = ['a path', (value) => typeof value === 'string'];
+
+const optionRules = ({ hosts }: SystemUnderTest): OptionRules<TestOptions> => ({
+  cases: POSITIVE_INTEGER,
+  runs: POSITIVE_INTEGER,
+  seconds: POSITIVE_NUMBER,
+  until: ["'plan'", (value) => value === 'plan'],
+  seed: NON_NEGATIVE_INTEGER,
+  host: oneOf(hosts),
+  faults: FAULT_LIST,
+  strategies: listFrom(CAMPAIGN_STRATEGIES),
+  guarantees: listFrom(ALL_GUARANTEES),
+  shrink: BOOLEAN,
+  allowInconclusive: BOOLEAN,
+  out: PATH,
+  replay: PATH,
+  signal: true,
+});
 
 /** A failure on real processes may not recur in every run. */
 const REAL_TIME_REPLAYS = 10;
 
 function validate(system: SystemUnderTest, options: TestOptions): void {
-  if (typeof system?.start !== 'function')
-    throw new TypeError(
-      `testSystem: expected a system from defineSystem() or httpSystem(), but received ${inspect(system, { depth: 0 })}`,
-    );
-  warnUnknownOptions('testSystem', options, OPTIONS);
-  const {
-    cases = 1,
-    seconds = 1,
-    seed = 0,
-    host = defaultHost(system),
-    faults = [],
-    strategies,
-    guarantees,
-  } = options;
-  const isListOf = (values: readonly string[] | undefined, known: readonly string[]): boolean =>
-    values === undefined ||
-    (Array.isArray(values) &&
-      values.length > 0 &&
-      values.every((value: string) => known.includes(value)));
-  const rules = [
-    ['cases', Number.isInteger(cases) && cases > 0, 'a positive integer'],
-    ['seconds', typeof seconds === 'number' && seconds > 0, 'a positive number'],
-    ['until', (options.until ?? 'plan') === 'plan', "'plan'"],
-    ['seed', Number.isSafeInteger(seed) && seed >= 0, 'a non-negative integer'],
-    ['host', system.hosts.includes(host), `one of ${system.hosts.join(', ')}`],
-    ['faults', Array.isArray(faults), 'a list of fault kinds'],
-    [
-      'strategies',
-      isListOf(strategies, CAMPAIGN_STRATEGIES),
-      `a list from ${CAMPAIGN_STRATEGIES.join(', ')}`,
-    ],
-    [
-      'guarantees',
-      isListOf(guarantees, ALL_GUARANTEES),
-      `a list from ${ALL_GUARANTEES.join(', ')}`,
-    ],
-  ] as const;
+  checkIsSystem('testSystem', system);
+  checkOptions('testSystem', options, optionRules(system));
+  const { host = defaultHost(system) } = options;
   // Jest and Sinon mark the functions that they replace. Virtual time tolerates fake timers, but
   // needs the real `nextTick`.
   if ('clock' in process.nextTick || (host !== 'sim' && 'clock' in setTimeout))
     throw new TypeError(
       'testSystem: fake timers are installed. Call useRealTimers() before this test',
     );
-  for (const [name, isValid, expected] of rules) {
-    if (!isValid)
-      throw new TypeError(
-        `testSystem: \`${name}\` must be ${expected}, but is ${inspect(options[name])}`,
-      );
-  }
 }
 
 const workspace = (): Workspace => ({
@@ -358,8 +336,8 @@ export async function testSystem(
   system: SystemUnderTest,
   options: TestOptions = {},
 ): Promise<void> {
-  options = { ...options, cases: options.cases ?? options.runs };
   validate(system, options);
+  options = { ...options, cases: options.cases ?? options.runs };
   if (options.replay !== undefined) return replay(system, options.replay, options);
   return withHandover(() => runTest(system, options));
 }
@@ -385,17 +363,7 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
         shrink,
         signal,
       },
-      {
-        lenient: ['strategies'],
-        knownFaults: KNOWN_FAULTS,
-        reject: (_option, why) => new TypeError(`testSystem: ${why}`),
-        warn: (option, why, value) =>
-          warnIgnoredOption(
-            'testSystem',
-            value === undefined ? option : `${option}: ${value}`,
-            why,
-          ),
-      },
+      libraryFrontEnd('testSystem', KNOWN_FAULTS),
     ),
   );
   const isSlow = hasPlan(request.system, request.host, request.limits.faults);

@@ -11,7 +11,8 @@ import type { Scenario } from '../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../lab/scenario/scenario.ts';
 import { declaredFormat } from '../schemas/format.ts';
 import type { ProgressFile } from '../schemas/progress.ts';
-import { batchResultSchema, progressSchema } from '../schemas/progress.ts';
+import { migrateProgress } from '../schemas/migrations.ts';
+import { batchResultSchema, PLAN_VERSION, progressSchema } from '../schemas/progress.ts';
 import { systemRunSchema } from '../schemas/run.ts';
 import { layOutScenario } from '../schemas/scenario-layout.ts';
 import { systemScenarioSchema } from '../schemas/system-scenario.ts';
@@ -71,7 +72,8 @@ export function parseRun(text: string, fileName: string): RunRecord {
 
 /** Parses a campaign's progress file. Throws `InputError` if it is invalid. */
 export function parseProgress(text: string, fileName: string): ProgressFile {
-  return parseWithSchema(progressSchema(scenarioSchema), text, fileName);
+  const migrate = (file: unknown): unknown => migrateProgress(file, PLAN_VERSION);
+  return parseWithSchema(z.preprocess(migrate, progressSchema(scenarioSchema)), text, fileName);
 }
 
 const BATCH_RESULT = batchResultSchema(scenarioSchema);

@@ -4,8 +4,6 @@
 import * as z from 'zod';
 import type { CaseStatistics } from '../lab/campaign/execution/batch.ts';
 import { STATE_COUNT_MAX } from '../lab/campaign/statistics/discovery.ts';
-import { NO_MIX } from '../lab/campaign/statistics/mix.ts';
-import { EMPTY_SERVICE_STATS } from '../lab/campaign/statistics/service-stats.ts';
 import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 
@@ -55,43 +53,35 @@ const serviceSchema = z
           'Histogram of cases by successful operations per second, rounded to two digits.',
         ),
       )
-      .default({})
       .describe(
         'Throughput by active fault kind, for cases in which that kind was active for at least half a second.',
       ),
     byTime: z
       .record(z.string(), operationStatsSchema)
-      .default({})
       .describe(
         'Statistics by invocation time within a case. Each key is the start of a time bucket in milliseconds.',
       ),
     activeByTime: countsSchema(
       'For each time bucket, the milliseconds for which cases ran (`all`) and each fault kind was active.',
-    ).default({}),
+    ),
   })
   .describe('Outcomes, latency and throughput of operations.');
 
-/**
- * The keyed counters in a campaign's totals. They default to empty because older files and workers
- * omit them.
- */
+/** The keyed counters in a campaign's totals. */
 export const counterFields = {
-  signatures: countsSchema('Failing cases by signature.').default({}),
+  signatures: countsSchema('Failing cases by signature.'),
   firstSeen: z
     .record(z.string(), caseNumber)
-    .default({})
     .describe('For each coverage item, the first case that reached it.'),
   states: z
     .record(z.string(), z.tuple([caseNumber, z.int().min(1).max(STATE_COUNT_MAX)]))
-    .default({})
     .describe(
       'For each abstract cluster state, the first case that reached it and the number of such cases, capped at 100.',
     ),
-  mix: mixSchema.default(NO_MIX),
-  service: serviceSchema.default(EMPTY_SERVICE_STATS),
+  mix: mixSchema,
+  service: serviceSchema,
   tellers: z
     .record(z.string(), z.string())
-    .default({})
     .describe('For each case that found new coverage, the strategy that generated it.'),
 };
 

@@ -50,7 +50,7 @@ export const evidenceSchema = z
     uncaughtError: z.string().nullable().describe('An error that the adapter left uncaught.'),
   })
   .optional()
-  .describe('The evidence behind the verdict. Missing if an earlier version ran some cases.');
+  .describe('The evidence behind the verdict. Missing if it was not recorded for every case.');
 
 export const allowInconclusiveSchema = z
   .boolean()
@@ -69,6 +69,5 @@ export const assessmentFields = {
     )
     .optional()
     .describe('The evidence that a campaign without a violation lacks. Missing for a pass.'),
-  vacuous: z.array(z.string()).optional().describe('The `reason` of each entry in `inconclusive`.'),
   allowInconclusive: allowInconclusiveSchema,
 };

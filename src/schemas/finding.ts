@@ -63,10 +63,7 @@ export const findingSchema = z.strictObject({
   shrunk: sizeSchema,
   shrinkRuns: count('Number of runs used for shrinking. 0 if the scenario was not shrunk.'),
   shrinkMs: nonNegativeNumber('Wall-clock duration of shrinking in milliseconds.'),
-  shrunkToTheEnd: z
-    .boolean()
-    .optional()
-    .describe('False if shrinking was skipped or ran out of budget. Absent in older files.'),
+  shrunkToTheEnd: z.boolean().describe('False if shrinking was skipped or ran out of budget.'),
   confirmed: z
     .strictObject({
       zeromq: z.boolean().nullable(),

@@ -56,7 +56,6 @@ const progressSchema = z.strictObject({
         paid: count('Number of new coverage items that this strategy found.'),
       }),
     )
-    .default({})
     .describe(
       'Allocation of cases to strategies. Empty unless the allocation adapts to new coverage.',
     ),
@@ -81,10 +80,7 @@ export const liveSchema = z
       .describe('Estimated seconds remaining, or null if there is no estimate yet.'),
     marksMax: count('Total number of coverage points in the system.'),
     findings: z.array(findingSchema).describe('One finding per failure signature.'),
-    unknowns: z
-      .array(undecidedCaseSchema)
-      .default([])
-      .describe('The first cases that the checker gave up on.'),
+    unknowns: z.array(undecidedCaseSchema).describe('The first cases that the checker gave up on.'),
     failed: z
       .string()
       .nullable()

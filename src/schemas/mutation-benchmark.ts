@@ -68,7 +68,7 @@ export const mutationBenchmarkSchema = z
     rows: z.array(mutantRowSchema),
     regressions: z.array(z.string()).describe('Results that are worse than the baseline.'),
   })
-  .meta({ title: 'linlab zoo' });
+  .meta({ title: 'linlab mutants' });
 
 export type MutationBenchmarkOutput = z.output<typeof mutationBenchmarkSchema>;
 
@@ -92,7 +92,7 @@ export const correctVariantsSchema = z
     replicas: count('Replicas in the cluster.'),
     rows: z.array(variantRowSchema),
   })
-  .meta({ title: 'linlab zoo --twins' });
+  .meta({ title: 'linlab mutants --correct-variants' });
 
 export type CorrectVariantsOutput = z.output<typeof correctVariantsSchema>;
 

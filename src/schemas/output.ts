@@ -19,6 +19,7 @@ import { count } from '../lab/scenario/schema-parts.ts';
 import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
 import { doubtsSchema } from './doubts.ts';
+import { migrateCampaign } from './migrations.ts';
 
 const host = z.enum(['sim', 'zeromq', 'live']);
 
@@ -58,11 +59,11 @@ export const coverageSchema = z
   .describe('Coverage achieved by the campaign.');
 
 const STOP_REASON_DESCRIPTION =
-  'Why the campaign stopped. Absent in older files and if merged shards stopped for different reasons.';
+  'Why the campaign stopped. Absent if merged shards stopped for different reasons.';
 
 export const stopReasonSchema = z
   .discriminatedUnion('kind', [
-    z.strictObject({ kind: z.enum(['cases', 'time', 'findings', 'interrupt']) }),
+    z.strictObject({ kind: z.enum(['cases', 'plan', 'time', 'findings', 'interrupt']) }),
     z.strictObject({
       kind: z.literal('plateau'),
       lastNews: count('Case number.')
@@ -135,10 +136,10 @@ const campaignFields = {
     .describe(
       'Verdict counts per guarantee. Present if guarantees other than linearizability were checked.',
     ),
-  coverage: coverageSchema.optional(),
-  mix: mixSchema.optional(),
-  service: serviceSummarySchema.optional(),
-  discovery: discoverySchema.optional(),
+  coverage: coverageSchema,
+  mix: mixSchema,
+  service: serviceSummarySchema,
+  discovery: discoverySchema,
   faults: z
     .array(z.string())
     .optional()
@@ -358,7 +359,7 @@ export type ErrorOutput = z.output<typeof errorSchema>;
 
 /** Parses the JSON result of a campaign. Throws `InputError` if it is invalid. */
 export function parseCampaign(text: string, fileName: string): CampaignOutput {
-  return parseWithSchema(campaignSchema, text, fileName);
+  return parseWithSchema(z.preprocess(migrateCampaign, campaignSchema), text, fileName);
 }
 
 /** Parses the output of `linlab replay --json`. Throws `InputError` if it is invalid. */

@@ -25,6 +25,9 @@ import { checkResultSchema } from './run.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
 import { observationSchema } from './plan.ts';
 
+/** Raise this when the order of the planned cases changes, because observations are saved by case number. */
+export const PLAN_VERSION = 3;
+
 const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({
     cases: count('Number of cases included in these totals.'),
@@ -32,11 +35,11 @@ const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     virtualMs: z.number().min(0),
     verdicts: z.strictObject({
       linearizable: count('Cases.'),
-      holds: count('Cases.').default(0),
+      holds: count('Cases.'),
       violation: count('Cases.'),
       unknown: count('Cases.'),
     }),
-    kept: z.partialRecord(z.enum(ALL_GUARANTEES), guaranteeCountsSchema).default({}),
+    kept: z.partialRecord(z.enum(ALL_GUARANTEES), guaranteeCountsSchema),
     coverage: coverageSchema,
     evidence: evidenceSchema,
     broken: z.array(
@@ -53,16 +56,14 @@ const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   });
 
 /** A worker's run. JSON loses its coverage, which the totals of the batch already count. */
-const checkedRunSchema = z
-  .strictObject({
-    outcome: z
-      .looseObject({ history: z.array(z.unknown()), faultPeriods: z.array(z.unknown()) })
-      .transform(
-        (outcome) => ({ ...outcome, marks: new Map(), states: null }) as unknown as RunOutcome,
-      ),
-    judgement: checkResultSchema,
-  })
-  .nullable();
+const checkedRunSchema = z.strictObject({
+  outcome: z
+    .looseObject({ history: z.array(z.unknown()), faultPeriods: z.array(z.unknown()) })
+    .transform(
+      (outcome) => ({ ...outcome, marks: new Map(), states: null }) as unknown as RunOutcome,
+    ),
+  judgement: checkResultSchema,
+});
 
 export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({
@@ -77,15 +78,13 @@ export const batchResultSchema = (scenarioSchema: z.ZodType<Scenario>) =>
         judged: checkedRunSchema,
       }),
     ),
-    undecided: z
-      .array(
-        z.strictObject({
-          case: count('Case number.'),
-          judgement: checkResultSchema,
-          judged: checkedRunSchema,
-        }),
-      )
-      .default([]),
+    undecided: z.array(
+      z.strictObject({
+        case: count('Case number.'),
+        judgement: checkResultSchema,
+        judged: checkedRunSchema,
+      }),
+    ),
   });
 
 const observationsSchema = z
@@ -104,7 +103,7 @@ const otherFailureSchema = (scenario: z.ZodType<Scenario>) =>
 export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({
     format: z.literal('linlab/progress@1'),
-    id: z.string().optional().describe('ID of the campaign on a shared Redis server.'),
+    id: z.string().describe('ID of the campaign on a shared Redis server.'),
     system: z.string().describe('The system under test.'),
     systemGiven: z.string().describe('Value of --system.'),
     host: z.enum(['sim', 'zeromq', 'live']),
@@ -118,26 +117,21 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     allowInconclusive: allowInconclusiveSchema,
     shrink: z.boolean().optional().describe('False if the campaign runs with --no-shrink.'),
     shard: shardSchema,
-    guarantees: guaranteesSchema.default(['linearizable']),
+    guarantees: guaranteesSchema,
     casesMax: count('Maximum number of cases in this shard.').nullable(),
     secondsMax: z.number().nullable().describe('Time limit in seconds.'),
-    findingsMax: count('Stop after this many findings.').nullable().default(null),
+    findingsMax: count('Stop after this many findings.').nullable(),
     plateauCases: count(
       'Stop after this many consecutive cases without a new coverage point or outcome.',
-    )
-      .nullable()
-      .default(null),
+    ).nullable(),
     plateauChance: z
       .number()
       .nullable()
-      .default(null)
       .describe(
         'Stop when the probability that the next case finds new coverage falls to this value.',
       ),
     untilPlan: z.boolean().optional().describe('Stop when every planned case has run.'),
-    statesMax: count('Maximum number of states that the checker may explore per case.')
-      .nullable()
-      .default(null),
+    statesMax: count('Maximum number of states that the checker may explore per case.').nullable(),
     corpus: z
       .strictObject({
         folder: z.string().describe('Corpus directory, as given on the command line.'),
@@ -146,27 +140,22 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
         results: z.array(corpusSchema),
       })
       .nullable()
-      .default(null)
       .describe('Results of the corpus scenarios, which run before the generated cases.'),
     deployed: stagesSchema,
-    commits: commitsSchema.default([]),
+    commits: commitsSchema,
     spentMs: z.number().min(0).describe('Total wall-clock time in milliseconds.'),
     runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),
     sum: totalsSchema(scenarioSchema),
-    knowledge: explorationStateSchema.nullable().default(null),
+    knowledge: explorationStateSchema.nullable(),
     observations: observationsSchema,
-    planVersion: count('Version of the order of the planned cases.').optional(),
+    planVersion: z.literal(PLAN_VERSION).describe('Version of the order of the planned cases.'),
     planStart: count('Number of the first case of the plan.').optional(),
     findings: z
       .array(findingSchema)
       .describe('Findings so far. Their files are in the campaign directory.'),
-    others: z
-      .array(otherFailureSchema(scenarioSchema))
-      .default([])
-      .describe('Failures that were not shrunk.'),
+    others: z.array(otherFailureSchema(scenarioSchema)).describe('Failures that were not shrunk.'),
     unknowns: z
       .array(undecidedCaseSchema)
-      .default([])
       .describe('Cases with an unknown verdict. Their files are in the campaign directory.'),
   });
 

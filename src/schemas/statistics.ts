@@ -44,7 +44,7 @@ export const serviceSummarySchema = z
           okPerSecond: nonNegativeNumber(
             'Successful operations per second while this fault kind was active.',
           ).nullable(),
-          okPerSecondByCase: caseRatesSchema.optional(),
+          okPerSecondByCase: caseRatesSchema,
         }),
       )
       .describe(
@@ -72,7 +72,6 @@ export const discoverySchema = z
       .describe('Abstract cluster states, or null if the host cannot observe them.'),
     paid: z
       .record(z.string(), count('Count.'))
-      .default({})
       .describe('Number of coverage points, outcomes and states that each strategy found first.'),
   })
   .describe('Coverage found so far, and the probability that the next case finds more.');

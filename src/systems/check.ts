@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { HistoryEvent } from 'linlab/porcupine';
 import { checkOperations, operationsOf, pairEvents } from 'linlab/porcupine';
+import { checkOptions, oneOf } from '../lab/run/check-options.ts';
 import { RULE_PREFIX } from '../lab/run/custom-violation.ts';
 import type { AnyModel, Operation, Operations } from '../lab/run/operations.ts';
 import type { RunningSystem, SystemUnderTest } from '../lab/run/system.ts';
@@ -168,6 +169,7 @@ export async function checkSystem(
   host = system.hosts[0] ?? 'sim',
 ): Promise<void> {
   const { name, operations, model } = system;
+  checkOptions('checkSystem', { host }, { host: oneOf(system.hosts) });
   if (operations === undefined || model === undefined) {
     throw new TypeError(
       `${name} is missing \`operations\` or \`model\`. Create the system with defineSystem()`,

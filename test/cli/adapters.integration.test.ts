@@ -48,7 +48,9 @@ it.each([
   async (behavior, workers) => {
     const { code, campaign, stderr } = await run(behavior, ['--cases', '4', '--workers', workers]);
     expect([code, campaign.verdicts.linearizable]).toEqual([2, 4]);
-    expect(campaign.vacuous).toEqual(['an error was not caught (Error: reset)']);
+    expect(campaign.inconclusive?.map(({ reason }) => reason)).toEqual([
+      'an error was not caught (Error: reset)',
+    ]);
     expect(stderr.match(/warning: uncaught Error: reset/g)).toHaveLength(1);
   },
 );

@@ -61,6 +61,7 @@ const folderOptions = (path: string): FolderOptions => {
 
 const RESULT: CampaignResult = {
   ...EMPTY_SUM,
+  inconclusive: [],
   system: 'kvpaxos',
   host: 'sim',
   seed: 1,

@@ -71,9 +71,11 @@ describe('linlab run on a correct system', () => {
     expect(result.code).toBe(2);
     const reason = 'no write was in flight during any fault';
     expect(result.stdout).toContain(`inconclusive: ${reason}`);
-    expect(parseCampaign(cli.read('idle/campaign.json'), 'campaign.json').vacuous).toContain(
-      reason,
-    );
+    expect(
+      parseCampaign(cli.read('idle/campaign.json'), 'campaign.json').inconclusive?.map(
+        ({ reason }) => reason,
+      ),
+    ).toContain(reason);
     expect(cli.read('idle/report.html')).toContain('but low coverage');
   });
 

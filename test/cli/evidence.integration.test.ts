@@ -62,7 +62,7 @@ it('warns about flags that do not apply to the system or to the input', async ()
 });
 
 it.each([
-  ['zoo --twins --cases 1 --html zoo.html', '--html'],
+  ['mutants --correct-variants --cases 1 --html zoo.html', '--html'],
   ['maelstrom --bin ./missing --nodes a,b --node-count 3', '--nodes'],
   ['maelstrom --bin ./missing --consistency-models strict-serializable', '--consistency-models'],
 ])('the command "%s" warns that it ignores %s', async (line, flag) => {

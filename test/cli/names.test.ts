@@ -139,7 +139,7 @@ describe('names on the command line', () => {
     [['run', '--strategy', 'triggers,scene'], 'Did you mean scenes?'],
     [['run', '--guarantee', 'sequental'], 'Did you mean sequential?'],
     [['run', '--guarantee', ','], 'Expected one or more names'],
-    [['zoo', '--mutants', 'no-dedup, local-raeds'], 'did you mean kvpaxos:local-reads?'],
+    [['mutants', '--mutants', 'no-dedup, local-raeds'], 'did you mean kvpaxos:local-reads?'],
     [['replay', 'x.json', '--system', 'kvpaxo'], 'no such file'],
   ])('rejects %j with a helpful message', async (argv, text) => {
     const result = await cli.run(...argv);

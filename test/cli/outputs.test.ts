@@ -202,7 +202,7 @@ describe('linlab tables', () => {
     { tags: 'slow' },
     async () => {
       const argv = ['--mutants', 'local-reads', '--trials', '1', '--cases', '200'];
-      await cli.run('zoo', ...argv, '--out', 'zoo.json', '--html', 'zoo.html');
+      await cli.run('mutants', ...argv, '--out', 'zoo.json', '--html', 'zoo.html');
       const { stdout } = await cli.run('tables', 'zoo.json', '--table', 'zoo');
       expect(stdout).toMatch(/^local-reads,\w+,1,1,\d+/m);
       expect(cli.read('zoo.html')).toContain('number of cases needed to detect each');
@@ -263,19 +263,10 @@ describe('linlab report --svg', () => {
   });
 });
 
-describe('a campaign written by an older version', () => {
-  it('report and compare omit the statistics that campaign.json lacks', async () => {
-    const { mix, service, discovery, ...oldCampaign } = JSON.parse(
-      cli.read('sound/campaign.json'),
-    ) as Record<string, unknown>;
-    expect([mix, service, discovery].every((part) => typeof part === 'object')).toBe(true);
-    mkdirSync(join(cli.folder, 'earlier'));
-    cli.write('earlier/campaign.json', JSON.stringify(oldCampaign));
-    const result = await cli.run('report', 'earlier');
-    expect(result.code).toBe(0);
-    expect(cli.read('sound/report.html')).toContain('<h2>Availability and latency</h2>');
-    expect(cli.read('earlier/report.html')).not.toContain('<h2>Availability and latency</h2>');
-    const comparison = await cli.run('compare', 'earlier', 'sound', '--json');
-    expect(parseCompare(comparison.stdout, 'stdout').states).toBeNull();
-  });
+it('report and compare omit the states of a campaign that has lost its counts.json', async () => {
+  mkdirSync(join(cli.folder, 'uncounted'));
+  cli.write('uncounted/campaign.json', cli.read('sound/campaign.json'));
+  expect((await cli.run('report', 'uncounted')).code).toBe(0);
+  const comparison = await cli.run('compare', 'uncounted', 'sound', '--json');
+  expect(parseCompare(comparison.stdout, 'stdout').states).toBeNull();
 });

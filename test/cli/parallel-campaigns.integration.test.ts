@@ -123,7 +123,7 @@ describe('sharded campaigns', () => {
     expect(result.code).toBe(2);
     expect(result.stderr).toContain('missing: shard 1 of 2');
     expect(result.stdout).toContain('20 cases');
-    // Campaigns written by older versions have no counts.json.
+    // A full disk can cost a campaign its counts.json.
     rmSync(absolutePath('second/counts.json'));
     const withoutCounts = await cli.run('merge', 'second', '--out', 'uncounted');
     expect(withoutCounts.stdout).toContain('20 cases');

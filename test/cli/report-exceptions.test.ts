@@ -69,6 +69,7 @@ async function saveCampaign(path: string, findings: readonly Finding[]) {
   for (const index of findings.keys()) folder.unsaved.add(index);
   const result: CampaignResult = {
     ...EMPTY_SUM,
+    inconclusive: [],
     ...names,
     host: 'sim',
     seed: 1,

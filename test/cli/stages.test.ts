@@ -14,6 +14,7 @@ import {
   renderCampaignReport,
 } from '../../src/report/report.ts';
 import type { StageOutput } from '../../src/schemas/output.ts';
+import { gapsFor, NO_STATISTICS } from '../report/statistics.ts';
 
 const [SIM, LIVE] = DEFAULT_STAGES as [Stage, Stage];
 
@@ -69,6 +70,7 @@ describe('the code that a campaign did not run', () => {
 
 describe('a campaign whose own cases pass', () => {
   const passed = {
+    ...NO_STATISTICS,
     format: 'linlab/campaign@1',
     seed: 1,
     cases: 5,
@@ -106,7 +108,7 @@ describe('a campaign whose own cases pass', () => {
       { verdicts: { linearizable: 4, violation: 1, unknown: 0 }, others },
     ],
     ['unknown', 'ran out', { verdicts: { linearizable: 4, violation: 0, unknown: 1 }, unknowns }],
-    ['unknown', 'no overlap', { vacuous: ['no overlap'] }],
+    ['unknown', 'no overlap', { inconclusive: gapsFor('no overlap') }],
     ['unknown', 'served no read', { error: 'the replicas <served no read>' }],
   ])('is a %s in every output if a stage says "%s"', async (verdict, text, changes) => {
     const campaign = campaignWith(changes);
@@ -126,19 +128,22 @@ describe('a campaign whose own cases pass', () => {
   });
 
   it('passes if only a stage that accepts missing evidence lacks it', () => {
-    const campaign = campaignWith({ vacuous: ['no fault'], allowInconclusive: true });
+    const campaign = campaignWith({ inconclusive: gapsFor('no fault'), allowInconclusive: true });
     expect(campaignVerdict(campaign)).toBe('linearizable');
   });
 
   it('is rerun as a whole if its own cases are inconclusive too', () => {
-    const campaign = { ...campaignWith({ vacuous: ['no fault'] }), vacuous: ['no fault'] };
+    const campaign = {
+      ...campaignWith({ inconclusive: gapsFor('no fault') }),
+      inconclusive: gapsFor('no fault'),
+    };
     expect(rerunCommandOf(campaign, 'rerun all')).toBe('rerun all');
   });
 
   it('accepts missing evidence with --allow-inconclusive, but not a stage that stopped', () => {
     const verdictWith = (changes: Partial<StageOutput>) =>
       campaignVerdict({ ...campaignWith(changes), allowInconclusive: true });
-    expect(verdictWith({ vacuous: ['no overlap'] })).toBe('linearizable');
+    expect(verdictWith({ inconclusive: gapsFor('no overlap') })).toBe('linearizable');
     expect(verdictWith({ error: 'no leader' })).toBe('unknown');
   });
 });

@@ -20,6 +20,7 @@ import {
   createUndecidedRun,
 } from './records.ts';
 import { missing } from '../setup/prerequisites.ts';
+import { NO_STATISTICS } from './statistics.ts';
 
 const isChromiumMissing = missing('chromium');
 const REPORT_OPTIONS = { command: 'npx linlab replay x.json', version: '0.1.0' };
@@ -276,7 +277,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     const findings = [finding, finding];
     const page = await openHtml(
       await renderCampaignReport(
-        { ...campaign, findings },
+        { ...NO_STATISTICS, ...campaign, findings },
         [findingReport, findingReport],
         REPORT_OPTIONS,
       ),

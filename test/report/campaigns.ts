@@ -89,6 +89,7 @@ export function withInjectedMarkup(campaign: CampaignSummary): CampaignSummary {
     counts: {
       firstSeen: { ...counts.firstSeen, [`mark:${INJECTION_TEXT}`]: 3 },
       states: { [INJECTION_TEXT]: stateCounts },
+      service: counts.service,
     },
     findings: [
       {

@@ -14,6 +14,7 @@ import {
 } from '../../src/report/report.ts';
 import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { withPlugin } from '../../src/builtin/reports.ts';
+import { gapsFor, NO_STATISTICS } from './statistics.ts';
 
 const INJECTION_TEXT = ']]> <b>&amp;</b> "quoted" `code` | # [x](y) \u0007\ufffe\n::error::no';
 
@@ -32,6 +33,7 @@ function createFindingReport(explanation: string | null): ReportedFinding {
 }
 
 const CAMPAIGN: CampaignSummary = {
+  ...NO_STATISTICS,
   system: 'kvpaxos:no-dedup',
   host: 'sim',
   seed: 7,
@@ -94,9 +96,12 @@ describe('JUnit output', () => {
       'testsuite',
       'testcase',
     ]);
-    const xml = formatJUnit({ ...PASSING_CAMPAIGN, vacuous: ['the leader never changed'] }, []);
+    const xml = formatJUnit(
+      { ...PASSING_CAMPAIGN, inconclusive: gapsFor('the leader never changed') },
+      [],
+    );
     expect(xml).toContain('failures="1"');
-    expect(xml).toContain('message="the leader never changed"');
+    expect(xml).toContain('message="the leader never changed; run more cases"');
   });
 
   it('stays well-formed when the input contains markup and control characters', () => {
@@ -122,11 +127,11 @@ describe('Markdown output', () => {
       '## ✓ kvpaxos:no-dedup over sim, seed 7: no findings in 100 cases\n',
     );
     const inconclusiveText = formatCampaignMarkdown(
-      { ...PASSING_CAMPAIGN, vacuous: ['the leader never changed'] },
+      { ...PASSING_CAMPAIGN, inconclusive: gapsFor('the leader never changed') },
       [],
     );
     expect(inconclusiveText).toContain('## ? ');
-    expect(inconclusiveText).toContain('> Inconclusive: the leader never changed.');
+    expect(inconclusiveText).toContain('> Inconclusive: the leader never changed; run more cases.');
   });
 
   it('escapes HTML and Markdown syntax in findings', () => {
@@ -174,7 +179,7 @@ describe('GitHub annotations', () => {
     expect(line).not.toContain('\n');
     expect(formatGitHubAnnotations(PASSING_CAMPAIGN, [])).toEqual([]);
     const [warning] = formatGitHubAnnotations(
-      { ...PASSING_CAMPAIGN, vacuous: ['100 % failed'] },
+      { ...PASSING_CAMPAIGN, inconclusive: gapsFor('100 % failed') },
       [],
     );
     expect(warning).toContain('inconclusive: 100 %25 failed');

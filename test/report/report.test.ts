@@ -7,6 +7,7 @@ import type { RunRecord } from '../../src/lab/run/record.ts';
 import type { CampaignSummary } from '../../src/report/report.ts';
 import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { buildRunView } from './with-plugin.ts';
+import { NO_STATISTICS } from './statistics.ts';
 import {
   LOST_WRITE,
   simulateRecord,
@@ -196,6 +197,7 @@ describe('campaign report', () => {
     confirmed: { zeromq: true },
   };
   const campaign: CampaignSummary = {
+    ...NO_STATISTICS,
     system: 'kvpaxos:local-reads',
     host: 'sim',
     seed: 7,

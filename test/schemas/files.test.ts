@@ -3,6 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
+import { NO_STATISTICS } from '../report/statistics.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { runRecord } from '../../src/lab/run/record.ts';
 import { parseScenario, parseRun } from '../../src/builtin/formats.ts';
@@ -126,6 +127,7 @@ describe('JSON command outputs', () => {
     shrunk: { operations: 3, faults: 1, overrides: 0, replicas: 3, clients: 2 },
     shrinkRuns: 120,
     shrinkMs: 80.5,
+    shrunkToTheEnd: true,
     confirmed: { zeromq: true },
   };
   const campaign = {
@@ -140,6 +142,7 @@ describe('JSON command outputs', () => {
     verdicts: { linearizable: 9, violation: 1, unknown: 0 },
     findings: [finding],
     out: 'reports/run',
+    ...NO_STATISTICS,
   };
 
   it('parses campaign, replay and error outputs', () => {

@@ -64,7 +64,7 @@ it.each([
 it('defineSystem names a misspelled required option', () => {
   const { operations: operation, ...rest } = definition;
   expect(() => defineSystem({ ...rest, operation } as never)).toThrow(
-    'Rename the unknown option `operation` to `operations`',
+    'unknown option `operation`. Did you mean `operations`?',
   );
 });
 

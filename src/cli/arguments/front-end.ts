@@ -14,11 +14,8 @@ const FLAGS: Partial<Record<OptionName, string>> = {
 const flagOf = (option: OptionName): string => FLAGS[option] ?? `--${option}`;
 
 export const commandLine = (io: Io): FrontEnd => ({
-  lenient: [],
   knownFaults: KNOWN_FAULTS,
   reject: (option, why) => new CliError('arguments', `${flagOf(option)}: ${why}`, flagOf(option)),
-  warn: (option, why) =>
-    option === 'faults'
-      ? printStderr(io, `skipped fault: ${why}`)
-      : warnNoEffect(io, flagOf(option), why),
+  onNoEffect: (option, why) => warnNoEffect(io, flagOf(option), why),
+  onSkippedFault: (why) => printStderr(io, `skipped fault: ${why}`),
 });

@@ -61,10 +61,8 @@ function addDoctor(program: Command, context: Context): void {
 }
 
 function addMutants(program: Command, context: Context): void {
-  const mutantOnlyOptions = ['baseline', 'trials'];
   program
     .command('mutants')
-    .alias('zoo')
     .description(
       'run the mutation benchmark: measure how quickly each deliberate bug is caught and how far its failure shrinks',
     )
@@ -78,11 +76,8 @@ function addMutants(program: Command, context: Context): void {
       new Option(
         '--correct-variants',
         'test the correct variants of the mutants instead; exit with code 1 on a false alarm',
-      )
-        .implies({ twins: true })
-        .conflicts(mutantOnlyOptions),
+      ).conflicts(['baseline', 'trials']),
     )
-    .addOption(new Option('--twins').hideHelp().conflicts(mutantOnlyOptions))
     .addOption(trialsFlag().default(5))
     .addOption(casesFlag('maximum number of test cases per search').default(2000))
     .addOption(seedFlag().default(1))
@@ -95,10 +90,6 @@ function addMutants(program: Command, context: Context): void {
     .option('--out <file>', 'write the results to this file, in the format of --json')
     .option('--html <file>', 'write an HTML report with a chart of the results')
     .addOption(jsonFlag())
-    .addHelpText(
-      'after',
-      '\nDeprecated aliases: zoo for mutants, and --twins for --correct-variants.',
-    )
     .addHelpText(
       'after',
       examples(

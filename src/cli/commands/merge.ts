@@ -4,7 +4,6 @@ import { basename, join } from 'node:path';
 import type { BrokenCase, CaseStatistics } from '../../lab/campaign/execution/batch.ts';
 import { sumAll } from '../../lab/campaign/execution/batch.ts';
 import type { CampaignResult, StopReason, Shard } from '../../lab/campaign/campaign.ts';
-import { NO_COVERAGE } from '../../lab/campaign/statistics/coverage.ts';
 import type { Finding, OtherFailure } from '../../lab/campaign/findings/finding.ts';
 import type { UnknownCase } from '../../lab/campaign/findings/unknown.ts';
 import { firstUnknowns } from '../../lab/campaign/findings/unknown.ts';
@@ -152,7 +151,7 @@ async function loadTotals(io: Io, part: ShardResult): Promise<CaseStatistics> {
     kept: Object.fromEntries(guaranteeCounts),
     verdicts: { ...verdicts, holds: verdicts.holds ?? 0 },
     virtualMs: virtualSeconds * 1000,
-    coverage: coverage ?? NO_COVERAGE,
+    coverage,
     evidence: part.campaign.evidence,
     broken: await loadBrokenCases(io, part),
   };

@@ -270,7 +270,7 @@ export async function resumedCampaignOptions(
 ): Promise<CampaignConfig> {
   const resumed = await loadResumable(io, folder);
   const { systemGiven, system: name, host, seed, shard, replicas, ...others } = resumed.settings;
-  const { id = newCampaignId(), guarantees, strategies, faultsNamed, ...limits } = others;
+  const { id, guarantees, strategies, faultsNamed, ...limits } = others;
   const system = await loadSystem(io, systemGiven);
   if (system.name !== name) {
     const text = `cannot resume: the campaign in ${folder} tested ${name}, but ${systemGiven} now exports ${system.name}`;

@@ -6,6 +6,8 @@ import { join, resolve } from 'node:path';
 import type { Stage } from '../../builtin/default-campaign.ts';
 import { DEFAULT_STAGES } from '../../builtin/default-campaign.ts';
 import type { StopReason } from '../../lab/campaign/campaign.ts';
+import { EMPTY_SUM } from '../../lab/campaign/execution/batch.ts';
+import { summarizeCounts } from '../../lab/campaign/statistics/summary.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { PORTFOLIO } from '../../lab/generate/strategies.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
@@ -132,6 +134,8 @@ function stoppedStage(
     operations: 0,
     virtualSeconds: 0,
     verdicts: { linearizable: 0, violation: 0, unknown: 0 },
+    coverage: EMPTY_SUM.coverage,
+    ...summarizeCounts(EMPTY_SUM),
     findings: [],
     out: displayPath(io, resolve(io.cwd, stagePathOf(folder.path, host))),
     rerun: `${io.command} run --system ${system} --host ${host} --seed ${String(seed)}`,

@@ -39,7 +39,7 @@ export function findCorrectVariants(systems: readonly SystemUnderTest[]): Kvpaxo
   if (variants.length > 0) return variants;
   const requestedNames = systems.map(({ name }) => name).join(', ');
   const text = `there is no correct variant of ${requestedNames}. Run linlab systems to list the correct variants`;
-  throw new CliError('arguments', text, '--twins');
+  throw new CliError('arguments', text, '--correct-variants');
 }
 
 const shortName = (name: string): string => name.replace(/^kvpaxos:/, '');

@@ -29,7 +29,7 @@ import { findRegressions } from './mutation-baseline.ts';
 import { measureFalseAlarms, findCorrectVariants } from './correct-variants.ts';
 
 export interface MutantsFlags {
-  readonly twins?: true;
+  readonly correctVariants?: true;
   readonly mutants?: readonly string[];
   readonly trials: number;
   readonly cases: number;
@@ -244,14 +244,15 @@ export async function mutantsCommand(
 ): Promise<void> {
   const { io, setExitCode } = context;
   const systems = await loadMutants(io, flags.mutants);
-  if (flags.twins === true && flags.html !== undefined) {
+  if (flags.correctVariants === true && flags.html !== undefined) {
     warnNoEffect(
       io,
       '--html',
       '--correct-variants has no HTML report; use --out to save the results',
     );
   }
-  if (flags.twins === true) return measureFalseAlarms(context, findCorrectVariants(systems), flags);
+  if (flags.correctVariants === true)
+    return measureFalseAlarms(context, findCorrectVariants(systems), flags);
   requireMutants(systems);
   await warnAboutIgnoredFlags(io, systems, flags, hasReplicas);
   const baseline =

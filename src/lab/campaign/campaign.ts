@@ -11,7 +11,7 @@ import { defaultPlan, generateCase, newGenerator, scenarioFrom } from '../genera
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { plannerFor } from '../plan/prepare.ts';
 import { capabilitiesOf, guaranteesField, HostError } from '../run/system.ts';
-import type { Backend, WatchedBackend } from './execution/backend.ts';
+import type { Backend } from './execution/backend.ts';
 import { localBackend } from './execution/backend.ts';
 import type { BatchQueue, PendingBatch } from './execution/batch-queue.ts';
 import {
@@ -46,21 +46,15 @@ import {
   findPlateauEnd,
 } from './statistics/plateau.ts';
 import { ProgressReporter } from './reporter.ts';
-import type { CampaignRequest, CampaignResult, InternalRequest, StopReason } from './request.ts';
+import type { CampaignRequest, CampaignResult, StopReason } from './request.ts';
 import type { Tally } from './statistics/tally.ts';
-import {
-  newTally,
-  ratePerSecond,
-  checkpointOf,
-  frozenCheckpointOf,
-  withCurrentPlan,
-} from './statistics/tally.ts';
+import { newTally, ratePerSecond, checkpointOf, frozenCheckpointOf } from './statistics/tally.ts';
 import { withBatchDeadline, withRunDeadline } from './execution/time-limits.ts';
 import { newHintFilter } from './execution/wait-hint.ts';
 
 export type { Shard } from './execution/batch-queue.ts';
 export type { Progress } from './progress.ts';
-export type { CampaignRequest, CampaignResult, StageOptions, StopReason } from './request.ts';
+export type { CampaignRequest, CampaignResult, StopReason } from './request.ts';
 export type { CampaignState } from './statistics/tally.ts';
 
 /** The interval between yields to the event loop, long enough to make their cost negligible. */
@@ -83,7 +77,7 @@ function endReasonOf(request: CampaignRequest, tally: Tally): StopReason {
   }
   if (cases >= (casesMax ?? Infinity)) return { kind: 'cases' };
   if (request.untilPlan && tally.planner?.isFinished && !shouldStopCampaign(request, tally))
-    return { kind: 'cases' };
+    return { kind: 'plan' };
   return { kind: signal.aborted ? 'interrupt' : 'time' };
 }
 
@@ -157,7 +151,7 @@ async function runCases(context: CampaignContext): Promise<void> {
     if (result.sum.cases < next.cases.length && unfinished.length === 0) return;
     if (performance.now() - lastYieldAt > YIELD_INTERVAL_MS) {
       reporter.report('running');
-      request.onState(checkpointOf(tally));
+      request.onState?.(checkpointOf(tally));
       await yieldToEventLoop();
       lastYieldAt = performance.now();
     }
@@ -188,7 +182,7 @@ function backendFor(context: ExaminerContext, { announcer }: Examiner): Backend 
   };
   const size =
     host === 'sim' && !capabilitiesOf(system, host).isExpensive ? SIMULATED_BATCH_SIZE : 1;
-  const given: WatchedBackend | null = request.backend;
+  const given = request.backend;
   given?.watch?.(watch);
   const backend = given
     ? withBatchDeadline(given, deadline, { ...settings, isLive: host === 'live' })
@@ -207,7 +201,7 @@ function backendFor(context: ExaminerContext, { announcer }: Examiner): Backend 
 
 async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tally> {
   const { request, hosts, generator, deadline, reporter } = started;
-  const before = withCurrentPlan(request.before, request.shard.of);
+  const before = request.before ?? null;
   if (hasOpened(request, before?.sum.cases ?? 0))
     deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
   const planner = await plannerFor(request, generator, hosts.running, before?.planStart ?? 0);
@@ -222,7 +216,7 @@ async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tall
   } finally {
     queue.end();
     cleanup();
-    request.onState(checkpointOf(tally));
+    request.onState?.(checkpointOf(tally));
     try {
       reporter.report('stopping');
     } finally {
@@ -253,9 +247,9 @@ function startFor(
 /** The error of an interrupted start has the nodes' output, so the first case reports it. */
 function interruptedStart(request: CampaignRequest, generator: Generator, error: unknown): Tally {
   if (!request.signal.aborted || !(error instanceof HostError)) throw error;
-  const { seed, shard, before } = request;
+  const { seed, shard, before = null } = request;
   const tally = newTally(before, null);
-  if (before === null) request.onState(frozenCheckpointOf(tally));
+  if (before === null) request.onState?.(frozenCheckpointOf(tally));
   const index = shard.index - 1 + tally.sum.cases * shard.of;
   const scenario = scenarioFrom(generateCase(generator, seed, index), { seed, case: index });
   tally.sum = mergeSum(tally.sum, sumOfBrokenCase(scenario, index, error));
@@ -263,14 +257,14 @@ function interruptedStart(request: CampaignRequest, generator: Generator, error:
 }
 
 /** Runs a campaign to completion. Rejects only if the system cannot be started. */
-export async function runCampaign(request: InternalRequest): Promise<CampaignResult> {
+export async function runCampaign(request: CampaignRequest): Promise<CampaignResult> {
   const { system, host, replicas, limits } = request;
   const generator = newGenerator({
     ...limits,
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
     ...guaranteesField(system, request.guarantees),
   });
-  const reporter = new ProgressReporter(request, newTally(request.before, null));
+  const reporter = new ProgressReporter(request, newTally(request.before ?? null, null));
   const deadline = new Deadline(request.signal);
   let hosts: StartedHosts | null = null;
   try {

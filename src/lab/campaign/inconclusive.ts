@@ -18,19 +18,22 @@ export interface EvidenceGap {
 
 export interface Assessment {
   /**
-   * Counts that show how much the campaign exercised the system. Absent if some cases ran on an
-   * earlier linlab version that did not record them.
+   * Counts that show how much the campaign exercised the system. Absent unless they cover every
+   * case that ran to completion.
    */
   readonly evidence?: Evidence | undefined;
   /**
    * The reasons why the campaign is inconclusive. Empty if it passed, found a violation, or is only
    * one shard of a larger campaign.
    */
-  readonly inconclusive?: readonly EvidenceGap[] | undefined;
-  /** The `reason` of each entry in `inconclusive`. */
-  readonly vacuous?: readonly string[] | undefined;
+  readonly inconclusive: readonly EvidenceGap[];
   /** The shards whose results a merged campaign lacks. */
   readonly missingShards?: readonly number[] | undefined;
+}
+
+/** The form of an assessment in JSON, which leaves out an empty list. */
+export interface StoredAssessment extends Omit<Assessment, 'inconclusive'> {
+  readonly inconclusive?: readonly EvidenceGap[] | undefined;
 }
 
 /** A case that outlasts the deadline may be a stall, so the other cases cannot make up for it. */
@@ -41,8 +44,7 @@ export function withUnfinishedCases(assessment: Assessment, cases: readonly numb
     remedy: 'replay the saved case, which has no deadline, or raise the time limit',
     mayBeChance: false,
   };
-  const inconclusive = [gap, ...(assessment.inconclusive ?? [])];
-  return { ...assessment, inconclusive, vacuous: inconclusive.map(({ reason }) => reason) };
+  return { ...assessment, inconclusive: [gap, ...assessment.inconclusive] };
 }
 
 /**
@@ -186,15 +188,12 @@ export function assessEvidence(
   const isComplete = sum.evidence?.cases === sum.cases - sum.broken.length;
   const evidence = isComplete ? sum.evidence : undefined;
   const inconclusive = isShard || sum.verdicts.violation > 0 ? [] : gapsOf(sum, evidence, marks);
-  return { evidence, inconclusive, vacuous: inconclusive.map(({ reason }) => reason) };
+  return { evidence, inconclusive };
 }
 
-/** Formats each reason with its remedy. Files of earlier versions have only the reasons. */
-export function describeGaps({ inconclusive, vacuous = [], missingShards }: Assessment): string[] {
-  const gaps = vacuous.map((reason) => {
-    const remedy = inconclusive?.find((entry) => entry.reason === reason)?.remedy;
-    return remedy === undefined ? reason : `${reason}; ${remedy}`;
-  });
+/** Formats each reason with its remedy. */
+export function describeGaps({ inconclusive = [], missingShards }: StoredAssessment): string[] {
+  const gaps = inconclusive.map(({ reason, remedy }) => `${reason}; ${remedy}`);
   if (missingShards === undefined) return gaps;
   return [
     `the results of shard ${missingShards.join(', ')} are missing; merge all shards`,

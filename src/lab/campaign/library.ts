@@ -1,14 +1,29 @@
 // Runs a campaign through the library API. Problems are reported as process warnings and rejected
 // promises, instead of the CLI's printed warnings and exit codes.
 
-import { DEFAULT_LIMITS } from '../generate/generate.ts';
-import { warnIgnoredOption, warnUnknownOptions, warnOfDoubts } from '../run/warnings.ts';
+import { inspect } from 'node:util';
+import { CAMPAIGN_STRATEGIES } from '../generate/strategies.ts';
+import type { OptionRules, Rule } from '../run/check-options.ts';
+import {
+  BOOLEAN,
+  checkOptions,
+  FUNCTION,
+  listFrom,
+  NON_NEGATIVE_INTEGER,
+  orNull,
+  POSITIVE_INTEGER,
+  POSITIVE_NUMBER,
+} from '../run/check-options.ts';
+import type { Doubt } from '../run/doubts.ts';
+import { describeDoubt } from '../run/doubts.ts';
+import { withHandover } from '../run/handover.ts';
+import type { SystemUnderTest } from '../run/system.ts';
+import { ALL_GUARANTEES } from '../scenario/guarantee.ts';
 import type { CampaignResult } from './campaign.ts';
 import { runCampaign } from './campaign.ts';
 import { describeErrors } from './findings/error-log.ts';
 import { describeGaps } from './inconclusive.ts';
-import type { CampaignOptions } from './options.ts';
-import { withHandover } from '../run/handover.ts';
+import type { CampaignOptions, FrontEnd } from './options.ts';
 import { resolveOptions } from './options.ts';
 import { campaignVerdict, doubtsOf } from './verdict.ts';
 
@@ -41,7 +56,7 @@ export class InconclusiveError extends Error {
 
 /** Adds the cases without a verdict to the reasons why a campaign is inconclusive. */
 export function withUndecidedCases(result: CampaignResult): CampaignResult {
-  const { verdicts, unknowns, broken, cases, inconclusive = [] } = result;
+  const { verdicts, unknowns, broken, cases, inconclusive } = result;
   if (verdicts.unknown === 0) return result;
   const cause = broken[0]?.message ?? unknowns[0]?.record.judgement.explanation ?? '';
   const reason = `${String(verdicts.unknown)} of ${String(cases)} cases have no verdict (${cause})`;
@@ -49,25 +64,87 @@ export function withUndecidedCases(result: CampaignResult): CampaignResult {
     { reason, remedy: 'fix the cause, or examine them with `linlab run`', mayBeChance: false },
     ...inconclusive,
   ];
-  return { ...result, inconclusive: gaps, vacuous: gaps.map((gap) => gap.reason) };
+  return { ...result, inconclusive: gaps };
 }
 
-const LIMITS = [...Object.keys(DEFAULT_LIMITS), 'strategies', 'faults', 'knobs'];
+/** Emits a process warning for each doubt. `owner` names the function and the system. */
+export function warnOfDoubts(owner: string, doubts: readonly Doubt[]): void {
+  for (const doubt of doubts)
+    process.emitWarning(`${owner}: doubt: ${describeDoubt(doubt)}`, 'LinlabWarning');
+}
+
+/** Throws a TypeError unless `system` is a system under test. */
+export function checkIsSystem(owner: string, system: SystemUnderTest | undefined): void {
+  if (typeof system?.start !== 'function')
+    throw new TypeError(
+      `${owner}: expected a system from defineSystem() or httpSystem(), but received ${inspect(system, { depth: 0 })}`,
+    );
+}
+
+/** A program cannot see a printed warning, so an option without an effect is an error too. */
+export function libraryFrontEnd(owner: string, knownFaults: readonly string[]): FrontEnd {
+  const reject: FrontEnd['reject'] = (option, why) =>
+    new TypeError(`${owner}: \`${option}\`: ${why}`);
+  return {
+    knownFaults,
+    reject,
+    onNoEffect(option, why) {
+      throw reject(option, why);
+    },
+    onSkippedFault: (why) =>
+      process.emitWarning(`${owner}: skipped fault: ${why}`, 'LinlabWarning'),
+  };
+}
+
+/** `resolveOptions` checks the names, which depend on the system. */
+export const FAULT_LIST: Rule = ['a list of fault kinds', Array.isArray];
+
+const OPTIONS: OptionRules<CampaignOptions> = {
+  system: true,
+  host: true,
+  seed: NON_NEGATIVE_INTEGER,
+  casesMax: orNull(NON_NEGATIVE_INTEGER),
+  secondsMax: orNull(POSITIVE_NUMBER),
+  plateauCases: orNull(POSITIVE_INTEGER),
+  plateauChance: orNull(POSITIVE_NUMBER),
+  untilPlan: BOOLEAN,
+  findingsMax: orNull(POSITIVE_INTEGER),
+  replicas: POSITIVE_INTEGER,
+  limits: true,
+  shard: true,
+  guarantees: listFrom(ALL_GUARANTEES),
+  statesMax: orNull(POSITIVE_INTEGER),
+  allowInconclusive: BOOLEAN,
+  shrink: BOOLEAN,
+  signal: true,
+  onProgress: FUNCTION,
+  onFailure: FUNCTION,
+  onFinding: FUNCTION,
+  onUnknown: FUNCTION,
+};
+
+const LIMITS: OptionRules<NonNullable<CampaignOptions['limits']>> = {
+  operationsMin: NON_NEGATIVE_INTEGER,
+  operationsMax: NON_NEGATIVE_INTEGER,
+  faultsMax: NON_NEGATIVE_INTEGER,
+  strategies: listFrom(CAMPAIGN_STRATEGIES),
+  faults: FAULT_LIST,
+};
+
+const SHARD: OptionRules<NonNullable<CampaignOptions['shard']>> = {
+  index: POSITIVE_INTEGER,
+  of: POSITIVE_INTEGER,
+};
 
 export const runLibraryCampaign = (options: CampaignOptions): Promise<CampaignResult> =>
   withHandover(() => resolveAndRun(options));
 
 async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> {
-  const request = await resolveOptions(options, {
-    lenient: ['host', 'faults', 'strategies'],
-    knownFaults: options.limits?.faults ?? [],
-    reject: (_option, why) => new TypeError(`runCampaign: ${why}`),
-    warn(option, why, value) {
-      const name = LIMITS.includes(option) ? `limits.${option}` : option;
-      warnIgnoredOption('runCampaign', value === undefined ? name : `${name}: ${value}`, why);
-    },
-  });
-  warnUnknownOptions('runCampaign limits', request.limits, LIMITS);
+  checkOptions('runCampaign', options, OPTIONS);
+  checkOptions('runCampaign: limits', options.limits ?? {}, LIMITS);
+  checkOptions('runCampaign: shard', options.shard ?? {}, SHARD);
+  checkIsSystem('runCampaign', options.system);
+  const request = await resolveOptions(options, libraryFrontEnd('runCampaign', []));
   const result = await runCampaign(request);
   warnOfDoubts(`runCampaign: ${result.system}`, doubtsOf(result));
   for (const finding of result.findings)
@@ -77,7 +154,7 @@ async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> 
         'LinlabWarning',
       );
   if (request.allowInconclusive === true || result.interrupted) return result;
-  if (campaignVerdict(result, { isLenient: true }) === 'unknown')
+  if (campaignVerdict(result, { allowsChance: true }) === 'unknown')
     throw new InconclusiveError(result);
   if (campaignVerdict(result) === 'unknown')
     process.emitWarning(new InconclusiveError(withUndecidedCases(result)).message, 'LinlabWarning');

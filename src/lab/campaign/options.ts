@@ -12,31 +12,29 @@ import type { CampaignStrategy } from '../generate/strategies.ts';
 import { PORTFOLIO, NOVELTY } from '../generate/strategies.ts';
 import { defaultHost, faultsOn, hasPlan } from '../run/system.ts';
 import type { UnavailableFault } from '../run/system.ts';
-import { warnUnknownOptions } from '../run/warnings.ts';
 import { LINEARIZABLE, isEventual } from '../scenario/guarantee.ts';
-import type { CampaignRequest } from './campaign.ts';
+import type { CampaignRequest, RunnerOptions } from './request.ts';
 
 /**
  * The options of `runCampaign`. Only `system` is required. By default, a campaign has a random seed,
  * runs 200 cases in the simulator or 20 on real processes, and checks linearizability.
  */
 export type CampaignOptions = Pick<CampaignRequest, 'system'> & {
-  readonly [Name in Exclude<keyof CampaignRequest, 'system' | 'limits'>]?:
+  readonly [Name in Exclude<keyof CampaignRequest, 'system' | 'limits' | keyof RunnerOptions>]?:
     | CampaignRequest[Name]
     | undefined;
-} & { readonly limits?: Partial<SearchLimits> };
+} & { readonly limits?: Partial<Omit<SearchLimits, 'knobs'>> };
 
 const DEFAULT_CASES = { sim: 200, zeromq: 20, live: 20 } as const;
 
 const ignore = (): void => undefined;
 
-/** Fills in the defaults, and warns about unknown options. */
 function withDefaults(options: CampaignOptions): CampaignRequest {
   const { system, host = defaultHost(system), secondsMax, plateauCases, plateauChance } = options;
   const hasLimit =
     options.untilPlan === true ||
     [secondsMax, plateauCases, plateauChance].some((limit) => typeof limit === 'number');
-  const defaults: Required<CampaignRequest> = {
+  const defaults: CampaignRequest = {
     system,
     host,
     seed: defaultSeed(),
@@ -53,18 +51,11 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
     statesMax: null,
     allowInconclusive: false,
     shrink: true,
-    backend: null,
-    before: null,
     signal: new AbortController().signal,
     onProgress: ignore,
-    onFailure: ignore,
-    onArtifacts: ignore,
-    onExample: ignore,
     onFinding: ignore,
     onUnknown: ignore,
-    onState: ignore,
   };
-  warnUnknownOptions('runCampaign', options, Object.keys(defaults));
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   return {
     ...defaults,
@@ -77,13 +68,13 @@ export type OptionName = 'host' | 'replicas' | 'faults' | 'strategies' | 'guaran
 
 /** How a front end reports problems with options. */
 export interface FrontEnd {
-  /** The options whose unsupported values only cause a warning, as they did in released versions. */
-  readonly lenient: readonly OptionName[];
   /** The fault kinds of all hosts, for spelling suggestions. */
   readonly knownFaults: readonly string[];
   readonly reject: (option: OptionName, why: string) => Error;
-  /** `value` is set if only that value of the option has no effect. */
-  readonly warn: (option: OptionName, why: string, value?: string) => void;
+  /** Called if the campaign could run, but would ignore the option or one of its values. */
+  readonly onNoEffect: (option: OptionName, why: string) => void;
+  /** Called for each default fault that this machine cannot inject. */
+  readonly onSkippedFault: (why: string) => void;
 }
 
 export interface ChosenFaults {
@@ -91,16 +82,6 @@ export interface ChosenFaults {
   readonly faults?: readonly FaultKind[];
   /** Faults that the system declares but that cannot be injected on this machine. */
   readonly leftOut?: readonly UnavailableFault[];
-}
-
-function refuse(
-  { lenient, reject, warn }: FrontEnd,
-  option: OptionName,
-  why: string,
-  value?: string,
-): void {
-  if (!lenient.includes(option)) throw reject(option, why);
-  warn(option, why, value);
 }
 
 function describeUnsupportedFault(
@@ -127,19 +108,18 @@ async function chooseFaults(
   const named = limits.faultsMax === 0 && system.operations !== undefined ? [] : limits.faults;
   if (named === undefined && system.impossible === undefined) return {};
   const supported = [...new Set([...faultsOn(system, host), ...(system.otherFaults ?? [])])];
-  for (const name of named?.filter((kind) => !supported.includes(kind)) ?? [])
-    refuse(
-      frontEnd,
+  const unsupported = named?.find((kind) => !supported.includes(kind));
+  if (unsupported !== undefined)
+    throw frontEnd.reject(
       'faults',
-      describeUnsupportedFault(system.name, name, supported, frontEnd.knownFaults),
-      name,
+      describeUnsupportedFault(system.name, unsupported, supported, frontEnd.knownFaults),
     );
   const requested =
     named === undefined ? faultsOn(system, host) : supported.filter((kind) => named.includes(kind));
   const leftOut = (await system.impossible?.(requested, host)) ?? [];
-  for (const { fault, why } of leftOut) {
-    if (named === undefined) frontEnd.warn('faults', why, fault);
-    else refuse(frontEnd, 'faults', why, fault);
+  for (const { why } of leftOut) {
+    if (named !== undefined) throw frontEnd.reject('faults', why);
+    frontEnd.onSkippedFault(why);
   }
   const faults = requested.filter((kind) => !leftOut.some(({ fault }) => fault === kind));
   return { faults, ...(leftOut.length === 0 ? {} : { leftOut }) };
@@ -161,9 +141,10 @@ async function chooseStrategies(
     const why = unusable.includes(NOVELTY)
       ? 'novelty needs internal states, which the live host cannot observe'
       : `${unusable.join(',')} needs a host that controls the schedule, but the host is live`;
-    refuse(frontEnd, 'strategies', `${why}. Choose another strategy or host`);
-  } else if (unusable.length > 0 && strategies.join() !== PORTFOLIO.join())
-    frontEnd.warn(
+    throw frontEnd.reject('strategies', `${why}. Choose another strategy or host`);
+  }
+  if (unusable.length > 0 && strategies.join() !== PORTFOLIO.join())
+    frontEnd.onNoEffect(
       'strategies',
       `${system.name} supports only ${joinWithAnd(supported)} (received ${unusable.join(', ')})`,
     );
@@ -177,7 +158,7 @@ function checkGuaranteeSupport({ system, guarantees }: CampaignRequest, frontEnd
     system.eventual === undefined
       ? `the guarantee ${String(guarantee)} needs a system that is defined with \`node\` or \`command\`, which ${system.name} is not`
       : system.eventual.findProblem(guarantees);
-  if (why !== null) refuse(frontEnd, 'guarantees', why);
+  if (why !== null) throw frontEnd.reject('guarantees', why);
 }
 
 export async function resolveOptions(
@@ -187,14 +168,16 @@ export async function resolveOptions(
   const request = withDefaults(options);
   const { name, hosts, nodes: replicas = request.replicas } = request.system;
   if (!hosts.includes(request.host))
-    refuse(frontEnd, 'host', `${name} runs only on ${hosts.join(', ')}`, request.host);
+    throw frontEnd.reject(
+      'host',
+      `${name} runs only on ${hosts.join(', ')}, but received ${request.host}`,
+    );
   if (request.replicas !== replicas)
-    frontEnd.warn('replicas', `${name} sets its own number of nodes (${String(replicas)})`);
+    frontEnd.onNoEffect('replicas', `${name} sets its own number of nodes (${String(replicas)})`);
   checkGuaranteeSupport(request, frontEnd);
   const { faults, ...leftOut } = await chooseFaults(request, frontEnd);
   if (request.untilPlan && !hasPlan(request.system, request.host, faults))
-    refuse(
-      frontEnd,
+    throw frontEnd.reject(
       'until',
       `${name} has no plan to finish, because a plan needs servers that are defined with \`node\`, the sim host and at least one fault. Limit the cases or the time instead`,
     );

@@ -14,8 +14,8 @@ import type { Progress } from './progress.ts';
 import type { CampaignState } from './statistics/tally.ts';
 import type { UnknownCase } from './findings/unknown.ts';
 
-/** The options of `runCampaign`. */
-export interface CampaignRequest extends FailureListener {
+/** The options of a campaign, with their defaults filled in. */
+export interface CampaignRequest extends FailureListener, RunnerOptions {
   /** The system to test. */
   readonly system: SystemUnderTest;
   /** The host that executes the cases. Must be one of `system.hosts`. */
@@ -48,9 +48,9 @@ export interface CampaignRequest extends FailureListener {
    * Stops after this many findings, without examining further failures. Null disables the limit.
    */
   readonly findingsMax: number | null;
-  /** The number of replicas. Ignored if the system sets its own number of nodes. */
+  /** The number of replicas. A system that sets its own number of nodes accepts no other. */
   readonly replicas: number;
-  /** The size limits, strategies and fault kinds of generated cases. See `DEFAULT_LIMITS`. */
+  /** The size limits, strategies and fault kinds of generated cases. */
   readonly limits: SearchLimits;
   /** The part of the campaign to run. Use `{ index: 1, of: 1 }` to run all cases. */
   readonly shard: Shard;
@@ -71,44 +71,35 @@ export interface CampaignRequest extends FailureListener {
    * campaign still reruns it to check that it reproduces. Default: `true`.
    */
   readonly shrink?: boolean | undefined;
-  /**
-   * The backend that executes the cases, or null to use this process. The campaign stops the
-   * backend when it ends.
-   */
-  readonly backend: Backend | null;
-  /**
-   * The saved state of an interrupted campaign to resume, or null to start from scratch. Completed
-   * cases are not rerun.
-   */
-  readonly before: CampaignState | null;
   /** Ends the campaign within a few seconds. A case that does not finish by then has no verdict. */
   readonly signal: AbortSignal;
   /** Called periodically, and when the campaign enters a new phase. */
   readonly onProgress: (progress: Progress) => void;
-  /** Called with the measurements and files of each case that has any. Default: none. */
-  readonly onArtifacts?: (artifacts: RunArtifacts) => void;
-  /** Called with a few early runs that pass, one of which a report shows. Default: none. */
-  readonly onExample?: (example: NonNullable<BatchResult['example']>) => void;
   /** Called with each finding after it has been shrunk and confirmed. */
   readonly onFinding: (finding: Finding) => void;
   /** Called for each of the first ten cases for which the checker reached no verdict. */
   readonly onUnknown: (unknown: UnknownCase) => void;
-  /** Called with a checkpoint that can be passed as `before` to resume the campaign. */
-  readonly onState: (state: CampaignState) => void;
 }
 
-/** The options that only a stage of a larger campaign has. */
-export interface StageOptions {
+/** The options for workers, checkpoints and stages, which only linlab's own front ends set. */
+export interface RunnerOptions extends SuspicionListener {
+  /** Executes the cases, and is stopped when the campaign ends. Default: this process. */
+  readonly backend?: Backend | null;
+  /** The checkpoint of an interrupted campaign, whose cases do not run again. Default: none. */
+  readonly before?: CampaignState | null;
   /** The time limit from which shrinking and the evidence get theirs. Default: `secondsMax`. */
   readonly examineSeconds?: number | null | undefined;
+  /** Called with a checkpoint that can be passed as `before`. Default: none. */
+  readonly onState?: (state: CampaignState) => void;
+  /** Called with the measurements and files of each case that has any. Default: none. */
+  readonly onArtifacts?: (artifacts: RunArtifacts) => void;
+  /** Called with a few early runs that pass, one of which a report shows. Default: none. */
+  readonly onExample?: (example: NonNullable<BatchResult['example']>) => void;
 }
-
-/** A request with the options that only linlab's own front ends set. */
-export type InternalRequest = CampaignRequest & StageOptions & SuspicionListener;
 
 /** The reason why a campaign ended. */
 export type StopReason =
-  | { readonly kind: 'cases' | 'time' | 'findings' | 'interrupt' }
+  | { readonly kind: 'cases' | 'plan' | 'time' | 'findings' | 'interrupt' }
   /**
    * Coverage stopped growing. `lastNews` is the index of the last case with new coverage, or null
    * if there was none.

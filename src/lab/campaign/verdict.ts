@@ -2,7 +2,7 @@
 
 import { joinWithAnd } from '../faults/describe.ts';
 import type { Verdict } from '../run/check-run.ts';
-import type { Assessment } from './inconclusive.ts';
+import type { StoredAssessment } from './inconclusive.ts';
 import { missingIn } from './statistics/reach.ts';
 import { describePlanShare, describeTimeLeft, isPlanFinished } from '../plan/coverage.ts';
 import type { Doubt, Doubts } from '../run/doubts.ts';
@@ -18,7 +18,7 @@ interface CorpusVerdict extends ScenarioVerdict, Doubts {
 }
 
 /** The fields of a result, or of a `campaign.json`, that its verdict depends on. */
-interface CampaignFacts extends Assessment {
+interface CampaignFacts extends StoredAssessment {
   readonly verdicts: { readonly violation: number; readonly unknown: number };
   readonly findings: readonly unknown[];
   readonly corpus?: readonly CorpusVerdict[] | undefined;
@@ -51,21 +51,14 @@ export function corpusResultsWith<T extends CorpusVerdict>(
  * Returns `linearizable` for a pass, whichever guarantees were checked. A violation counts even if it
  * did not become a finding.
  *
- * With `isLenient`, only evidence that is certainly missing prevents a pass. An unlucky seed must not
+ * With `allowsChance`, only evidence that is certainly missing prevents a pass. An unlucky seed must not
  * make `runCampaign` throw, and its caller can count the cases without a verdict.
  */
 export function campaignVerdict(
   campaign: CampaignFacts,
-  { isLenient = false }: { readonly isLenient?: boolean } = {},
+  { allowsChance = false }: { readonly allowsChance?: boolean } = {},
 ): Exclude<Verdict, 'holds'> {
-  const {
-    verdicts,
-    findings,
-    evidence,
-    inconclusive = [],
-    vacuous = [],
-    missingShards = [],
-  } = campaign;
+  const { verdicts, findings, inconclusive = [], missingShards = [] } = campaign;
   const { deployed = [], allowInconclusive } = campaign;
   const stages = deployed.map((stage) =>
     campaignVerdict(allowInconclusive === true ? { ...stage, allowInconclusive } : stage),
@@ -76,11 +69,8 @@ export function campaignVerdict(
     stages.filter((stage) => stage === verdict).length;
   if (count('violation') + findings.length > 0) return 'violation';
   if (campaign.error !== undefined) return 'unknown';
-  if (!isLenient && count('unknown') + missingShards.length > 0) return 'unknown';
-  // A backend or checkpoint of an earlier version has no `evidence`.
-  const hasGap = isLenient
-    ? evidence !== undefined && inconclusive.some(({ mayBeChance }) => !mayBeChance)
-    : vacuous.length > 0;
+  if (!allowsChance && count('unknown') + missingShards.length > 0) return 'unknown';
+  const hasGap = inconclusive.some(({ mayBeChance }) => !(allowsChance && mayBeChance));
   return hasGap && allowInconclusive !== true ? 'unknown' : 'linearizable';
 }
 

@@ -24,14 +24,14 @@ export interface FaultLimits {
   /** The number of initial voters. */
   readonly voters: number;
   readonly horizonMs: number;
-  readonly kinds: readonly FaultKind[];
+  readonly kinds: readonly (keyof Faults)[];
   /** All fault kinds that the system under test supports. */
   readonly suffered: readonly FaultKind[];
   /** The descriptor of each fault kind. */
   readonly described: FaultDescriptors;
 }
 
-export interface FaultDescriptor<Kind extends FaultKind> {
+export interface FaultDescriptor<Kind extends keyof Faults> {
   /**
    * The bit that enables this fault kind in a generated case's `faultKinds` mask. Saved campaigns
    * contain these masks, so the bit must never change. Two kinds may share a bit only if no system
@@ -93,5 +93,5 @@ export interface FaultDescriptor<Kind extends FaultKind> {
 
 /** Fault descriptors by kind, in display order. */
 export type FaultDescriptors = {
-  readonly [Kind in FaultKind]?: FaultDescriptor<Kind>;
+  readonly [Kind in keyof Faults]?: FaultDescriptor<Kind>;
 };

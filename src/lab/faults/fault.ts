@@ -87,6 +87,11 @@ export interface FaultTiming {
   readonly atMs: number;
   /** The duration in virtual milliseconds. */
   readonly forMs: number;
+  /**
+   * For a fault on one server: it ends soon after another node leads and serves. `forMs` is then the limit.
+   * Default: `false`.
+   */
+  readonly untilFailover?: boolean;
 }
 
 /** A fault that affects one replica. */
@@ -164,7 +169,7 @@ export interface DiskLoss {
   readonly sectors?: readonly [from: number, to: number];
 }
 
-/** The behavior of a server's file system at a power loss. Releases up to 0.5.0 modeled neither of these. */
+/** The behavior of a server's file system at a power loss. */
 export interface DiskModel {
   /** Files keep their size, so a lost append leaves a tail of zeros. All directory changes then survive. */
   readonly zeros?: true;
@@ -297,13 +302,13 @@ export type Fault = {
   [Kind in keyof Faults]: { readonly kind: Kind } & Faults[Kind];
 }[keyof Faults];
 
-/** The name of a kind of fault, such as `crash` or `partition`. */
-export type FaultKind = Fault['kind'];
+/** The name of a kind of fault, such as `crash`, `partition` or `custom:compact`. */
+export type FaultKind = Fault['kind'] | `custom:${string}`;
 
 const CUSTOM_PREFIX = 'custom:';
 
 /** In lists and counts of fault kinds, each custom fault is a kind of its own, such as `custom:compact`. */
-export const customKind = (name: string): FaultKind => (CUSTOM_PREFIX + name) as FaultKind;
+export const customKind = (name: string): FaultKind => `${CUSTOM_PREFIX}${name}`;
 
 /** Returns the name in a result of `customKind`, or null for any other kind. */
 export const customNameOf = (kind: string): string | null =>
@@ -363,17 +368,12 @@ export const cutsPower = (kind: string): boolean => hasTraits(kind, { disk: ['un
 
 /** Returns whether a fault on a server may end early, once another node leads and serves. */
 export const endsOnFailover = (fault: Fault): boolean =>
-  'untilFailover' in fault &&
   fault.untilFailover === true &&
   targetOf(fault) !== null &&
   (fault.after ?? stopPointOf(fault) ?? turnOf(fault)) === undefined;
 
 /** Removes the events that start and end a fault, so that recorded times can replace them. */
-export function withoutEvents({
-  after: _start,
-  untilFailover: _end,
-  ...fault
-}: Fault & { readonly untilFailover?: boolean }): Fault {
+export function withoutEvents({ after: _start, untilFailover: _end, ...fault }: Fault): Fault {
   return fault;
 }
 

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import type { FaultDraft } from '../generate/draft.ts';
 import type { FaultDescriptor, FaultLimits, ReplicaMapping } from './descriptor.ts';
-import type { FaultKind, Faults, ReplicaFaultFields, Target } from './fault.ts';
+import type { Faults, ReplicaFaultFields, Target } from './fault.ts';
 import type { ReplicaValidator } from './schema-parts.ts';
 import { targetSchema, timingFields } from './schema-parts.ts';
 
@@ -15,14 +15,14 @@ export const remapTarget = (target: Target, { name }: ReplicaMapping): Target =>
   typeof target === 'number' ? name(target) : target;
 
 /** The kind-specific parts of a replica fault's descriptor. */
-type ReplicaFaultOptions<Kind extends FaultKind> = Pick<
+type ReplicaFaultOptions<Kind extends keyof Faults> = Pick<
   FaultDescriptor<Kind>,
   'isWorseCrash' | 'state' | 'tell' | 'more' | 'tellEnd' | 'simpler'
 > & { readonly fields?: z.ZodRawShape };
 
 type ReplicaFaultKind = {
-  [Kind in FaultKind]: Faults[Kind] extends ReplicaFaultFields ? Kind : never;
-}[FaultKind];
+  [Kind in keyof Faults]: Faults[Kind] extends ReplicaFaultFields ? Kind : never;
+}[keyof Faults];
 
 /**
  * Creates the descriptor of a replica fault. `description` appears in the published JSON Schema.

@@ -17,12 +17,14 @@ function enabledKinds(
   mask: number,
   supportedKinds: readonly FaultKind[],
   descriptors: FaultDescriptors,
-): readonly FaultKind[] {
-  const kinds = Object.keys(descriptors) as FaultKind[];
+): readonly Fault['kind'][] {
+  const kinds = Object.keys(descriptors) as Fault['kind'][];
   const known = kinds.filter((kind) => supportedKinds.includes(kind));
-  const bitOf = (kind: FaultKind): number => (descriptors[kind]?.bit ?? 0) % FAULT_BITS;
+  const bitOf = (kind: Fault['kind']): number => (descriptors[kind]?.bit ?? 0) % FAULT_BITS;
   const enabled = known.filter((kind) => ((mask >> bitOf(kind)) & 1) === 1);
-  return enabled.length > 0 ? enabled : supportedKinds.filter((kind) => known.includes(kind));
+  return enabled.length > 0
+    ? enabled
+    : supportedKinds.flatMap((kind) => known.filter((each) => each === kind));
 }
 
 /** Estimates the duration of the workload on a fault-free network. */

@@ -38,8 +38,6 @@ export interface GeneratorSettings
    * is set. Default: the kvpaxos workload.
    */
   readonly workload?: WorkloadSettings;
-  /** @deprecated Use `workload`. */
-  readonly asked?: WorkloadSettings;
   /** Whether the cases run over real sockets in real time. Default: `false`. */
   readonly hasSockets?: boolean;
 }
@@ -59,15 +57,6 @@ export interface Generator {
 
 export function newGenerator(settings: GeneratorSettings): Generator {
   return { settings, arbitrary: draftArbitrary(settings) };
-}
-
-/** Returns the workload of a generator, whether a program gave it by its current or its released names. */
-export function workloadOf(
-  settings: Pick<GeneratorSettings, 'workload' | 'asked'>,
-): WorkloadSettings | undefined {
-  const workload = settings.asked ?? settings.workload;
-  if (workload?.isRealTime === undefined) return workload;
-  return { ...workload, runsServers: workload.isRealTime };
 }
 
 /** Returns the seed that fast-check receives for one case of a campaign. */
@@ -132,13 +121,9 @@ export function strategiesOf({ settings }: Generator): readonly Strategy[] {
 
 /** Returns the strategies that generate different cases for a system and host. */
 export function supportedStrategies(
-  settings: Pick<
-    GeneratorSettings,
-    'interpret' | 'ignoresStrategy' | 'workload' | 'asked' | 'hasSockets'
-  >,
+  settings: Pick<GeneratorSettings, 'interpret' | 'ignoresStrategy' | 'workload' | 'hasSockets'>,
 ): readonly Strategy[] {
-  const { interpret, ignoresStrategy, hasSockets } = settings;
-  const workload = workloadOf(settings);
+  const { interpret, ignoresStrategy, hasSockets, workload } = settings;
   if (interpret === undefined ? workload?.triggers === undefined : ignoresStrategy === true)
     return ['random-walk'];
   if (hasSockets !== true) return STRATEGIES;
@@ -170,7 +155,7 @@ export function defaultPlan(generator: Generator, seed: number, index: number): 
 
 function interpreterOf(settings: GeneratorSettings): Interpret {
   if (settings.interpret !== undefined) return settings.interpret;
-  const workload = workloadOf(settings);
+  const { workload } = settings;
   assert(workload !== undefined, 'generator settings must include `interpret` or `workload`');
   return (draft, context) => interpretWorkload(workload, draft, context);
 }
@@ -201,8 +186,7 @@ export function generateCase(
   index: number,
   plan: Plan | null = null,
 ): GeneratedCase {
-  const { replicas, faults, hasSockets = false, guarantees } = generator.settings;
-  const workload = workloadOf(generator.settings);
+  const { replicas, faults, hasSockets = false, guarantees, workload } = generator.settings;
   const interpreter = interpreterOf(generator.settings);
   const mayBeDense = allowsDenseCases(generator.settings);
   const { arm, strategy, draft, assigned } = plan ?? defaultPlan(generator, seed, index);

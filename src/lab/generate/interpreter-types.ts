@@ -21,8 +21,6 @@ export interface WorkloadSettings {
    * every node at the end. Default: `false`.
    */
   readonly runsServers?: boolean;
-  /** @deprecated Use `runsServers`. */
-  readonly isRealTime?: boolean;
   /** The events that faults may wait for. Without them, the strategy is ignored. Default: none. */
   readonly triggers?: readonly TriggerKind[] | undefined;
   /** The liveness deadline of each scenario. Default: none. */
@@ -43,9 +41,6 @@ export interface WorkloadSettings {
   readonly prefixesKeys?: boolean | undefined;
   /** Whether the host calls a `failover` function after `failoverMs`. Default: `false`. */
   readonly callsFailover?: boolean | undefined;
-  /** @deprecated Ignored. A campaign learns the crash points and timers from its own cases. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- Programs may still pass the released type.
-  readonly survey?: any;
 }
 
 export interface InterpretContext {
@@ -57,8 +52,6 @@ export interface InterpretContext {
   readonly index?: number;
   /** Whether the size limits allow a dense case, which has 40 to 200 operations. Default: `false`. */
   readonly mayBeDense?: boolean;
-  /** @deprecated Ignored. Every case that comes from a draft is random. */
-  readonly isRandom?: boolean;
 }
 
 /** Converts a draft into a scenario. */

@@ -2,7 +2,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { escapeInvisible } from '../../base/escape-invisible.ts';
-import type { Fault, Trigger, FaultKind } from '../faults/fault.ts';
+import type { Fault, Trigger } from '../faults/fault.ts';
 import { targetOf, turnOf, endsOnFailover, hangsDisk, slowsDisk } from '../faults/fault.ts';
 import type { Naming } from '../faults/describe.ts';
 import {
@@ -89,7 +89,10 @@ export function describeOperationResult(
   }
 }
 
-export function faultDescriptorOf({ faults }: Wording, fault: Fault): FaultDescriptor<FaultKind> {
+export function faultDescriptorOf(
+  { faults }: Wording,
+  fault: Fault,
+): FaultDescriptor<Fault['kind']> {
   if (slowsDisk(fault)) return SLOW_DISK;
   const { kind } = fault;
   return faults[kind] ?? SERVER_FAULTS[kind as keyof typeof SERVER_FAULTS];

@@ -90,29 +90,25 @@ const METRICS: readonly Metric[] = [
   ['Findings', ({ findings }) => findings.length, 'with cases'],
   [
     'Operations ok (%)',
-    ({ coverage }) =>
-      coverage === undefined
-        ? null
-        : percent(coverage.ok, coverage.ok + coverage.fail + coverage.info),
+    ({ coverage }) => percent(coverage.ok, coverage.ok + coverage.fail + coverage.info),
   ],
   [
     'Cases in which a fault met a write (%)',
-    ({ coverage, cases }) =>
-      coverage === undefined ? null : percent(coverage.faultyWrites, cases),
+    ({ coverage, cases }) => percent(coverage.faultyWrites, cases),
   ],
   [
     'Cases in which the leader changed (%)',
     ({ coverage, cases }) => {
-      const changes = coverage?.leaderChanges ?? null;
+      const changes = coverage.leaderChanges;
       return changes === null ? null : percent(changes, cases);
     },
   ],
-  ['Marks reached', ({ coverage }) => Object.keys(coverage?.marks ?? {}).length, 'with cases'],
-  ['States seen', ({ discovery }) => discovery?.states?.seen ?? null, 'with cases'],
+  ['Marks reached', ({ coverage }) => Object.keys(coverage.marks).length, 'with cases'],
+  ['States seen', ({ discovery }) => discovery.states?.seen ?? null, 'with cases'],
   [
     'Chance that the next case shows a new state (%)',
     ({ discovery }) => {
-      const probability = discovery?.states?.chance ?? null;
+      const probability = discovery.states?.chance ?? null;
       return probability === null ? null : roundToHundredths(probability * 100);
     },
     'with cases',
@@ -195,7 +191,7 @@ function coveragePointTable(
   { onlyFirst, onlySecond }: SetComparison,
 ): DataTable {
   const names = [...onlyFirst, ...onlySecond].sort();
-  const cases = ({ coverage }: CampaignSummary, mark: string): number => coverage?.marks[mark] ?? 0;
+  const cases = ({ coverage }: CampaignSummary, mark: string): number => coverage.marks[mark] ?? 0;
   return {
     id: 'marks',
     title: 'Marks that only one reached',
@@ -224,8 +220,7 @@ export function compareCampaigns(first: CampaignSummary, later: CampaignSummary)
   const second = withEarlierSignatures(first, later);
   const signatures = ({ findings }: CampaignSummary): string[] =>
     findings.map(({ signature }) => signature);
-  const coveragePointsOf = ({ coverage }: CampaignSummary): string[] =>
-    Object.keys(coverage?.marks ?? {});
+  const coveragePointsOf = ({ coverage }: CampaignSummary): string[] => Object.keys(coverage.marks);
   const marks = compareSets(coveragePointsOf(first), coveragePointsOf(second));
   const tables = [
     metricTable(first, second),

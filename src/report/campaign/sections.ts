@@ -32,7 +32,7 @@ function renderCountTable(table: DataTable | null): Markup {
 
 /** Renders the footnote for the "New" column of the strategy table. */
 function renderNewCoverageNote({ discovery }: CampaignSummary): Markup {
-  if (Object.keys(discovery?.paid ?? {}).length === 0) return NOTHING;
+  if (Object.keys(discovery.paid).length === 0) return NOTHING;
   return html`<p class="note">
     New: the number of abstract states, coverage points, outcomes and failures that each strategy
     found first.
@@ -43,7 +43,6 @@ function renderNewCoverageNote({ discovery }: CampaignSummary): Markup {
  * Renders the distribution of strategies, faults, operations and sizes among the generated cases.
  */
 export function caseMixSection(campaign: CampaignSummary): Markup {
-  if (campaign.mix === undefined) return NOTHING;
   const tables = campaignTables(campaign);
   const shown = ['faults', 'operations', 'strategies', 'replicas', 'features'];
   const sizes = ['clients', 'operations-a-case', 'faults-a-case'];
@@ -156,7 +155,7 @@ function describeDiscovery(
  */
 export function discoverySection(campaign: CampaignSummary): Markup {
   const { discovery, counts, coverage, cases } = campaign;
-  if (discovery === undefined || counts === undefined || coverage === undefined) return NOTHING;
+  if (counts === undefined) return NOTHING;
   const marks = Object.keys(coverage.marks).flatMap(
     (mark) => counts.firstSeen[`mark:${mark}`] ?? [],
   );

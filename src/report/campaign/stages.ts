@@ -81,7 +81,7 @@ export const describePassedCases = (stage: CampaignTotals): string =>
 export function describeStage(stage: StageSummary): string {
   const { cases, host, mix, error } = stage;
   if (error !== undefined && cases === 0) return `${stageName(stage)}: no verdict`;
-  const nodes = Math.max(0, ...Object.keys(mix?.replicas ?? {}).map(Number));
+  const nodes = Math.max(0, ...Object.keys(mix.replicas).map(Number));
   const kind = host === 'live' ? 'real' : 'simulated';
   const processes = nodes === 0 ? '' : `, on ${String(nodes)} ${kind} processes`;
   return describePassedCases(stage) + processes;

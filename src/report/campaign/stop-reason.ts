@@ -8,6 +8,8 @@ export function describeStopReason(ended: StopReason, cases: number): string {
   switch (ended.kind) {
     case 'cases':
       return 'all cases were run';
+    case 'plan':
+      return 'every planned case was run';
     case 'time':
       return 'the time limit was reached';
     case 'findings':

@@ -4,7 +4,7 @@ import type { GuaranteeCounts, CaseStatistics } from '../../lab/campaign/executi
 import type { Shard, StopReason } from '../../lab/campaign/campaign.ts';
 import type { Coverage } from '../../lab/campaign/statistics/coverage.ts';
 import type { Finding } from '../../lab/campaign/findings/finding.ts';
-import type { Assessment } from '../../lab/campaign/inconclusive.ts';
+import type { StoredAssessment } from '../../lab/campaign/inconclusive.ts';
 import type { CaseMix } from '../../lab/campaign/statistics/mix.ts';
 import type { CampaignCounts } from '../../lab/campaign/statistics/summary.ts';
 import type { Rate } from '../../lab/run/rate.ts';
@@ -15,7 +15,7 @@ import type { RunReportOptions } from '../sections/run.ts';
 import type { ReportedRun } from '../plugin.ts';
 
 /** The fields of a `linlab/campaign@1` result that a campaign report displays. */
-export interface CampaignSummary extends Assessment {
+export interface CampaignSummary extends StoredAssessment {
   readonly system: string;
   readonly host: string;
   readonly seed: number;
@@ -44,29 +44,20 @@ export interface CampaignSummary extends Assessment {
   readonly guarantees?:
     | readonly (GuaranteeCounts & { readonly guarantee: Guarantee })[]
     | undefined;
-  /** Coverage statistics. Absent in files written by older versions of linlab. */
-  readonly coverage?: Coverage | undefined;
+  readonly coverage: Coverage;
   /** All coverage points of the system, including those that no case reached. Default: unknown. */
   readonly marks?: readonly string[] | undefined;
-  /**
-   * Counts of the generated strategies, operations and faults. Absent in files written by older
-   * versions of linlab.
-   */
-  readonly mix?: CaseMix | undefined;
-  /** Availability and latency statistics. Absent in files written by older versions of linlab. */
-  readonly service?: CampaignCounts['service'] | undefined;
-  /**
-   * Statistics on the discovery of new states and coverage points. Absent in files written by older
-   * versions of linlab.
-   */
-  readonly discovery?: CampaignCounts['discovery'] | undefined;
+  /** Counts of the generated strategies, operations and faults. */
+  readonly mix: CaseMix;
+  /** Availability and latency statistics. */
+  readonly service: CampaignCounts['service'];
+  /** Statistics on the discovery of new states and coverage points. */
+  readonly discovery: CampaignCounts['discovery'];
   /**
    * Raw counts, including the first case that reached each state and coverage point. Absent if the
    * campaign's counts file is missing.
    */
-  readonly counts?:
-    | (Pick<CaseStatistics, 'firstSeen' | 'states'> & Partial<Pick<CaseStatistics, 'service'>>)
-    | undefined;
+  readonly counts?: Pick<CaseStatistics, 'firstSeen' | 'states' | 'service'> | undefined;
   /** The reason why the campaign stopped, if it was recorded. */
   readonly ended?: StopReason | undefined;
   /** True if the user chose not to treat an inconclusive campaign as a failure. */

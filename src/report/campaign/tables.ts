@@ -63,7 +63,6 @@ function strategyTable(counts: Counts, newCoverage: Counts, cases: number): Data
 }
 
 function mixTables({ mix, discovery, cases }: CampaignSummary): DataTable[] {
-  if (mix === undefined) return [];
   const faults = sortByOrder(Object.keys(mix.planned), FAULT_ORDER).map((kind): Row => {
     const planned = mix.planned[kind] ?? 0;
     const begun = mix.begun[kind] ?? 0;
@@ -74,7 +73,7 @@ function mixTables({ mix, discovery, cases }: CampaignSummary): DataTable[] {
     return { id, title, columns: [title, ...share], rows: sizeRows(counts, cases) };
   };
   return [
-    strategyTable(mix.strategies, discovery?.paid ?? {}, cases),
+    strategyTable(mix.strategies, discovery.paid, cases),
     {
       id: 'operations',
       title: 'Operations',
@@ -106,7 +105,7 @@ const LATENCIES = ['p50 (ms)', 'p90 (ms)', 'p99 (ms)', 'max (ms)'];
  * Builds the table of successful operations per second, with the overall mean and per-case
  * percentiles.
  */
-function throughputTable(during: NonNullable<CampaignSummary['service']>['during']): DataTable {
+function throughputTable(during: CampaignSummary['service']['during']): DataTable {
   const rows = sortByOrder(Object.keys(during), FAULT_ORDER).map((kind): Row => {
     const { seconds = 0, okPerSecond = null, okPerSecondByCase } = during[kind] ?? {};
     const { cases = null, p10 = null, p50 = null, p90 = null } = okPerSecondByCase ?? {};
@@ -121,7 +120,6 @@ function throughputTable(during: NonNullable<CampaignSummary['service']>['during
 }
 
 function serviceTables({ service }: CampaignSummary): DataTable[] {
-  if (service === undefined) return [];
   const operations = sortByOrder(Object.keys(service.operations), KV_KINDS).map((kind): Row => {
     const stats = service.operations[kind];
     if (stats === undefined) return [kind];
@@ -155,7 +153,7 @@ function serviceTables({ service }: CampaignSummary): DataTable[] {
 }
 
 function coveragePointRows({ coverage, counts, cases }: CampaignSummary): Row[] {
-  const marks = Object.entries(coverage?.marks ?? {});
+  const marks = Object.entries(coverage.marks);
   marks.sort(
     ([left, leftCount], [right, rightCount]) => leftCount - rightCount || (left < right ? -1 : 1),
   );

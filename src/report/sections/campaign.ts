@@ -86,7 +86,7 @@ function renderHeadline(
   campaign: CampaignSummary,
   reports: readonly (ReportedFinding | null)[],
 ): Markup {
-  const { findings, vacuous = [] } = campaign;
+  const { findings, inconclusive = [] } = campaign;
   const { system, cases, verdicts } = subjectOf(campaign);
   const stopped = describeStoppedStage(campaign);
   const kind = campaignVerdict(campaign);
@@ -103,7 +103,7 @@ function renderHeadline(
           : describeCorpusResults(campaign)
       : kind === 'linearizable'
         ? `no findings${suffix || (partial === null ? '' : ', but partial')}`
-        : vacuous.length > 0
+        : inconclusive.length > 0
           ? 'no findings, but low coverage'
           : 'no violations, but inconclusive';
   const distinctSuffix =
@@ -193,7 +193,6 @@ function renderGuaranteeTable({ guarantees = [] }: CampaignSummary): Markup {
 /** Renders the coverage statistics: operation outcomes, discovery curves and coverage points. */
 function coverageSection(campaign: CampaignSummary): Markup {
   const { coverage, cases } = campaign;
-  if (coverage === undefined) return NOTHING;
   const { ok, fail, info, faultyWrites, leaderChanges } = coverage;
   const all = ok + fail + info;
   const facts = factList([

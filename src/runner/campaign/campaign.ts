@@ -2,14 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import type { SuspicionListener } from '../../lab/campaign/findings/announce.ts';
 import type { Backend } from '../../lab/campaign/execution/backend.ts';
-import type {
-  CampaignRequest,
-  CampaignResult,
-  StageOptions,
-  StopReason,
-} from '../../lab/campaign/campaign.ts';
+import type { CampaignRequest, CampaignResult, StopReason } from '../../lab/campaign/campaign.ts';
 import { runCampaign } from '../../lab/campaign/campaign.ts';
 import type { Example } from '../../lab/campaign/statistics/example.ts';
 import { betterExample } from '../../lab/campaign/statistics/example.ts';
@@ -62,7 +56,6 @@ import { summarizeVerdict, withExampleTrace } from '../../builtin/reports.ts';
 export interface CampaignConfig
   extends
     ChosenFaults,
-    StageOptions,
     Pick<
       CampaignRequest,
       | 'system'
@@ -80,6 +73,7 @@ export interface CampaignConfig
       | 'statesMax'
       | 'allowInconclusive'
       | 'shrink'
+      | 'examineSeconds'
       | 'signal'
     > {
   /** Identifies the campaign uniquely across machines. A resumed campaign keeps its ID. */
@@ -265,8 +259,16 @@ function runHandlers(
   folder: CampaignFolder,
   view: ProgressView,
   live: LiveFile,
-): SuspicionListener &
-  Pick<CampaignRequest, 'onFailure' | 'onArtifacts' | 'onExample' | 'onFinding' | 'onUnknown'> {
+): Pick<
+  CampaignRequest,
+  | 'onSuspicion'
+  | 'onCleared'
+  | 'onFailure'
+  | 'onArtifacts'
+  | 'onExample'
+  | 'onFinding'
+  | 'onUnknown'
+> {
   const hasEarlierExample = folder.example !== undefined;
   let example: Example | undefined;
   return {

@@ -79,10 +79,7 @@ export const PROGRESS_FILE = 'progress.json';
  */
 export const COUNTS_FILE = 'counts.json';
 
-/**
- * Reads a campaign's statistics. Returns null if the file is missing; older versions did not write
- * it.
- */
+/** Reads a campaign's statistics. Returns null if the file is missing, as after a full disk. */
 export async function readCampaignCounts(
   io: Workspace,
   folder: string,
@@ -325,7 +322,7 @@ function verdictOutput({
 
 /**
  * Adds the number of failing cases to each finding. Omits the numbers if they are incomplete, which
- * happens with shards from older versions.
+ * happens if a shard has lost its `counts.json`.
  */
 function withCaseCounts(
   findings: readonly FindingOutput[],
@@ -356,7 +353,7 @@ export function campaignOutput(
   const { deployed } = folder;
   const findings = withCaseCounts(findingOutputs(io, folder), result, deployed);
   const { system, host, seed, cases, operations, coverage, shard, ended } = result;
-  const { evidence, inconclusive = [], vacuous = [] } = result;
+  const { evidence, inconclusive } = result;
   const others = otherFailureOutputs(io, folder.path, result.others);
   const broken = hostErrorOutputs(io, folder.path, groupHostErrors(result));
   const unknowns = unknownOutputs(io, folder.path, folder.unknowns);
@@ -381,7 +378,7 @@ export function campaignOutput(
     coverage: { ...coverage, marks: sortByName(coverage.marks) },
     ...summarizeCounts(result),
     ...(evidence === undefined ? {} : { evidence }),
-    ...(vacuous.length === 0 ? {} : { inconclusive: [...inconclusive], vacuous: [...vacuous] }),
+    ...(inconclusive.length === 0 ? {} : { inconclusive: [...inconclusive] }),
     ...(allowInconclusive ? { allowInconclusive } : {}),
     ...(shard.of === 1 ? {} : { shard }),
     ...(ended === null ? {} : { ended }),

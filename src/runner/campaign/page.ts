@@ -20,7 +20,7 @@ import { findSystem } from '../../builtin/systems.ts';
 
 export interface CampaignPage {
   readonly campaign: CampaignOutput;
-  /** The campaign's raw statistics. Null if an older version ran the campaign. */
+  /** The campaign's raw statistics. Null if their file is missing. */
   readonly counts: CampaignCounters | null;
   /**
    * One run record per finding, in the same order. An entry is null if the record's file is

@@ -5,10 +5,10 @@ import { rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { CampaignRequest, CampaignState } from '../../lab/campaign/campaign.ts';
 import type { Finding } from '../../lab/campaign/findings/finding.ts';
-import { withSkipReason } from '../../lab/campaign/findings/confirm-live.ts';
 import { parseScenario, parseProgress, parseRun } from '../../builtin/formats.ts';
 import type { FindingOutput } from '../../schemas/output.ts';
 import type { ProgressFile } from '../../schemas/progress.ts';
+import { PLAN_VERSION } from '../../schemas/progress.ts';
 import { CliError } from '../errors.ts';
 import type { Workspace } from '../workspace.ts';
 import type { CampaignFolder } from './folder.ts';
@@ -82,7 +82,7 @@ export function newCheckpointer(
   let last: CampaignState | null = null;
   const save = (state: CampaignState): void => {
     const spentMs = earlierMs + performance.now() - startedAt;
-    const { sum, runningMs, knowledge, observations, planStart, planVersion, others } = state;
+    const { sum, runningMs, knowledge, observations, planStart, others } = state;
     const findings = findingOutputs(io, folder);
     // The directory also has the unfinished cases, which run again.
     const unknowns = unknownOutputs(io, folder.path, state.unknowns);
@@ -93,7 +93,7 @@ export function newCheckpointer(
       knowledge,
       observations,
       planStart,
-      planVersion,
+      planVersion: planStart === undefined ? undefined : PLAN_VERSION,
       findings,
       others,
       unknowns,
@@ -136,11 +136,9 @@ export async function loadFinding(
   const scenario = parseScenario(await readText(io, path), path);
   const runPath = runPathOf(folder, output.scenario);
   const record = parseRun(await readText(io, runPath), runPath);
-  const { signature, anomaly, firstCase, shrinkRuns, shrinkMs } = output;
-  const confirmed = withSkipReason(output.confirmed);
+  const { signature, anomaly, firstCase, shrinkRuns, shrinkMs, shrunkToTheEnd, confirmed } = output;
   const { rate = null, parting = null, originalSignature, errors } = output;
   const details = { rate, parting, signature, anomaly, firstCase, shrinkRuns, shrinkMs, confirmed };
-  const shrunkToTheEnd = output.shrunkToTheEnd ?? true;
   return {
     ...details,
     ...(originalSignature && { originalSignature }),
@@ -182,7 +180,7 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
     knowledge,
     observations,
     planStart,
-    planVersion,
+    planVersion: _planVersion,
     findings: savedFindings,
     others,
     unknowns: savedUnknowns,
@@ -201,7 +199,6 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
     knowledge,
     observations,
     planStart,
-    planVersion,
   };
   return { settings, spentMs, commits, before, deployed };
 }

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findClosestName } from 'linlab/porcupine/text';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
-import { HostError, reachesOutside, withStart } from '../../lab/run/system.ts';
+import { HostError, withStart } from '../../lab/run/system.ts';
 import { isMaelstromCommand, maelstromSystem } from '../../systems/maelstrom/load.ts';
 import { CliError } from '../errors.ts';
 import type { Workspace } from '../workspace.ts';
@@ -54,7 +54,7 @@ function normalizeHostError(error: unknown): unknown {
   const code: unknown = 'code' in error ? error.code : null;
   if (error.name !== 'HostError' || typeof code !== 'string') return error;
   return Object.assign(new HostError(code, error.message, error), {
-    isOutside: reachesOutside(error),
+    isOutside: Reflect.get(error, 'isOutside') === true,
   });
 }
 

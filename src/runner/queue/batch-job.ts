@@ -7,12 +7,9 @@ import type { CaseTask } from '../workers/case-worker.ts';
 export const QUEUE = 'batches';
 /**
  * The prefix of every Redis key. The braces form a hash tag, which keeps all keys on one cluster
- * node, as multi-key scripts require. Older linlab versions use a prefix without braces, so the
- * versions do not see each other's campaigns or workers.
+ * node, as multi-key scripts require.
  */
 export const PREFIX = '{linlab}';
-/** Matches the connection names of older workers, whose key prefix has no braces. */
-export const OLD_WORKER = /^linlab:/;
 
 /**
  * A worker's batches are reassigned if the worker does not renew its locks within this time. Lock

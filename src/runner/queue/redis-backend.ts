@@ -223,7 +223,7 @@ class Coordinator {
     // Some hosted Redis services do not list client names, so the count stays unknown.
     if (processCounts.length < connections.length) return;
     const processes = processCounts.reduce((sum, count) => sum + count, 0);
-    if (processes === 0) await this.#logWaiting();
+    if (processes === 0) this.#logWaiting();
     else if (processes !== this.#processes) {
       this.#waitingLoggedAt = -Infinity;
       this.#log(
@@ -233,21 +233,13 @@ class Coordinator {
     this.#processes = processes;
   }
 
-  async #logWaiting(): Promise<void> {
+  #logWaiting(): void {
     if (performance.now() - this.#waitingLoggedAt < WAITING_NOTICE_INTERVAL_MS) return;
     this.#waitingLoggedAt = performance.now();
     const { redactedUrl } = this.#address;
     this.#log(
       `waiting for workers; start one or more with: linlab worker --backend ${redactedUrl}`,
     );
-    const names = String(await this.#link.client.client('LIST')).matchAll(/ name=(\S+)/g);
-    const outdatedCount = [...names].filter(([, name = '']) =>
-      protocol.OLD_WORKER.test(name),
-    ).length;
-    if (outdatedCount > 0)
-      this.#log(
-        `ignoring ${pluralize(outdatedCount, 'worker')} running an older version; upgrade linlab on all workers`,
-      );
   }
 
   /**

@@ -2,7 +2,7 @@
 // dies. The pool forks processes directly, because tinypool 2.2 does not recover when a worker is
 // killed while starting or idle.
 
-import type { WatchedBackend } from '../../lab/campaign/execution/backend.ts';
+import type { Backend } from '../../lab/campaign/execution/backend.ts';
 import type { BatchResult } from '../../lab/campaign/execution/batch.ts';
 import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
 import { HostError } from '../../lab/run/system.ts';
@@ -156,7 +156,7 @@ export function workerPool(
   workers: number,
   task: Omit<CaseTask, 'cases' | 'plans'>,
   hasTimeLimit = false,
-): WatchedBackend {
+): Backend {
   const pool = new ProcessPool(workers);
   // A real-time case takes seconds and is mostly idle, so send one case per batch.
   const isLive = task.host === 'live';

@@ -109,7 +109,7 @@ describe('campaign data', () => {
     const changed = {
       system: markup,
       commits: [markup],
-      vacuous: [markup],
+      inconclusive: [{ reason: markup, remedy: markup, mayBeChance: false }],
       findings: [unsafeFinding],
     };
     writeFileSync(path, JSON.stringify({ ...campaign, ...changed }));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { confirmLive, withSkipReason } from '../../../src/lab/campaign/findings/confirm-live.ts';
+import { confirmLive } from '../../../src/lab/campaign/findings/confirm-live.ts';
 import type { Finding } from '../../../src/lab/campaign/findings/finding-types.ts';
 import type { RunOptions } from '../../../src/lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
@@ -64,16 +64,4 @@ it.each([
     examinationOf({ start: async () => running }),
   );
   expect(result).toEqual({ live });
-});
-
-it.each([
-  ['a run takes 130 s', 'too-slow'],
-  ['a run takes as long as `settleMs`, which is not set', 'no-settle-time'],
-  [
-    'n0 uses db. Real processes would reach that server, and could change its data',
-    'outside-server',
-  ],
-  ['the campaign was interrupted', undefined],
-])('a finding of 0.5.0 with the error "%s" gets the reason %s', (liveError, reason) => {
-  expect(withSkipReason({ zeromq: null, live: null, liveError }).liveSkipped).toBe(reason);
 });

@@ -35,7 +35,9 @@ function inconclusiveReasons({
   marks: string[];
 }): readonly string[] | undefined {
   const mix = { ...EMPTY_SUM.mix, planned: { crash: 1 } };
-  return assessEvidence({ ...EMPTY_SUM, mix, ...counts }, marks).vacuous;
+  return assessEvidence({ ...EMPTY_SUM, mix, ...counts }, marks).inconclusive.map(
+    ({ reason }) => reason,
+  );
 }
 
 describe('assessEvidence', () => {

@@ -4,12 +4,14 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, it } from 'vitest';
-import type { Backend, CampaignResult, Progress, RunOutcome } from '../../../src/index.ts';
+import type { CampaignResult, Progress, RunOutcome } from '../../../src/index.ts';
 import { InconclusiveError, runCampaign, testSystem } from '../../../src/index.ts';
+import { runCampaign as runWithBackend } from '../../../src/lab/campaign/campaign.ts';
+import type { Backend } from '../../../src/lab/campaign/execution/backend.ts';
 import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
 import type { WatchOptions } from '../../../src/lab/run/watch.ts';
 import { asUnfinished } from '../../../src/lab/run/watch.ts';
-import { intercept, mapSystem } from './map-system.ts';
+import { intercept, mapSystem, requestFor } from './map-system.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'linlab-deadline-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -41,7 +43,9 @@ describe.concurrent('a case that outlasts the deadline', { timeout: 200_000 }, (
       runCampaign({ system: stallsInCase3(), seed: 1, secondsMax: 20, onProgress }),
     );
     expect(result.verdicts).toMatchObject({ linearizable: 3, unknown: 1 });
-    expect(result.vacuous).toContain("case 3 had not finished at the campaign's deadline");
+    expect(result.inconclusive.map(({ reason }) => reason)).toContain(
+      "case 3 had not finished at the campaign's deadline",
+    );
     const waiting = reports.filter((progress) => progress.waiting === 'case 3 waits for a node');
     expect(waiting.length).toBeGreaterThan(3);
   });
@@ -61,7 +65,9 @@ describe.concurrent('a case that outlasts the deadline', { timeout: 200_000 }, (
       withdraw: () => undefined,
       stop: async () => undefined,
     };
-    const result = await resultOf(runCampaign({ system: mapSystem(), secondsMax: 20, backend }));
+    const result = await runWithBackend(
+      requestFor(mapSystem(), { casesMax: null, secondsMax: 20, backend }),
+    );
     expect(result.unknowns.map((unknown) => unknown.case)).toEqual([0]);
   });
 });

@@ -94,13 +94,10 @@ export function requestFor(
     shard: { index: 1, of: 1 },
     guarantees: ['linearizable'],
     statesMax: null,
-    backend: null,
-    before: null,
     signal: new AbortController().signal,
     onProgress: ignore,
     onFinding: ignore,
     onUnknown: ignore,
-    onState: ignore,
     ...changes,
   };
 }

@@ -43,22 +43,6 @@ const operations = createOperations(
 );
 const store = await generatorSettingsFor(CORRECT_STORE, 'sim', 3);
 
-test('the released names `asked` and `isRealTime` generate the same cases as the current ones', () => {
-  const firstCases = (settings: Settings) => {
-    const generator = newGenerator({
-      ...DEFAULT_LIMITS,
-      replicas: 3,
-      faults: ['partition'],
-      ...settings,
-    });
-    return [0, 1, 2].map((index) => generateScenario(generator, 1, index));
-  };
-  const workload = { operations, noise: [] };
-  const released = firstCases({ asked: { ...workload, isRealTime: true } });
-  expect(released).toEqual(firstCases({ workload: { ...workload, runsServers: true } }));
-  expect(released).not.toEqual(firstCases({ workload }));
-});
-
 describe.each<[string, Settings]>([
   ['kvpaxos in the simulator', store],
   ['nine live kvpaxos replicas', await generatorSettingsFor(CORRECT_STORE, 'live', 9)],

@@ -33,10 +33,7 @@ export interface Backend {
   withdraw(): void;
   /** Stops the backend and releases its resources. Safe to call twice. */
   stop(): Promise<void>;
-}
-
-/** A backend whose cases can report to the campaign, and can be ended, while they run. */
-export interface WatchedBackend extends Backend {
+  /** Lets the cases report to the campaign, and be ended, while they run. Default: they cannot. */
   watch?(watch: BatchWatch): void;
 }
 

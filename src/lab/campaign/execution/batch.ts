@@ -5,7 +5,6 @@ import type { RunArtifacts, RunOutcome } from '../../run/outcome.ts';
 import type { GeneratedCase, Plan } from '../../generate/generate.ts';
 import type { RunCheckResult, Verdict } from '../../run/check-run.ts';
 import type { HostError } from '../../run/system.ts';
-import { reachesOutside } from '../../run/system.ts';
 import type { Guarantee } from '../../scenario/guarantee.ts';
 import { ALL_GUARANTEES } from '../../scenario/guarantee.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
@@ -56,7 +55,7 @@ export interface CheckedRun {
 export interface FailingCase {
   readonly case: number;
   readonly signature: string;
-  /** The failing run, or null if a custom backend did not keep it. */
+  /** The case's run, or null if it was a suspected stall for which a finding stands. */
   readonly judged: CheckedRun | null;
 }
 
@@ -64,7 +63,7 @@ export interface FailingCase {
 export interface UndecidedCase {
   readonly case: number;
   readonly judgement: RunCheckResult;
-  /** The undecided run, or null if a custom backend did not keep it. */
+  /** The case's run, or null if it was a suspected stall for which a finding stands. */
   readonly judged: CheckedRun | null;
 }
 
@@ -83,8 +82,8 @@ export interface CaseStatistics {
   readonly kept: Readonly<Partial<Record<Guarantee, GuaranteeCounts>>>;
   readonly coverage: Coverage;
   /**
-   * Counts that show how much the cases exercised the system. Absent if there are no cases or an
-   * earlier linlab version wrote the statistics.
+   * Counts that show how much the cases exercised the system. `evidence.cases` says how many cases
+   * they cover. Absent if they cover none.
    */
   readonly evidence?: Evidence | undefined;
   readonly broken: readonly BrokenCase[];
@@ -296,9 +295,8 @@ export function sumOfBrokenCase(
   index: number,
   error: HostError,
 ): CaseStatistics {
-  const { code, message } = error;
+  const { code, message, isOutside } = error;
   const detail = 'divergence' in error ? error.divergence : null;
-  const isOutside = reachesOutside(error);
   return {
     ...EMPTY_SUM,
     cases: 1,

@@ -3,7 +3,7 @@
 import { checkVerdict, mayBeSameFailure } from '../../run/check-run.ts';
 import { sessionMapping } from '../../run/guarantees.ts';
 import type { RunningSystem } from '../../run/system.ts';
-import { HostError, reachesOutside } from '../../run/system.ts';
+import { HostError } from '../../run/system.ts';
 import { withRecordedOrder } from '../../shrink/order.ts';
 import type { WatchOptions } from '../../run/watch.ts';
 import { AT_DEADLINE, isUnfinished } from '../../run/watch.ts';
@@ -38,17 +38,6 @@ function withLongerOutages(scenario: Scenario, periods: readonly FaultPeriod[]):
 /** Returns whether only the duration kept a finding from being tried on real processes. */
 export const isTooSlowToConfirm = ({ confirmed }: Pick<Finding, 'confirmed'>): boolean =>
   confirmed.liveSkipped === 'too-slow' || confirmed.liveSkipped === 'no-settle-time';
-
-/** Adds `liveSkipped` to a stored confirmation of 0.5.0, which has only that release's sentences. */
-export function withSkipReason(confirmed: Finding['confirmed']): Finding['confirmed'] {
-  const { liveError: message = '' } = confirmed;
-  if (reachesOutside({ message })) return { liveSkipped: 'outside-server', ...confirmed };
-  if (!message.startsWith('a run takes')) return confirmed;
-  return {
-    liveSkipped: message.includes('settleMs') ? 'no-settle-time' : 'too-slow',
-    ...confirmed,
-  };
-}
 
 const stopped = ({ reason }: AbortSignal): Omit<Finding['confirmed'], 'zeromq'> => ({
   live: null,

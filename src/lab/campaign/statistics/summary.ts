@@ -28,9 +28,9 @@ export interface FaultConditionSummary extends OperationSummary {
   readonly okPerSecond: number | null;
   /**
    * Throughput quantiles over the cases in which this fault kind (or no fault) was active for at
-   * least 500 ms. Absent from files of earlier versions.
+   * least 500 ms.
    */
-  readonly okPerSecondByCase?: CaseRates | undefined;
+  readonly okPerSecondByCase: CaseRates;
 }
 
 /**

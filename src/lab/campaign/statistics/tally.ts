@@ -26,31 +26,8 @@ export interface CampaignState {
   readonly knowledge: NoveltyState | null;
   /** For simulated servers: the observation of each probe of the plan, by case number. Default: none. */
   readonly observations?: Readonly<Record<string, Observation>> | undefined;
-  /** For servers: the number of the plan's first case. By default, the plan starts again. */
+  /** For servers: the number of the plan's first case. Default: `0`. */
   readonly planStart?: number | undefined;
-  /** For servers: identifies the order of the plan's cases. By default, the plan starts again. */
-  readonly planVersion?: number | undefined;
-}
-
-/** Raise this when the order of the planned cases changes, because observations are saved by case number. */
-const PLAN_VERSION = 3;
-
-/**
- * A checkpoint may come from another plan. Its results stay, and the current plan starts at the next
- * case. `shards` is the number of shards.
- */
-export function withCurrentPlan(
-  before: CampaignState | null,
-  shards: number,
-): CampaignState | null {
-  if (before === null || before.planVersion === PLAN_VERSION) return before;
-  const { sum } = before;
-  return {
-    ...before,
-    sum: sum.evidence?.plan ? { ...sum, evidence: { ...sum.evidence, plan: undefined } } : sum,
-    observations: {},
-    planStart: sum.cases * shards,
-  };
 }
 
 /** The mutable state of a running campaign. */
@@ -135,7 +112,6 @@ export function checkpointOf(tally: Tally): CampaignState {
     ...(tally.planner && {
       observations: { ...tally.observations },
       planStart: tally.planner.settings.start,
-      planVersion: PLAN_VERSION,
     }),
   };
 }

@@ -1,0 +1,93 @@
+// Converts the campaign results and checkpoints of earlier releases to the current form, before their
+// schema checks them. A malformed part passes through unchanged, so that the schema reports it.
+//
+// A migration adds only facts that follow from the file. Releases up to 0.2.0 recorded no `evidence`,
+// so their campaigns still have none.
+
+import { EMPTY_SUM } from '../lab/campaign/execution/batch.ts';
+import { summarizeCounts } from '../lab/campaign/statistics/summary.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Migrates each object in the list `name`, if there is such a list. */
+function withList(fields: Fields, name: string, migrate: (item: Fields) => Fields): Fields {
+  const list = fields[name];
+  if (!Array.isArray(list)) return fields;
+  return {
+    ...fields,
+    [name]: list.map((item: unknown) => (isFields(item) ? migrate(item) : item)),
+  };
+}
+
+/** In 0.5.0, only this sentence says that a simulated program contacted an outside server. */
+const namesOutsideServer = (message: unknown): boolean =>
+  String(message).endsWith('Real processes would reach that server, and could change its data');
+
+/** In 0.5.0, only the sentence says why a finding was not tried on real processes. */
+function skipReasonIn(liveError: string): string | null {
+  if (namesOutsideServer(liveError)) return 'outside-server';
+  if (!liveError.startsWith('a run takes')) return null;
+  return liveError.includes('settleMs') ? 'no-settle-time' : 'too-slow';
+}
+
+function migrateFinding(finding: Fields): Fields {
+  const { confirmed } = finding;
+  if (!isFields(confirmed) || typeof confirmed['liveError'] !== 'string') return finding;
+  const liveSkipped = skipReasonIn(confirmed['liveError']);
+  return liveSkipped === null ? finding : { ...finding, confirmed: { liveSkipped, ...confirmed } };
+}
+
+/** Releases up to 0.8.0 list the reasons in `vacuous`. Up to 0.2.0, `inconclusive` is absent. */
+function withGaps(campaign: Fields): Fields {
+  const { vacuous, ...rest } = campaign;
+  if (!Array.isArray(vacuous)) return campaign;
+  const inconclusive = vacuous.map((reason: unknown) => ({
+    reason,
+    remedy: 'run the campaign again to see the remedy',
+    mayBeChance: false,
+  }));
+  return { inconclusive, ...rest };
+}
+
+const migrateResult = (campaign: Fields): Fields =>
+  withList(withGaps(campaign), 'findings', migrateFinding);
+
+/** In 0.8.0, a stage that an error stopped before any case has no statistics. */
+const migrateStage = (stage: Fields): Fields =>
+  migrateResult(
+    stage['cases'] === 0
+      ? { coverage: EMPTY_SUM.coverage, ...summarizeCounts(EMPTY_SUM), ...stage }
+      : stage,
+  );
+
+/** Migrates a `linlab/campaign@1` file. */
+export const migrateCampaign = (file: unknown): unknown =>
+  isFields(file) ? withList(migrateResult(file), 'deployed', migrateStage) : file;
+
+const migrateBrokenCase = (broken: Fields): Fields =>
+  namesOutsideServer(broken['message']) ? { isOutside: true, ...broken } : broken;
+
+/** The results of another plan stay, and the current plan starts at the next case. */
+function withPlan(progress: Fields, sum: Fields, planVersion: number): Fields {
+  if (progress['planVersion'] === planVersion) return { ...progress, sum };
+  const { evidence, cases } = sum;
+  const { shard } = progress;
+  return {
+    ...progress,
+    sum: isFields(evidence) ? { ...sum, evidence: { ...evidence, plan: undefined } } : sum,
+    observations: {},
+    planStart: Number(cases) * (isFields(shard) ? Number(shard['of']) : 1) || 0,
+    planVersion,
+  };
+}
+
+/** Migrates a `linlab/progress@1` file to the plan with the given version. */
+export function migrateProgress(file: unknown, planVersion: number): unknown {
+  if (!isFields(file) || !isFields(file['sum'])) return file;
+  const sum = withList(file['sum'], 'broken', migrateBrokenCase);
+  const progress = withList(withList(file, 'findings', migrateFinding), 'deployed', migrateStage);
+  return withPlan(progress, sum, planVersion);
+}
