@@ -9,7 +9,7 @@ import type {
   FaultLimits,
   ReplicaMapping,
 } from '../../lab/faults/descriptor.ts';
-import type { Fault, FaultKind } from '../../lab/faults/fault.ts';
+import type { Fault } from '../../lab/faults/fault.ts';
 import {
   generateTarget,
   defineReplicaFault,
@@ -358,6 +358,6 @@ const ALL_FAULTS = { ...SERVER_FAULTS, ...STORE_FAULTS };
 /**
  * Returns the descriptor for any fault, including those that kvpaxos itself does not support.
  */
-export function faultDescriptorOf({ kind }: Fault): FaultDescriptor<FaultKind> {
+export function faultDescriptorOf({ kind }: Fault): FaultDescriptor<Fault['kind']> {
   return ALL_FAULTS[kind];
 }

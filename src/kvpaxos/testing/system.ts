@@ -13,7 +13,7 @@ import type { ProtocolRules } from './protocol-rules.ts';
 import { CORRECT_CODE } from './protocol-rules.ts';
 import type { Rules } from '../paxos/rules.ts';
 import { FAULT_KINDS, LIVE_FAULTS, OPTIONAL_FAULTS } from './faults.ts';
-import { warnUnknownOptions } from '../../lab/run/warnings.ts';
+import { rejectUnknownOptions } from '../../lab/run/check-options.ts';
 import { PROTOCOL_VERSION } from '../protocol/version.ts';
 import { COVERAGE_POINTS } from '../replica/coverage-points.ts';
 import { simulate } from './sim/simulate.ts';
@@ -71,6 +71,19 @@ export interface Variant {
    */
   readonly module?: string;
 }
+
+const VARIANT_OPTIONS: readonly (keyof Variant)[] = [
+  'name',
+  'description',
+  'expected',
+  'rules',
+  'sessionRules',
+  'cites',
+  'shows',
+  'replicas',
+  'twinOf',
+  'module',
+];
 
 function startSimulator(code: ProtocolRules): RunningSystem {
   return {
@@ -139,8 +152,13 @@ const loadExtendedCases = async (): Promise<GenerationHooks> =>
  * ```
  */
 export function kvpaxos(variant: Variant): KvpaxosSystem {
+  rejectUnknownOptions('kvpaxos', variant, VARIANT_OPTIONS);
   for (const field of ['rules', 'sessionRules'] as const) {
-    warnUnknownOptions(`kvpaxos ${field}`, variant[field] ?? {}, Object.keys(CORRECT_CODE[field]));
+    rejectUnknownOptions(
+      `kvpaxos: ${field}`,
+      variant[field] ?? {},
+      Object.keys(CORRECT_CODE[field]),
+    );
   }
   const code: ProtocolRules = {
     rules: { ...CORRECT_CODE.rules, ...variant.rules },

@@ -4,7 +4,7 @@
 import * as z from 'zod';
 import { assert } from '../../base/assert.ts';
 import type { FaultDescriptors } from '../faults/descriptor.ts';
-import type { Fault, FaultKind, Faults } from '../faults/fault.ts';
+import type { Fault, Faults } from '../faults/fault.ts';
 import { checkTrigger, createReplicaValidator, triggerSchema } from '../faults/schema-parts.ts';
 import { ALL_GUARANTEES } from './guarantee.ts';
 import type { RejectField } from './schema-parts.ts';
@@ -248,7 +248,7 @@ function checkOperationTriggers(
   });
 }
 
-function checkFault<Kind extends FaultKind>(
+function checkFault<Kind extends keyof Faults>(
   fault: Faults[Kind] & { readonly kind: Kind },
   path: readonly PropertyKey[],
   size: number,

@@ -2,7 +2,7 @@
 // replicas are swapped.
 
 import type { FaultDescriptors, ReplicaMapping } from '../faults/descriptor.ts';
-import type { Fault, FaultKind, Faults, Trigger } from '../faults/fault.ts';
+import type { Fault, Faults, Trigger } from '../faults/fault.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 
 export function remapTrigger(after: Trigger, { name }: ReplicaMapping): Trigger {
@@ -11,7 +11,7 @@ export function remapTrigger(after: Trigger, { name }: ReplicaMapping): Trigger 
 }
 
 /** Renumbers the kind-specific fields of a fault. A fault without a descriptor is unchanged. */
-function remapFaultFields<Kind extends FaultKind>(
+function remapFaultFields<Kind extends keyof Faults>(
   fault: Faults[Kind] & { readonly kind: Kind },
   mapping: ReplicaMapping,
   descriptors: FaultDescriptors,

@@ -2,7 +2,7 @@
 // names. No operations or faults are removed.
 
 import type { FaultDescriptor } from '../faults/descriptor.ts';
-import type { Fault, FaultKind } from '../faults/fault.ts';
+import type { Fault } from '../faults/fault.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import type {
   ClientOperation,
@@ -53,7 +53,8 @@ async function roundFaults(state: ShrinkState): Promise<void> {
 
 async function simplifyFaults(state: ShrinkState): Promise<void> {
   for (const [position, fault] of state.current.faults.entries()) {
-    const descriptor: FaultDescriptor<FaultKind> | undefined = state.shrinking.faults[fault.kind];
+    const descriptor: FaultDescriptor<Fault['kind']> | undefined =
+      state.shrinking.faults[fault.kind];
     const alternatives = (descriptor?.simpler?.(fault) ?? []) as Fault[];
     await tryCandidates(
       state,

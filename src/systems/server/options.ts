@@ -5,14 +5,13 @@ import type { CustomFault, ProcessDefinition, Role } from './definition.ts';
 import { PROCESS_FAULTS } from './definition.ts';
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import { customKind } from '../../lab/faults/fault.ts';
-import { warnUnknownOptions } from '../../lab/run/warnings.ts';
+import type { Rule } from '../../lab/run/check-options.ts';
+import { FUNCTION, rejectUnknownOptions } from '../../lab/run/check-options.ts';
 import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
 import { NO_MODEL } from '../definition.ts';
 import { findGuaranteeProblem } from '../eventual/workload.ts';
 import { readKindsOf } from '../../lab/run/operations.ts';
 import { progressWritesFor } from '../shared/probes.ts';
-
-type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
 const isFunction = (value: unknown): boolean => typeof value === 'function';
 const isText = (value: unknown): boolean => typeof value === 'string' && value !== '';
@@ -26,7 +25,6 @@ const isOneOf =
 const isRoleName = (value: unknown): boolean =>
   typeof value === 'string' && /^[a-z][A-Za-z_]*$/.test(value) && value !== 'c';
 
-const FUNCTION: Rule = ['a function', isFunction];
 const DURATION: Rule = [
   'a number of milliseconds',
   (value) => typeof value === 'number' && value >= 0,
@@ -123,8 +121,8 @@ function validate(owner: string, values: object, otherRequired: readonly string[
   const program = database === undefined || otherRequired.length > 0 ? 'command' : 'database';
   if (node !== undefined && command !== undefined)
     throw new TypeError(`${owner}: \`node\` replaces \`command\`. Remove one of them`);
-  if (node !== undefined)
-    warnUnknownOptions(`${owner}: node`, Object(node), ['entry', 'args', 'env', 'splitsChunks']);
+  if (typeof node === 'object' && !(node instanceof URL))
+    rejectUnknownOptions(`${owner}: node`, Object(node), ['entry', 'args', 'env', 'splitsChunks']);
   const required = [node === undefined ? program : 'node', ...otherRequired];
   for (const [option, [expected, isValid]] of Object.entries(RULES)) {
     const value: unknown = Reflect.get(Object(values), option);
@@ -178,6 +176,15 @@ function validateSpares(definition: ProcessDefinition): void {
 /** Throws a TypeError for the first option that has an invalid value. */
 export function validateOptions(definition: ProcessDefinition): void {
   const { name, role: mainRole = 'n', roles = {} } = definition;
+  for (const [kind, fault] of Object.entries(definition.customFaults ?? {})) {
+    if (typeof fault === 'object')
+      rejectUnknownOptions(`${name}: customFaults.${kind}`, fault, [
+        'apply',
+        'undo',
+        'isTolerated',
+        'mayOverlap',
+      ]);
+  }
   validate(name, definition, ['perform']);
   const problem = findGuaranteeProblem(definition, definition.guarantees ?? []);
   if (problem !== null) throw new TypeError(`${name}: ${problem}`);
@@ -204,7 +211,7 @@ export function validateOptions(definition: ProcessDefinition): void {
     validate(owner, options, []);
     validateTolerance(owner, options, definition);
     if (options.database === undefined)
-      warnUnknownOptions(owner, options, [
+      rejectUnknownOptions(owner, options, [
         'command',
         'node',
         'database',

@@ -5,6 +5,7 @@ import type { IsolationLevel } from 'linlab/porcupine';
 import { ISOLATION_LEVELS, UNKNOWN } from 'linlab/porcupine';
 import type { Arbitrary } from 'linlab/porcupine/race';
 import { formatStep } from '../../lab/narrative/transactions.ts';
+import { BOOLEAN, checkOptions, POSITIVE_INTEGER } from '../../lab/run/check-options.ts';
 import type { AnyModel, Operations } from '../../lab/run/operations.ts';
 import type { ModelOf } from '../definition.ts';
 import type { ListStep, ListTransaction, TransactionStep } from './steps.ts';
@@ -92,18 +93,20 @@ export function listAppend(options: ListAppendOptions): ListAppendWorkload;
 export function listAppend(
   options: ListAppendOptions & StepOptions,
 ): ListAppendWorkload<TransactionStep>;
-export function listAppend({
-  isolation,
-  keys = 3,
-  predicates = false,
-  rollbacks = false,
-}: ListAppendOptions & StepOptions): ListAppendWorkload | ListAppendWorkload<TransactionStep> {
+export function listAppend(
+  options: ListAppendOptions & StepOptions,
+): ListAppendWorkload | ListAppendWorkload<TransactionStep> {
+  checkOptions('listAppend', options, {
+    isolation: true,
+    keys: POSITIVE_INTEGER,
+    predicates: BOOLEAN,
+    rollbacks: BOOLEAN,
+  });
+  const { isolation, keys = 3, predicates = false, rollbacks = false } = options;
   if (!ISOLATION_LEVELS.includes(isolation))
     throw new TypeError(
       `listAppend: \`isolation\` must be one of ${ISOLATION_LEVELS.join(', ')}, but is ${String(isolation)}`,
     );
-  if (!Number.isInteger(keys) || keys < 1)
-    throw new TypeError(`listAppend: \`keys\` must be a positive integer, but is ${String(keys)}`);
   const pausesMs = fc.array(fc.constantFrom(...PAUSES_MS), {
     minLength: STEPS_MAX,
     maxLength: STEPS_MAX,

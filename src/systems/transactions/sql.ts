@@ -2,6 +2,7 @@
 
 import type { MicroOperation } from 'linlab/porcupine';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { rejectUnknownOptions } from '../../lab/run/check-options.ts';
 import { Aborted } from '../definition.ts';
 import { resolvesWithin, sessionOf } from './schedule.ts';
 import type { ListTransaction, RecordedStep, TransactionStep } from './steps.ts';
@@ -101,6 +102,20 @@ export async function runSqlTransaction(
   { steps, pausesMs }: ListTransaction<RecordedStep>,
   dialect: SqlDialect,
 ): Promise<SqlResult<RecordedStep>> {
+  rejectUnknownOptions('runSqlTransaction', dialect, [
+    'begin',
+    'read',
+    'append',
+    'rows',
+    'query',
+    'isAbort',
+    'isOrdered',
+  ]);
+  rejectUnknownOptions('runSqlTransaction: rows', dialect.rows ?? {}, [
+    'select',
+    'insert',
+    'delete',
+  ]);
   const statements: Statement[] = [];
   const session = sessionOf(steps);
   const isOrdered = dialect.isOrdered !== false;

@@ -123,7 +123,7 @@ async function searchUntilStopped(
   });
   console.log(`${result.cases} cases`, result.verdicts);
   if (violation) throw violation;
-  if (hasUnknown || result.vacuous?.length) throw new linlab.InconclusiveError(result);
+  if (hasUnknown || result.inconclusive.length) throw new linlab.InconclusiveError(result);
 }
 
 /** Runs a simulated campaign of `CASES` cases, and reports the work until its first failure. */
@@ -177,7 +177,7 @@ async function countToFirstFailure(
       console.log(`Case ${index} has no verdict: ${record.judgement.explanation}`);
     },
   });
-  const isOpen = result.verdicts.unknown > 0 || result.vacuous?.length;
+  const isOpen = result.verdicts.unknown > 0 || result.inconclusive.length;
   return finish(isOpen ? new linlab.InconclusiveError(result) : null, {
     cases: result.cases,
     steps,

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { HttpOperation } from '../../../src/systems/http.ts';
 import { httpSystem } from '../../../src/systems/http.ts';
 import { buildRequest } from '../../../src/systems/server/http/request.ts';
@@ -113,12 +113,9 @@ it.each([
   expect(() => define(changes)).toThrow(message);
 });
 
-it('httpSystem warns about options that have no effect', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
-  const put = { ...PUT, header: {}, headers: { Host: 'store' } };
-  const definition = { name: 'store', command: 'true', perform: () => null, operations: { put } };
-  httpSystem(definition);
-  const options = warn.mock.calls.map(([text]) => /`(.*)` has no effect/.exec(String(text))?.[1]);
-  expect(options).toEqual(['perform', 'header', 'headers.host']);
+it.each([
+  [{ header: {} }, 'unknown option `header`. Did you mean `headers`?'],
+  [{ headers: { Host: 'store' } }, 'remove `headers.host`'],
+])('httpSystem rejects an operation with %j', (changes, message) => {
+  expect(() => define(changes)).toThrow(message);
 });

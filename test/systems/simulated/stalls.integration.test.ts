@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunOutcome, Scenario, SystemUnderTest } from '../../../src/index.ts';
 import { Aborted, checkRun } from '../../../src/index.ts';
-import type { InternalRequest } from '../../../src/lab/campaign/request.ts';
+import type { CampaignRequest } from '../../../src/lab/campaign/request.ts';
 import { runCampaign } from '../../../src/lab/campaign/campaign.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { withExpectation } from '../../../src/lab/run/record.ts';
@@ -20,7 +20,7 @@ const MINUTE_MS = 60_000;
 const endMsOf = ({ history }: RunOutcome) => history.at(-1)?.time ?? 0;
 
 /** Runs a campaign in the simulator alone, and lists its events and the ends of its runs. */
-async function campaignOn(system: SystemUnderTest, changes: Partial<InternalRequest> = {}) {
+async function campaignOn(system: SystemUnderTest, changes: Partial<CampaignRequest> = {}) {
   const events: string[] = [];
   const endsMs: number[] = [];
   // Every case of the campaign is the same crash after a write.

@@ -3,7 +3,7 @@
 import { newDice } from '../../../lab/generate/dice.ts';
 import type { DraftLimits } from '../../../lab/generate/draft.ts';
 import type { Generator, GeneratorSettings } from '../../../lab/generate/generate.ts';
-import { workloadOf, newGenerator as newCaseGenerator } from '../../../lab/generate/generate.ts';
+import { newGenerator as newCaseGenerator } from '../../../lab/generate/generate.ts';
 import { draftArbitrary as genericDraftArbitrary } from '../../../lab/generate/draft-arbitrary.ts';
 import type { GenerationHooks } from '../../../lab/generate/interpreter-types.ts';
 import { divergenceCase } from './divergence.ts';
@@ -46,7 +46,7 @@ export const EXTENDED_STORE_CASES: GenerationHooks = {
  */
 export function newGenerator(settings: GeneratorSettings): Generator {
   return newCaseGenerator(
-    workloadOf(settings) === undefined ? { ...STORE_CASES, ...settings } : settings,
+    settings.workload === undefined ? { ...STORE_CASES, ...settings } : settings,
   );
 }
 

@@ -13,19 +13,19 @@ import type { Finding } from './finding.ts';
 import { examineFailure, isReported } from './finding.ts';
 import type { StartedHosts } from '../execution/hosts.ts';
 import type { ProgressReporter } from '../reporter.ts';
-import type { InternalRequest } from '../request.ts';
+import type { CampaignRequest } from '../request.ts';
 import { isSuspect, Suspicions } from './suspicion.ts';
 import type { Tally } from '../statistics/tally.ts';
 import { recordUnknownCase, UNKNOWNS_MAX } from './unknown.ts';
 
-export const hasEnoughFindings = ({ findingsMax }: InternalRequest, { findings }: Tally): boolean =>
+export const hasEnoughFindings = ({ findingsMax }: CampaignRequest, { findings }: Tally): boolean =>
   findings.size >= (findingsMax ?? Infinity);
 
 export const isUnfinishedCase = ({ judged }: UndecidedCase): boolean =>
   judged !== null && isUnfinished(judged.outcome);
 
 export interface ExaminerContext {
-  readonly request: InternalRequest;
+  readonly request: CampaignRequest;
   readonly hosts: StartedHosts;
   readonly generator: Generator;
   readonly tally: Tally;

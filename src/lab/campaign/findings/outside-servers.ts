@@ -1,7 +1,7 @@
 // Keeps an automatic confirmation from running a program that contacts a server outside its cluster.
 
 import type { RunningSystem } from '../../run/system.ts';
-import { HostError, reachesOutside } from '../../run/system.ts';
+import { HostError } from '../../run/system.ts';
 import type { Finding } from './finding-types.ts';
 
 /** Real processes live longer than simulated ones, because they take time to start and stop. */
@@ -14,7 +14,7 @@ const EXTRA_MS = 10_000;
 export async function findOutsideServer(
   sim: RunningSystem,
   { scenario: { expected: _, ...scenario }, record }: Finding,
-  earlier: readonly { readonly message: string }[] = [],
+  earlier: readonly { readonly message: string; readonly isOutside?: boolean }[] = [],
 ): Promise<string | undefined> {
   const idle = { kind: 'idle', atMs: Math.ceil(record.virtualMs), forMs: EXTRA_MS } as const;
   const errors = [...earlier];
@@ -27,5 +27,5 @@ export async function findOutsideServer(
     if (!(error instanceof HostError)) throw error;
     errors.push(error);
   }
-  return errors.find(reachesOutside)?.message;
+  return errors.find(({ isOutside }) => isOutside)?.message;
 }
