@@ -3,7 +3,7 @@
 import { DEFAULT_SETTINGS, withFixedShape } from '../protocol/settings.ts';
 import type { ReplicaAddress, ReplicaConfig, ReplicaKeys } from './config.ts';
 import type { Logger } from './logger.ts';
-import { describeUnknownField } from './unknown-fields.ts';
+import { assertKnownOptions } from 'linlab/porcupine/internal/text';
 
 /** Options for `startReplica`. */
 export interface StartOptions {
@@ -46,12 +46,9 @@ const SETTINGS = Object.keys(withFixedShape(DEFAULT_SETTINGS));
 
 /** Throws a `TypeError` if an argument of `startReplica` has an unknown field. */
 export function checkNames(config: ReplicaConfig, options: StartOptions): void {
-  const check = (name: string, fields: object | undefined, known: readonly string[]): void => {
-    const problem = describeUnknownField(name, fields ?? {}, known);
-    if (problem !== null) throw new TypeError(problem);
-  };
-  check('the options of startReplica', options, OPTIONS);
-  check('the configuration', config, CONFIG_FIELDS);
+  const check = (name: string, fields: object | undefined, known: readonly string[]): void => assertKnownOptions(name, fields ?? {}, known);
+  check('startReplica', options, OPTIONS);
+  check('configuration', config, CONFIG_FIELDS);
   for (const address of config.replicas) check('replicas', address, ADDRESS_FIELDS);
   check('quorums', config.quorums, ['phase1', 'phase2']);
   check('listen', config.listen, ['peer', 'client']);

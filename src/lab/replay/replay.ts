@@ -13,7 +13,7 @@ import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from '.
 import type { Scenario } from '../scenario/scenario.ts';
 import { withFullFaults } from './full-faults.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
-import { isSavedFailure, searchVariations } from './search.ts';
+import { isSavedFailure, runVariations } from './search.ts';
 import { mayStrikeElsewhere } from './substitutes.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
@@ -223,7 +223,7 @@ async function verifyFaults(request: ReplayRequest, replay: ReplayResult): Promi
     request.scenario.faults.some(mayStrikeElsewhere) &&
     needsSearch({ ...request, isExact: false }, replay);
   if (!isInDoubt) return replay;
-  const { failure, undecided } = await searchVariations({
+  const { failure, undecided } = await runVariations({
     ...request,
     signature: null,
     runsMax: 0,
@@ -245,7 +245,7 @@ export async function searchNearby(
   const isAborted = (): boolean => request.signal?.aborted === true;
   if (!isAborted()) request.onSearch?.(replay.unapplied);
   const budget = request.isBrief === true ? briefBudget(request, replay.exact) : {};
-  let found = isAborted() ? null : await searchVariations({ ...request, ...budget });
+  let found = isAborted() ? null : await runVariations({ ...request, ...budget });
   if (found === null || (isAborted() && found.failure === null))
     found = { variations: 0, passed: 0, failure: null };
   const { variations, passed, failure, undecided, warning } = found;

@@ -2,6 +2,7 @@
 // altered the timing. This module runs slightly different schedules (variations) to check that the
 // bug is gone.
 
+import { assertKnownOptions, optionNames } from 'linlab/porcupine/internal/text';
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
@@ -68,6 +69,19 @@ export interface VariationSearch {
   /** Aborts the search after the current run. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
+
+const SEARCH_OPTIONS = optionNames<VariationSearch>({
+  system: true,
+  scenario: true,
+  host: true,
+  guarantees: true,
+  signature: true,
+  runsMax: true,
+  msMax: true,
+  statesMax: true,
+  stepsMax: true,
+  signal: true,
+});
 
 /** The result of `searchVariations`. */
 export interface VariationResult extends Doubts {
@@ -366,6 +380,12 @@ class Search {
  * ```
  */
 export async function searchVariations(search: VariationSearch): Promise<VariationResult> {
+  assertKnownOptions('searchVariations', search, SEARCH_OPTIONS);
+  return runVariations(search);
+}
+
+/** Like `searchVariations`, for a caller whose request has further fields. */
+export async function runVariations(search: VariationSearch): Promise<VariationResult> {
   const started = new Search(search);
   try {
     return { ...(await started.result()), ...started.seen };

@@ -2,6 +2,7 @@
 
 import type { MicroOperation } from 'linlab/porcupine/internal';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { assertKnownOptions } from 'linlab/porcupine/internal/text';
 import { Aborted } from '../definition.ts';
 import { resolvesWithin, sessionOf } from './schedule.ts';
 import type { ListTransaction, RecordedStep, TransactionStep } from './steps.ts';
@@ -101,6 +102,20 @@ export async function runSqlTransaction(
   { steps, pausesMs }: ListTransaction<RecordedStep>,
   dialect: SqlDialect,
 ): Promise<SqlResult<RecordedStep>> {
+  assertKnownOptions('runSqlTransaction', dialect, [
+    'begin',
+    'read',
+    'append',
+    'rows',
+    'query',
+    'isAbort',
+    'isOrdered',
+  ]);
+  assertKnownOptions('runSqlTransaction: rows', dialect.rows ?? {}, [
+    'select',
+    'insert',
+    'delete',
+  ]);
   const statements: Statement[] = [];
   const session = sessionOf(steps);
   const isOrdered = dialect.isOrdered !== false;

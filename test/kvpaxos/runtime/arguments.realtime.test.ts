@@ -99,7 +99,7 @@ it.each([
   ['endpoint', 'endpoints'],
 ])('connect rejects the option %s and suggests %s', async (name, meant) => {
   await expect(connect({ endpoints: replica.client, [name]: 1 })).rejects.toThrow(
-    `unknown field ${name} in the options of connect; did you mean ${meant}?`,
+    `connect: unknown option \`${name}\`. Did you mean \`${meant}\`?`,
   );
 });
 

@@ -157,11 +157,11 @@ it('a replica sends log messages to the `logger` option', async () => {
 });
 
 it.each<[object, object, string]>([
-  [{}, { loger: () => undefined }, 'loger in the options of startReplica; did you mean logger?'],
-  [{}, { tell: () => undefined }, 'the supported fields are bootstrap, logger'],
-  [{ key: {} }, {}, 'key in the configuration; did you mean keys?'],
-  [{ settings: { quota: 1 } }, {}, 'quota in settings; did you mean quotaBytes?'],
-  [{ keys: { readonly: [] } }, {}, 'readonly in keys; did you mean readOnly?'],
+  [{}, { loger: () => undefined }, 'startReplica: unknown option `loger`. Did you mean `logger`?'],
+  [{}, { tell: () => undefined }, 'Valid options: bootstrap, logger'],
+  [{ key: {} }, {}, 'configuration: unknown option `key`. Did you mean `keys`?'],
+  [{ settings: { quota: 1 } }, {}, 'settings: unknown option `quota`. Did you mean `quotaBytes`?'],
+  [{ keys: { readonly: [] } }, {}, 'keys: unknown option `readonly`. Did you mean `readOnly`?'],
 ])('startReplica rejects the unknown field in %j or %j', async (fields, options, message) => {
   await expect(start({ ...config, ...fields }, options)).rejects.toThrow(message);
   expect(readdirSync(directory)).toEqual([]);
