@@ -9,7 +9,12 @@ import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
-import { assertSameType, traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
+import {
+  assertSameType,
+  TRACE_FIELDS,
+  traceHashSchema,
+  verdictSchema,
+} from '../lab/scenario/schema.ts';
 import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
 import { causeSchema, leaderChangeSchema } from './cause.ts';
@@ -241,6 +246,7 @@ export const createRunSchema = <
     traceHash: traceHashSchema
       .nullable()
       .describe('Hash of all events of the run, or null on the live host.'),
+    ...TRACE_FIELDS,
     steps: count('Total number of replica and client steps.'),
     isCutShort: z
       .exactOptional(z.literal(true))
@@ -275,15 +281,21 @@ export const createRunSchema = <
       .describe('The log was truncated to the lines closest to the violation.'),
   });
 
+/** Releases up to 0.4.0 left out the periods of servers if no fault had started. */
+const migrateRun = <Run extends Pick<RunRecord, 'nodeNames' | 'faultPeriods'>>(run: Run): Run =>
+  run.nodeNames && !run.faultPeriods ? { ...run, faultPeriods: [] } : run;
+
 /** The schema of run records for systems that define their own operations and results. */
 export const systemRunSchema = createRunSchema(
   SYSTEM_RUN_FORMAT,
   systemScenarioSchema,
   anyEventSchema,
   z.looseObject({ kind: z.string(), atMs: z.number() }),
-).meta({
-  title: 'linlab run of any system',
-});
+)
+  .overwrite(migrateRun)
+  .meta({
+    title: 'linlab run of any system',
+  });
 
 assertSameType<z.output<typeof failureSchema>, RunFailure>(true);
 assertSameType<z.output<typeof checkResultSchema>, RunCheckResult>(true);

@@ -34,6 +34,14 @@ const untilFailover = z
     'For servers: end soon after a node other than the target leads and serves. `forMs` is the limit. Default: false.',
   );
 
+/** Version 1 of the Maelstrom host added no latency: `--latency` only limited the noise in the scenario. */
+function migrateScenario<Saved extends Pick<Scenario, 'expected'>>(scenario: Saved): Saved {
+  const { expected } = scenario;
+  if (expected?.protocolVersion !== 1) return scenario;
+  const system = expected.system.replace(/^(maelstrom(?:(?! -- ).)*?) --latency \S+/, '$1');
+  return { ...scenario, expected: { ...expected, system } };
+}
+
 export const systemScenarioSchema = createScenarioSchema(SYSTEM_SCENARIO_FORMAT, {
   operation: anyOperationSchema,
   fault: faultSchemaOf(SERVER_FAULTS, 'common-fault', { untilFailover }),
@@ -46,5 +54,5 @@ export const systemScenarioSchema = createScenarioSchema(SYSTEM_SCENARIO_FORMAT,
     checkScenario(scenario as unknown as Scenario, SERVER_FAULTS, createIssueReporter(context));
     checkSpans(scenario as unknown as Scenario, createIssueReporter(context));
   })
-  .transform(({ $schema: _forEditors, ...scenario }) => scenario)
+  .transform(({ $schema: _forEditors, ...scenario }) => migrateScenario(scenario))
   .meta({ title: 'linlab scenario of any system' });

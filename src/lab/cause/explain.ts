@@ -10,9 +10,9 @@ import type { RunRecord } from '../run/record.ts';
 import type { Recording, Transfer } from '../run/recording.ts';
 import type { RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { capabilitiesOf, HostError } from '../run/system.ts';
+import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import { reportedFailureOf, violatedMsOf } from '../run/violation-time.ts';
-import type { WatchOptions } from '../run/watch.ts';
 import { SKIPPED_WAITS } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { FailedRun } from '../shrink/state.ts';
@@ -61,6 +61,13 @@ const STALL_STEPS_MAX = 40_000;
 const isLongStall = ({ judgement, steps }: RunRecord): boolean =>
   judgement.anomaly === 'liveness' && steps > STALL_STEPS_MAX;
 
+/** Lets an experiment end as early as the failed run did. */
+function endingLike(record: RunRecord, guarantees: readonly Guarantee[]): RunOptions {
+  const isBrief = record.undecided === SKIPPED_WAITS;
+  if (isLongStall(record)) return { purpose: { kind: 'guess', ...(isBrief && { guarantees }) } };
+  return isBrief ? { purpose: { kind: 'search', guarantees } } : {};
+}
+
 /** Runs variants of a failure within the budget. A run is null if it is over budget or the host fails. */
 class Experiments {
   readonly failures: RecordedRun[] = [];
@@ -83,13 +90,9 @@ class Experiments {
     const guarantees =
       record.judgement.guarantees?.map(({ guarantee }) => guarantee) ?? LINEARIZABLE;
     try {
-      const ending: WatchOptions = {
-        ...(record.undecided === SKIPPED_WAITS && { endsAtViolationOf: guarantees }),
-        ...(isLongStall(record) && { isImpatient: true }),
-      };
       const outcome = await running.execute(scenario, {
         ...options,
-        ...ending,
+        ...endingLike(record, guarantees),
         stepsMax: BUDGET.steps,
       });
       this.left.steps -= outcome.steps;

@@ -69,10 +69,12 @@ export async function tryOutage(
 ): Promise<TrialResult> {
   const { stage } = settings;
   const scenario = outageScenario(settings, 'crash');
-  const outcome = await running.execute(scenario, { isTrial: true }).catch((error: unknown) => {
-    if (error instanceof HostError) return null;
-    throw error;
-  });
+  const outcome = await running
+    .execute(scenario, { purpose: { kind: 'trial' } })
+    .catch((error: unknown) => {
+      if (error instanceof HostError) return null;
+      throw error;
+    });
   if (outcome === null) return { isDurable: false };
   // The campaign is ending, and the trial has shown nothing.
   if (isUnfinished(outcome)) return { isDurable: true };

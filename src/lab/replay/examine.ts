@@ -10,7 +10,6 @@ import { sessionMapping } from '../run/guarantees.ts';
 import { failureRate } from '../run/rate.ts';
 import { withExpectation } from '../run/record.ts';
 import type { RunningSystem } from '../run/system.ts';
-import type { WatchOptions } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { withFullFaults } from './full-faults.ts';
 import { buildCheckedRecord } from './execute.ts';
@@ -40,8 +39,7 @@ async function findFailingRun(
   const deadlineMs = performance.now() + repeats.msMax;
   for (let runs = 1; runs <= Math.min(repeats.times, repeats.runsMax); runs++) {
     if (signal.aborted || performance.now() > deadlineMs) break;
-    const options: WatchOptions = { endsAtViolationOf: guarantees };
-    const outcome = await running.execute(scenario, options);
+    const outcome = await running.execute(scenario, { purpose: { kind: 'search', guarantees } });
     const judgement = checkInterruptibly(outcome, guarantees, sessionMapping(scenario));
     const { signature } = judgement;
     if (signature !== null) return { scenario, judged: { outcome, judgement }, signature, runs };
@@ -59,8 +57,7 @@ async function repeatOther(
   { system, host, guarantees }: SavedFailure,
   other: OtherFailure,
 ): Promise<OtherFailure> {
-  const options: WatchOptions = { endsAtViolationOf: guarantees };
-  const outcome = await sim.execute(other.scenario, options);
+  const outcome = await sim.execute(other.scenario, { purpose: { kind: 'search', guarantees } });
   const record = buildCheckedRecord(system, host, other.scenario, outcome, guarantees);
   const hasRecurred = record.judgement.signature === other.signature;
   return hasRecurred ? { ...other, scenario: withExpectation(record).scenario } : other;

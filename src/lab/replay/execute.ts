@@ -83,12 +83,15 @@ export async function executeOnce(
  * hashes are comparable.
  */
 export function whyHashNotCompared(
-  { protocolVersion }: Expectation,
-  { traceHash, host, protocolVersion: currentVersion }: RunRecord,
+  { protocolVersion, simulatorVersion }: Expectation,
+  record: RunRecord,
 ): string | null {
+  const { traceHash, host, protocolVersion: currentVersion } = record;
   if (traceHash === null) {
     return `trace hash not compared: runs on host ${host} are not deterministic`;
   }
+  if (simulatorVersion !== record.simulatorVersion)
+    return "trace hash not compared: the file was recorded with another version of linlab's simulator. Refresh it with --update";
   if (protocolVersion === currentVersion) return null;
   const versions = `the file was recorded with protocol version ${String(protocolVersion)}, but the current version is ${String(currentVersion)}`;
   return `trace hash not compared: ${versions}`;

@@ -2,7 +2,7 @@
 
 import type { History, KvOutput } from 'linlab/porcupine';
 import type { CrashPoint } from '../faults/fault.ts';
-import type { ClientOperation, Override } from '../scenario/scenario.ts';
+import type { ClientOperation, Ending, Override } from '../scenario/scenario.ts';
 import type { Activity } from './activity.ts';
 import type { RecordedMessage } from './recorded-message.ts';
 import type { CustomViolation } from './custom-violation.ts';
@@ -10,6 +10,7 @@ import type { RunLog } from './log.ts';
 import type { AnyModel } from './operations.ts';
 import type { LeaderChange, Observations, StateTable } from './observations.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
+import type { RunPurpose } from './purpose.ts';
 import type { Recording } from './recording.ts';
 import type { CrashOrigin } from './signature.ts';
 
@@ -184,11 +185,11 @@ export interface RunOutcome extends RunLog, Observations {
   readonly suspicions?: readonly CustomViolation[];
   /**
    * Present if wrong results outlasted the usual wait while a timer or a backlog could still repair them,
-   * or if `isImpatient` shortened that wait.
+   * or if a guess shortened that wait.
    */
   readonly mayCatchUp?: true;
-  /** Present if the wait for a backlog ended early, because the programs only polled. */
-  readonly wasStill?: true;
+  /** How a run of servers has ended, if a replay must know that to repeat its trace. */
+  readonly ending?: Ending;
   /** The verdicts on convergence and delivery, if the run had such guarantees. */
   readonly eventual?: readonly EventualOutcome[];
   /**
@@ -207,6 +208,8 @@ export interface RunOutcome extends RunLog, Observations {
    * digits. Null if hashing was disabled or the host runs in real time.
    */
   readonly traceHash: string | null;
+  /** The version of the host that simulated servers, an object or Maelstrom nodes. Absent for other runs. */
+  readonly simulatorVersion?: number;
   readonly steps: number;
   /** Present if the run reached its step limit before it finished. */
   readonly isCutShort?: true;
@@ -272,16 +275,10 @@ export interface RunOptions {
   readonly leaderAtMs?: readonly number[];
   /** Copies the logs and data of servers to `nodeFiles` if the run fails. Default: the value of `trace`. */
   readonly keepsFiles?: boolean;
-  /** Marks a run whose verdict is not reported. Real servers are replaced unless it passes. Default: `false`. */
-  readonly isTrial?: boolean;
+  /** The reason for the run, which decides how long it waits for servers. Default: `verdict`. */
+  readonly purpose?: RunPurpose;
   /** Ends the wait for real servers to settle after this long, without a verdict. Default: no limit. */
   readonly waitMsMax?: number;
-  /**
-   * Makes shrinking faster. A real node counts as dead after two exits outside of faults, and simulated
-   * servers get no extra time for a backlog or a long timer. A run without this option must confirm the
-   * result. Default: `false`.
-   */
-  readonly isImpatient?: boolean;
   /**
    * Computes the trace hash, which takes about a fifth of the run time and is needed only to verify
    * exact replays. Default: `true`.

@@ -3,7 +3,7 @@
 import { keyOrderOf } from '../scenario/key-order.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { FaultPeriod, NodeFile, RunFailure, RunOutcome, TraceEntry } from './outcome.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import type { Ending, Scenario } from '../scenario/scenario.ts';
 import type { RecordedMessage } from './recorded-message.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import type { RunCheckResult } from './check-run.ts';
@@ -41,6 +41,10 @@ export interface RunRecord extends RunLog, Observations {
   readonly failures: readonly RunFailure[];
   /** The hash of the trace. Null for a run on a real-time host. */
   readonly traceHash: string | null;
+  /** The version of the host that simulated servers, an object or Maelstrom nodes. Absent for other runs. */
+  readonly simulatorVersion?: number;
+  /** How a simulated run of servers has ended, if a replay must know that to repeat its trace. */
+  readonly ending?: Ending;
   readonly steps: number;
   /** Present if the run reached its step limit before it finished. */
   readonly isCutShort?: true;
@@ -96,6 +100,20 @@ const isPassWithoutResults = ({ history }: RunOutcome, { verdict }: RunCheckResu
   history.length > 0 &&
   history.every(({ type }) => type !== 'ok');
 
+/** Only a violation ends a run early, so any other run is `full` without saying so. */
+function traceFieldsOf(
+  {
+    traceHash,
+    simulatorVersion,
+    ending,
+  }: Pick<RunOutcome, 'traceHash' | 'simulatorVersion' | 'ending'>,
+  { verdict }: RunCheckResult,
+): Pick<RunRecord, 'simulatorVersion' | 'ending'> {
+  if (traceHash === null || simulatorVersion === undefined) return {};
+  const isImplied = ending === undefined || (ending === 'full' && verdict !== 'violation');
+  return isImplied ? { simulatorVersion } : { simulatorVersion, ending };
+}
+
 /**
  * Combines a scenario, its outcome and its check result into a run record. Long node logs are
  * truncated.
@@ -126,13 +144,14 @@ export function runRecord(
     history,
     failures,
     traceHash,
+    ...traceFieldsOf(outcome, judgement),
     steps,
     ...(outcome.isCutShort === true ? { isCutShort: true as const } : {}),
     ...(outcome.undecided === undefined ? {} : { undecided: outcome.undecided }),
     virtualMs,
     trace,
     ...(messages === undefined ? {} : { messages }),
-    ...(includesFaultPeriods ? { faultPeriods } : {}),
+    ...(includesFaultPeriods ? { faultPeriods } : outcome.nodeNames && { faultPeriods: [] }),
     ...(unused.length > 0 ? { unusedOverrides: unused } : {}),
     ...(nodeFiles && ['violation', 'unknown'].includes(judgement.verdict) && { nodeFiles }),
     ...observationsOf(outcome),
@@ -141,10 +160,6 @@ export function runRecord(
     ...(loggedErrors.length > 0 && { loggedErrors }),
   };
 }
-
-/** Releases up to 0.4.0 left out the periods of servers if no fault had started. */
-export const faultPeriodsOf = ({ faultPeriods, nodeNames }: RunRecord): RunRecord['faultPeriods'] =>
-  faultPeriods ?? (nodeNames && []);
 
 /** The evidence for a failure has the changes of leader with more precise times. */
 export const leadersOf = ({ cause, leaders = [] }: RunRecord): readonly LeaderChange[] =>
@@ -177,6 +192,7 @@ export function withExpectation(record: RunRecord): RunRecord {
     signature,
     traceHash,
     protocolVersion,
+    ...traceFieldsOf(record, judgement),
     ...(guarantees && { guarantees }),
     ...(keyOrder.length > 0 && { keyOrder }),
   };

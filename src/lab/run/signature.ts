@@ -47,8 +47,8 @@ const continues = (longer: string, start: string): boolean =>
   WITH_ORIGIN.test(start) && longer.startsWith(`${withoutSite(start)} `);
 
 /**
- * Compares signatures from different versions of a program. An edit can move the site of a crash, and
- * releases up to 0.6.0 saved no origin. Releases up to 0.7.0 saved only the first line of an error.
+ * Compares signatures from different versions of a program. An edit can move the site of a crash. A
+ * signature that has no origin, or only the first words of an error, matches every more specific one.
  */
 export function isSameSignature(left: string | null, right: string | null): boolean {
   if (left === null || right === null) return left === right;

@@ -4,6 +4,7 @@
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { RunCheckResult } from './check-run.ts';
 import type { RunOptions, RunOutcome } from './outcome.ts';
+import type { RunPurpose } from './purpose.ts';
 import type { RunningSystem, SystemUnderTest } from './system.ts';
 import { withStart } from './system.ts';
 
@@ -22,10 +23,6 @@ export interface EarlyResult {
 }
 
 export interface WatchOptions extends RunOptions, Attention {
-  /** Skips the long waits once the run has thrown an exception, or has violated one of these guarantees. */
-  readonly endsAtViolationOf?: readonly Guarantee[];
-  /** Ends an expensive wait with `isSuspected`, if the host can repeat the run with the full wait. */
-  readonly endsAtSuspicion?: boolean;
   /** Called at most once with a violation, and once with a suspected stall, if the run continues. */
   readonly onEarlyResult?: ((result: EarlyResult) => void) | undefined;
 }
@@ -34,9 +31,9 @@ export interface WatchOptions extends RunOptions, Attention {
 export interface WatchedOutcome extends RunOutcome {
   /** Present if `signal` ended the run or one of its control runs. Such a run never passes. */
   readonly isUnfinished?: true;
-  /** Present if the run is undecided because of `endsAtSuspicion`. */
+  /** Present if the run is a screening that has left a suspected stall undecided. */
   readonly isSuspected?: true;
-  /** Present if `endsAtViolationOf` shortened the run. */
+  /** Present if the run has ended at a violation, without its long waits. */
   readonly hasSkippedWaits?: true;
   /** Present if a fault ended before its time, because the clients had finished. */
   readonly hasShortenedFault?: true;
@@ -64,7 +61,7 @@ export const asUnfinished = (
   undecided = describeStop(signal),
 ): WatchedOutcome => ({ ...outcome, undecided, traceHash: null, isUnfinished: true });
 
-export const attentionOf = ({ signal, onWait }: WatchOptions = {}): Attention => ({
+export const attentionOf = ({ signal, onWait }: Omit<WatchOptions, 'purpose'> = {}): Attention => ({
   signal,
   onWait,
 });
@@ -73,6 +70,20 @@ export const attentionOf = ({ signal, onWait }: WatchOptions = {}): Attention =>
 export const withRunOptions = (running: RunningSystem, defaults: WatchOptions): RunningSystem => ({
   concurrency: running.concurrency ?? 1,
   execute: (scenario, options) => running.execute(scenario, { ...defaults, ...options }),
+  stop: () => running.stop(),
+});
+
+/** Makes every run without a purpose a search, and lets every guess end as early as a search. */
+export const asSearches = (
+  running: RunningSystem,
+  guarantees: readonly Guarantee[],
+): RunningSystem => ({
+  concurrency: running.concurrency ?? 1,
+  execute(scenario, options = {}) {
+    const given: RunPurpose = options.purpose ?? { kind: 'search', guarantees };
+    const purpose = given.kind === 'guess' ? { ...given, guarantees } : given;
+    return running.execute(scenario, { ...options, purpose });
+  },
   stop: () => running.stop(),
 });
 

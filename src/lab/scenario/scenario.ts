@@ -139,6 +139,12 @@ export type Override = {
   [Kind in keyof Overrides]: { readonly kind: Kind } & Overrides[Kind];
 }[keyof Overrides];
 
+/**
+ * The ending of a run of servers. A `full` run has all of its final waits, even after a violation. A
+ * `prolonged` run extends the last wait at once while wrong results may still be repaired.
+ */
+export type Ending = 'full' | 'prolonged';
+
 /** The expected result of replaying a scenario against the system on which it was found. */
 export interface Expectation {
   readonly system: string;
@@ -146,7 +152,12 @@ export interface Expectation {
   /** The failure signature, or null if the run passes. */
   readonly signature: string | null;
   readonly traceHash: string;
+  /** The system's own version. */
   readonly protocolVersion: number;
+  /** The version of the host that simulated servers, an object or Maelstrom nodes. Default: none. */
+  readonly simulatorVersion?: number;
+  /** Default: the run skips its long waits after a violation. */
+  readonly ending?: Ending;
   /** The guarantees to check. Default: linearizability only. */
   readonly guarantees?: readonly Guarantee[];
   /** The key order of each commit's `if` and `set` that has several keys. Default: as written. */

@@ -53,6 +53,18 @@ export const traceHashSchema = z
   .regex(/^[0-9a-f]{16}$/, { error: 'a hash of 16 hexadecimal digits' })
   .describe('Hash of all events of the run, in order.');
 
+/** The fields that tell whether and how a replay can repeat a trace. */
+export const TRACE_FIELDS = {
+  simulatorVersion: z.exactOptional(
+    count('Version of the simulator. Trace hashes are comparable only within one version.'),
+  ),
+  ending: z
+    .exactOptional(z.enum(['full', 'prolonged']))
+    .describe(
+      'For servers: the run had all of its final waits, or prolonged the last one at once. By default, it skips them after a violation.',
+    ),
+};
+
 const expectationSchema = z
   .strictObject({
     system: z.string().describe('The system under test that this expectation applies to.'),
@@ -60,6 +72,7 @@ const expectationSchema = z
     signature: z.string().nullable().describe('Failure signature, or null if the run passes.'),
     traceHash: traceHashSchema,
     protocolVersion: count('Protocol version for which the trace hash is valid.'),
+    ...TRACE_FIELDS,
     guarantees: z.exactOptional(guaranteesSchema),
     keyOrder: z.exactOptional(
       z

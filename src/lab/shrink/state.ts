@@ -7,7 +7,6 @@ import { sessionMapping } from '../run/guarantees.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { Operations } from '../run/operations.ts';
 import { HostError } from '../run/system.ts';
-import type { WatchOptions } from '../run/watch.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { reduceToConflict } from './conflict.ts';
@@ -158,9 +157,9 @@ export function tallyOf(state: ShrinkState, scenario: Scenario): RunTally {
 async function runForSignature(
   state: ShrinkState,
   scenario: Scenario,
-  options: WatchOptions = state.guesses ? { isImpatient: true } : {},
+  options: RunOptions = state.guesses ? { purpose: { kind: 'guess' } } : {},
 ): Promise<string | null> {
-  const guesses = options.isImpatient ? state.guesses : null;
+  const guesses = options.purpose?.kind === 'guess' ? state.guesses : null;
   try {
     const outcome = await state.execute(scenario, { hash: false, callSites: false, ...options });
     const isGuess = guesses !== null && outcome.mayCatchUp === true;
@@ -184,7 +183,9 @@ async function runForSignature(
     ) {
       // Another failure is reported, so it needs the full wait. An expensive stall is left to the campaign.
       if (state.otherFailures.has(judgement.signature)) return null;
-      return await runForSignature(state, scenario, { endsAtSuspicion: true });
+      return await runForSignature(state, scenario, {
+        purpose: { kind: 'screening', guarantees: state.guarantees },
+      });
     }
     return judgement.signature;
   } catch (error) {

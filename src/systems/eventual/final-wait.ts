@@ -63,7 +63,7 @@ export const describeQuiet = (ms: number, state = 'nothing changed'): string =>
 export class FinalWait {
   /** The time from the last change to the start of the latest round. */
   quietMs = 0;
-  outcome: Pick<RunOutcome, 'mayCatchUp' | 'wasStill'> = {};
+  outcome: Pick<RunOutcome, 'mayCatchUp'> = {};
   readonly #host: SettlingHost;
   readonly #configuredMs: number | undefined;
   readonly #seen = new Set<string>();
@@ -119,7 +119,7 @@ export class FinalWait {
       ({ place, ms }) => ms > settleMs && ms <= TIMER.maxMs && !this.#awaitedTimers.has(place),
     );
     if (timers.length === 0 && this.quietMs >= fullMs) return false;
-    this.outcome = { ...this.outcome, mayCatchUp: true };
+    this.outcome = { mayCatchUp: true };
     for (const { place } of timers) this.#awaitedTimers.add(place);
     const dueMs = timers.map(({ leftMs }) => nowMs() + leftMs);
     if (!isPatient) return false;
@@ -178,7 +178,6 @@ export class FinalWait {
     if (!sleepUntilStill || pauseMs <= minMs || nowMs() + pauseMs <= this.#timersDueMs)
       return this.#host.sleep(pauseMs);
     this.#isStill = await sleepUntilStill(pauseMs, { minMs, jobs });
-    if (this.#isStill) this.outcome = { ...this.outcome, wasStill: true };
   }
 
   /** Explains why there is no verdict if the run ends before the next round. */

@@ -76,8 +76,7 @@ export class Network {
     this.#scenario = scenario;
     this.messages = trace === true ? [] : null;
     this.#addresses = new Map(names.map((name, id) => [name, `r${String(id)}`]));
-    // In version 1, --latency only limited the noise, which the scenario already contains.
-    const meanMs = scenario.expected?.protocolVersion === 1 ? 0 : (settings.latencyMs ?? 0);
+    const meanMs = settings.latencyMs ?? 0;
     const shape = LATENCY_SHAPES[settings.latencyDistribution];
     this.#latency = (random) => Math.max(BASE_LATENCY_MS, Math.floor(meanMs * shape(random)));
     this.#hasConstantLatency = settings.latencyDistribution === 'constant';

@@ -11,6 +11,7 @@ import { asUnfinished } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS, countPlannedOperations } from '../../lab/scenario/size.ts';
 import { Triggers } from '../shared/triggers.ts';
+import { SIMULATOR_VERSION } from '../shared/simulator-version.ts';
 import { artifactsOf } from './artifacts.ts';
 import { Clients } from './clients.ts';
 import { Cluster, FloodError, StepLimitError } from './cluster.ts';
@@ -232,6 +233,7 @@ export class Run {
       ...(violation === null ? {} : { complaint: violation }),
       ...(undecided === undefined ? {} : { undecided }),
       traceHash: cluster.usedRealTime ? null : hashHex(cluster.hash),
+      simulatorVersion: SIMULATOR_VERSION,
       steps: cluster.steps,
       virtualMs: this.#healedMs ?? cluster.scheduler.nowMs,
       marks: new Map(),

@@ -13,6 +13,7 @@ import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { formatOperationCall } from '../definition.ts';
+import { SIMULATOR_VERSION } from '../shared/simulator-version.ts';
 import { Clients } from './clients.ts';
 import type { ClientEvent } from '../shared/clients.ts';
 import type { AnyObject } from './definition.ts';
@@ -279,6 +280,7 @@ export async function execute(
       : {}),
     ...execution.checks.outcome(),
     traceHash: options.hash === false ? null : hashOf(execution),
+    simulatorVersion: SIMULATOR_VERSION,
     steps: world.trace.length,
     virtualMs: history.findLast(({ type }) => type !== 'invoke')?.time ?? 0,
     reigns: null,

@@ -65,8 +65,8 @@ export class CaseWatch {
   }
 
   #findViolation(atMs: number, isOverdue: boolean): boolean {
-    const { cluster, options, driver, faults, observer } = this.#run;
-    const guarantees = options.endsAtViolationOf?.filter((name) => !isEventual(name));
+    const { cluster, options, behavior, driver, faults, observer } = this.#run;
+    const guarantees = behavior.endsAtViolationOf?.filter((name) => !isEventual(name));
     if (guarantees === undefined) return false;
     const hasFailure =
       cluster.exits.hasCrash ||
@@ -107,8 +107,8 @@ export class CaseWatch {
   }
 
   #onStall({ sinceMs, failure, isRejection }: Stall, suspicion: string): EarlyEnd | null {
-    const { definition, scenario, cluster, options, answers } = this.#run;
-    if (options.isImpatient) {
+    const { definition, scenario, cluster, options, behavior, answers } = this.#run;
+    if (behavior.patience === 'short') {
       const kind = answers.awaited;
       const hasControls = definition.strict === true && scenario.progressWithinMs === null;
       const guess =
@@ -119,7 +119,8 @@ export class CaseWatch {
     }
     if (this.#stall?.sinceMs !== sinceMs) this.#stall = { sinceMs, steps: cluster.steps };
     if (cluster.isSimulated && cluster.steps - this.#stall.steps < CHEAP_WAIT_STEPS) return null;
-    if (options.endsAtSuspicion) return new EarlyEnd(suspicion, { isSuspected: true });
+    if (behavior.endsAtSuspicion && options.isRepeatable)
+      return new EarlyEnd(suspicion, { isSuspected: true });
     if (this.#hasAnnouncedStall || options.onEarlyResult === undefined) return null;
     this.#hasAnnouncedStall = true;
     const outcome = describeUnfinishedRun(this.#run, suspicion);

@@ -1,17 +1,18 @@
 // Gives a run that its signal has ended an outcome, whichever of its starts and control runs was in progress.
 
 import { EMPTY_OUTCOME } from '../../lab/run/outcome.ts';
-import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
-import type { WatchedOutcome, WatchOptions } from '../../lab/run/watch.ts';
+import type { SystemUnderTest } from '../../lab/run/system.ts';
+import type { WatchedOutcome } from '../../lab/run/watch.ts';
 import { asUnfinished, describeStop } from '../../lab/run/watch.ts';
+import type { RunningServers } from './purpose.ts';
 import { Interruption } from './waiter.ts';
 
 export const withInterruptions = (
-  running: RunningSystem,
+  running: RunningServers,
   { model }: SystemUnderTest,
-): RunningSystem => ({
+): RunningServers => ({
   stop: () => running.stop(),
-  async execute(scenario, options: WatchOptions = {}): Promise<WatchedOutcome> {
+  async execute(scenario, options = {}): Promise<WatchedOutcome> {
     const { signal } = options;
     const outcome = await running.execute(scenario, options).catch((error: unknown) => {
       if (!(error instanceof Interruption)) throw error;

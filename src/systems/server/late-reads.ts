@@ -3,13 +3,13 @@
 
 import { checkVerdict } from '../../lab/run/check-run.ts';
 import type { CheckableOutcome } from '../../lab/run/check-run.ts';
-import type { RunningSystem } from '../../lab/run/system.ts';
-import type { WatchOptions } from '../../lab/run/watch.ts';
 import { attentionOf } from '../../lab/run/watch.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import type { Probe } from '../shared/probes.ts';
 import { runProbes } from '../shared/probes.ts';
-import type { FollowUpOptions, Run } from './run-state.ts';
+import type { RunningServers, ServerOptions } from './purpose.ts';
+import { behaviorOf, isGuess, purposeOf } from './purpose.ts';
+import type { Run } from './run-state.ts';
 
 /** The name of an anomaly is not worth a long search. */
 const STATES_MAX = 100_000;
@@ -35,8 +35,8 @@ export const hasReadLate = ({ scenario, waits, lateReads }: Run): boolean =>
   lateReads === 'done' || (scenario.quietMs ?? 0) >= waits.lateWrite;
 
 export function needsLateReads(run: Run): boolean {
-  const { options, cluster, driver, definition } = run;
-  if (!options.confirmsLoss || hasReadLate(run)) return false;
+  const { behavior, cluster, driver, definition } = run;
+  if (!behavior.confirmsLoss || hasReadLate(run)) return false;
   const history = driver.history as unknown as CheckableOutcome['history'];
   return cluster.isSimulated || missesWrite({ history, model: definition.model });
 }
@@ -54,30 +54,34 @@ export async function readLate(run: Run, reads: readonly Probe[]): Promise<void>
 }
 
 /** A search, a shrinker or a guess needs only the signature, which is that of a stale read. */
-const isShown = ({ trace, hash, endsAtViolationOf, isImpatient, isTrial }: WatchOptions): boolean =>
-  !isImpatient && !isTrial && hash !== false && (trace === true || !endsAtViolationOf);
+function isShown(options: ServerOptions): boolean {
+  if (isGuess(options) || options.purpose?.kind === 'trial' || options.hash === false) return false;
+  return options.trace === true || behaviorOf(options).endsAtViolationOf === null;
+}
 
 /** Real processes wait within the run. That would change a simulated trace, so it takes a second run there. */
-export function withLateReads(running: RunningSystem, isSimulated: boolean): RunningSystem {
+export function withLateReads(running: RunningServers, isSimulated: boolean): RunningServers {
   /** The result of the latest second run. The repetitions of a finding need no other. */
   let known: { readonly traceHash: string | null; readonly isLost: boolean } | undefined;
   return {
     stop: () => running.stop(),
-    async execute(scenario, options: WatchOptions = {}) {
+    async execute(scenario, options = {}) {
       if (!isShown(options) || !isLinearizabilityOnly(scenario.guarantees ?? LINEARIZABLE))
         return running.execute(scenario, options);
-      const waiting: FollowUpOptions = { ...options, confirmsLoss: true };
-      if (!isSimulated) return running.execute(scenario, waiting);
+      if (!isSimulated)
+        return running.execute(scenario, {
+          ...options,
+          purpose: { kind: 'loss-check', of: purposeOf(options) },
+        });
       const outcome = await running.execute(scenario, options);
       const { traceHash } = outcome;
       if (known?.traceHash !== traceHash) {
         const isOpen = traceHash !== null && !outcome.hasLateReads && !outcome.eventual;
         if (!isOpen || !missesWrite(outcome)) return outcome;
         const { expected: _, ...rest } = scenario;
-        const second: FollowUpOptions = {
+        const second: ServerOptions = {
           ...attentionOf(options),
-          confirmsLoss: true,
-          isImpatient: true,
+          purpose: { kind: 'loss-check', of: { kind: 'guess' } },
           callSites: false,
         };
         const later = await running.execute(rest, second);

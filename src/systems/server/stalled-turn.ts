@@ -6,21 +6,20 @@ import { targetOf, turnOf } from '../../lab/faults/fault.ts';
 import { aimFault } from '../../lab/generate/forms.ts';
 import { takesDown } from '../../lab/generate/stage.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
-import type { RunningSystem } from '../../lab/run/system.ts';
-import type { WatchOptions } from '../../lab/run/watch.ts';
 import { attentionOf } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
+import type { RunningServers, ServerOptions } from './purpose.ts';
+import { isGuess } from './purpose.ts';
 import { nodeRolesOf } from './roles.ts';
-import type { FollowUpOptions } from './run-state.ts';
 
 const CONTROL_OPTIONS = { hash: false, callSites: false } as const;
 
 const RESTART = { kind: 'crash', atMs: 100, forMs: 10 } as const;
 
 interface Host {
-  readonly running: RunningSystem;
+  readonly running: RunningServers;
   readonly definition: ProcessDefinition;
 }
 
@@ -32,14 +31,14 @@ async function joinsAtOnce(
   { running, definition }: Host,
   scenario: Scenario,
   restarts: boolean,
-  options: WatchOptions,
+  options: ServerOptions,
 ): Promise<boolean> {
   const lasting = scenario.faults.find((fault) => turnOf(fault) === 0) as Fault;
   const target = targetOf(lasting);
   const roles = nodeRolesOf(definition).map(({ role }) => role);
   const role = roles[typeof target === 'number' ? target : 0];
   const nodes = [...roles.keys()].filter((node) => roles[node] === role);
-  const brief: FollowUpOptions = { ...CONTROL_OPTIONS, ...attentionOf(options) };
+  const brief: ServerOptions = { ...CONTROL_OPTIONS, ...attentionOf(options) };
   for (const [nth, node] of nodes.entries()) {
     const faults: Fault[] = [{ ...aimFault(lasting, node), turn: 0, atMs: 0 } as Fault];
     if (restarts) faults.push({ ...RESTART, target: nodes.at(nth - 1) ?? node });
@@ -58,13 +57,13 @@ export async function judgeStalledTurn(
   host: Host,
   scenario: Scenario,
   { stalledTurn, ...outcome }: ServerOutcome,
-  options: WatchOptions,
+  options: ServerOptions,
 ): Promise<RunOutcome> {
   if (!stalledTurn || outcome.undecided !== undefined || outcome.failures.length > 0)
     return outcome;
   const { running } = host;
   const { failure } = stalledTurn;
-  if (options.isImpatient) return { ...outcome, failures: [failure], mayCatchUp: true };
+  if (isGuess(options)) return { ...outcome, failures: [failure], mayCatchUp: true };
   const { expected: _, ...rest } = scenario;
   const others = scenario.faults.filter((fault) => turnOf(fault) === undefined);
   if (stalledTurn.turn === 0 && others.length > 0) {
@@ -75,7 +74,11 @@ export async function judgeStalledTurn(
     if (restarts) return outcome;
   }
   const runRested = async (restsFromTurn: number): Promise<ServerOutcome> => {
-    const rested: FollowUpOptions = { ...CONTROL_OPTIONS, ...attentionOf(options), restsFromTurn };
+    const rested: ServerOptions = {
+      ...CONTROL_OPTIONS,
+      ...attentionOf(options),
+      purpose: { kind: 'turn-control', restsFromTurn },
+    };
     const run: ServerOutcome = await running.execute(rest, rested);
     const turn = run.stalledTurn?.turn ?? Infinity;
     return turn < restsFromTurn ? runRested(turn) : run;

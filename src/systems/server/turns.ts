@@ -47,7 +47,7 @@ export class Turns {
   /** Whether the nodes have refused a request for a reason that further turns would meet again. */
   #hasRefusal = false;
 
-  constructor(parts: TurnParts, restsFromTurn = Infinity) {
+  constructor(parts: TurnParts, restsFromTurn: number) {
     this.#parts = parts;
     this.#restsFromTurn = restsFromTurn;
   }

@@ -235,6 +235,8 @@ const expected = plainObject({
   signature: fc.option(text),
   traceHash: fc.stringMatching(/^[0-9a-f]{16}$/),
   protocolVersion: count,
+  simulatorVersion: count,
+  ending: fc.constantFrom('full', 'prolonged'),
 });
 
 /** Only a get operation may specify a read mode. */

@@ -117,7 +117,7 @@ describe('shrinking with brief waits', () => {
   async function shrinkGuessing(guess: (candidate: Scenario) => RunOutcome, runsMax = 500) {
     const fullRuns: Scenario[] = [];
     const execute: ShrinkRequest['execute'] = async (candidate, options) => {
-      if (options?.isImpatient) return { ...guess(candidate), mayCatchUp: true };
+      if (options?.purpose?.kind === 'guess') return { ...guess(candidate), mayCatchUp: true };
       fullRuns.push(candidate);
       return scriptedOutcome(candidate, needsTwo(candidate));
     };

@@ -223,7 +223,7 @@ it.skipIf(missing('python'))(
   },
 );
 
-it('a saved scenario of version 1 replays without the mean latency of later versions', async () => {
+it('--latency delays the messages between nodes', async () => {
   const system = fixtureSystem('txn.cjs', {
     workload: 'txn-rw-register',
     flags: { latency: '300' },
@@ -231,18 +231,9 @@ it('a saved scenario of version 1 replays without the mean latency of later vers
   const running = await system.start('sim');
   try {
     const scenario = (await casesOf(system))(1);
-    const durationIn = async (protocolVersion: number) => {
-      const expected = {
-        system: '',
-        verdict: 'linearizable',
-        signature: null,
-        traceHash: '',
-        protocolVersion,
-      } as const;
-      const { messages = [] } = await running.execute({ ...scenario, expected }, { trace: true });
-      return Math.max(...messages.map(({ sentMs, arrivals }) => (arrivals[0]?.atMs ?? 0) - sentMs));
-    };
-    expect([await durationIn(1), await durationIn(2)]).toEqual([1, 300]);
+    const { messages = [] } = await running.execute(scenario, { trace: true });
+    const durations = messages.map(({ sentMs, arrivals }) => (arrivals[0]?.atMs ?? 0) - sentMs);
+    expect(Math.max(...durations)).toBe(300);
   } finally {
     await running.stop();
   }

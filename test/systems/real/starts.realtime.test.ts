@@ -49,7 +49,7 @@ it.each([
 ])('the first case %s', async (_, commandLine, starts) => {
   const { system, counts } = countingSystem({ command: commandLine });
   await withSystem(system, 'live', async (running) => {
-    await running.execute(TRIAL, { isTrial: true });
+    await running.execute(TRIAL, { purpose: { kind: 'trial' } });
     await running.execute(scenario([[get()]]));
   });
   expect(counts.starts).toBe(starts);
@@ -63,7 +63,7 @@ it('the fault of a trial does not excuse an exit in the first case', async () =>
     [{ kind: 'pause', target: 0, atMs: 20, forMs: 10 }],
   );
   const { failures } = await withSystem(system, 'live', async (running) => {
-    await running.execute(trial, { isTrial: true });
+    await running.execute(trial, { purpose: { kind: 'trial' } });
     return running.execute(scenario([[put('a')]]));
   });
   expect(failures[0]?.detail).toContain('No fault can explain that');

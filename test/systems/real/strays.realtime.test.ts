@@ -26,7 +26,7 @@ async function start(afterReset: unknown, guarantees: Guarantee[] | null = ['lin
     },
   }).start('live');
   onTestFinished(() => running.stop());
-  const options = guarantees ? { endsAtViolationOf: guarantees } : {};
+  const options = guarantees ? { purpose: { kind: 'search', guarantees } as const } : {};
   const run = async (step: ReturnType<typeof get>) => {
     const outcome = await running.execute(scenario([[step]]), options as never);
     return checkRun(outcome, guarantees ?? undefined);

@@ -22,7 +22,9 @@ describe.skipIf(missing('fuse'))('on a disk that loses power', () => {
 
   it('an impatient run gives up on that node after two exits', async () => {
     const planned = around([TOTAL_LOSS]);
-    const { outcome } = await runOn('live', fragile('header'), planned, { isImpatient: true });
+    const { outcome } = await runOn('live', fragile('header'), planned, {
+      purpose: { kind: 'guess' },
+    });
     expect(outcome.failures).toMatchObject([
       { detail: expect.stringContaining('it exited 2 times') },
     ]);
@@ -92,7 +94,7 @@ it('a fault of the previous case may explain an exit, which only its own run rep
 it('a strict test reports real servers that stop answering', async () => {
   const planned = around([{ kind: 'crash', ...AT }]);
   const { judgement } = await runOn('live', fragile('deaf', { strict: true }), planned, {
-    isImpatient: true,
+    purpose: { kind: 'guess' },
   });
   expect(judgement.explanation).toContain('get("x") at n0 has not succeeded');
   expect(judgement.anomaly).toBe('liveness');

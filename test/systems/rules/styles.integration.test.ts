@@ -292,7 +292,9 @@ describe('the final wait', () => {
 
   test('ignores the backlog in an impatient run, and marks the violation as a guess', async () => {
     const outcome = await withSystem(define(asserts), 'sim', (running) =>
-      running.execute(scenarioWith([place(), place(), place()], CRASH), { isImpatient: true }),
+      running.execute(scenarioWith([place(), place(), place()], CRASH), {
+        purpose: { kind: 'guess' },
+      }),
     );
     expect(outcome).toMatchObject({ mayCatchUp: true, complaint: { anomaly: 'rule:charged' } });
     expect(outcome.waitedMs).toBeLessThan(2000);

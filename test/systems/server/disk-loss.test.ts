@@ -107,7 +107,7 @@ it.each([
 
 it.for([
   ['an overwrite', 0, { strict: true }, ['a', 'log']],
-  ['an overwrite, in a scenario of 0.5.0', 0, {}, ['b', 'log']],
+  ['an overwrite, without `strict`', 0, {}, ['b', 'log']],
   ['an append', 2, { strict: true }, ['b', 'log']],
 ] as const)(
   'a rename survives as ext4 would keep it, after the fdatasync of %s',

@@ -114,13 +114,3 @@ describe('after a failed append', () => {
     },
   );
 });
-
-it('a scenario that 0.7.0 saved keeps its trace and its verdict', async () => {
-  // The second fault meets a full write buffer.
-  const faults = [FULL_DISK, { ...FULL_DISK, atMs: 950 }, CRASH];
-  const expected = { traceHash: '878abe6c833a41ca' };
-  expect(await run('careless', scenarioOf(PAIRS, faults, { expected }))).toMatchObject({
-    ...expected,
-    verdict: 'linearizable',
-  });
-});

@@ -34,20 +34,10 @@ it.each([
   expect((await runAgents(steps, { faults })).results[2]).toBe(event);
 });
 
-const observe = (traceHash: string) =>
-  runAgents(
-    [[0, 'observe']],
-    { expected: { traceHash } },
-    agents({ entry: new URL('fixtures/legacy.mjs', import.meta.url) }),
-  );
-
 it('a subscriber misses what precedes the arrival of its subscription, and alternates between peers', async () => {
-  expect((await observe('another hash')).results).toEqual([expect.stringMatching(/^(?:bd|db)c$/)]);
-});
-
-it('a run that linlab 0.3.0 saved keeps its result and its trace hash', async () => {
-  const traceHash = '46c55438bc671e65';
-  expect(await observe(traceHash)).toMatchObject({ results: ['abc'], traceHash });
+  const system = agents({ entry: new URL('fixtures/late-subscriber.mjs', import.meta.url) });
+  const { results } = await runAgents([[0, 'observe']], {}, system);
+  expect(results).toEqual([expect.stringMatching(/^(?:bd|db)c$/)]);
 });
 
 it.each([

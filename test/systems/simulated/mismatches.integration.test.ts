@@ -12,7 +12,7 @@ const execute = (system: SystemUnderTest, host: 'sim' | 'live', scenario: Scenar
 
 const GET = { kind: 'get', key: 'x' };
 
-it('the fsync of an unchanged file commits a rename only in a failure that 0.6.0 saved', async () => {
+it('the fsync of an unchanged file commits a rename unless the fault is strict', async () => {
   const { system } = programWith(`const fs = require('fs'), dir = process.argv[3];
     const log = fs.openSync(dir + '/log', 'a');
     function handle(key, value) {
@@ -21,7 +21,7 @@ it('the fsync of an unchanged file commits a rename only in a failure that 0.6.0
       fs.renameSync(dir + '/new', dir + '/x');
       fs.fsyncSync(log);
     }`);
-  const run = (strict: object, expected?: object) =>
+  const run = (strict: object) =>
     execute(
       system,
       'sim',
@@ -34,13 +34,11 @@ it('the fsync of an unchanged file commits a rename only in a failure that 0.6.0
           faults: [
             { kind: 'tear', target: 0, atMs: 500, forMs: 100, lost: { changes: 1 }, ...strict },
           ],
-          ...(expected && { expected: expected as never }),
         },
       ),
     );
-  const { traceHash } = await run({});
   expect((await run({ strict: true })).history[3]?.output).toBe(null);
-  expect((await run({ strict: true }, { traceHash })).history[3]?.output).toBe('a');
+  expect((await run({})).history[3]?.output).toBe('a');
 });
 
 it.each([

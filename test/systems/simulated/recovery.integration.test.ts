@@ -1,10 +1,10 @@
 // Tests what the final checks require after the faults. Each broken store has a correct one that comes close.
 
 import { describe, expect, it } from 'vitest';
+import { withExpectation } from '../../../src/lab/run/record.ts';
 import { checkRun, Refused, runCampaign } from '../../../src/index.ts';
 import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { examineSavedFailure } from '../../../src/lab/replay/examine.ts';
-import { withExpectation } from '../../../src/lab/run/record.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { intercept } from '../../lab/campaign/map-system.ts';
 import { straysOf } from '../../../src/systems/real/strays.ts';
@@ -191,12 +191,6 @@ describe('writes after a recovery', () => {
     const system = recovering('plain', { ...QUEUE, guarantees: ['at-least-once'] });
     const { outcome } = await runOn('sim', system, enqueues([{ ...crash(0), forMs: 2500 }], 2));
     expect(straysOf(outcome).at(-1)).toEqual({ kind: 'enq', value: '95000.' });
-  });
-
-  it('are not added to the replay of a run that 0.7.0 saved', async () => {
-    const { record } = await runOn('sim', recovering('plain', { strict: false }), scenario);
-    const { outcome } = await runOn('sim', recovering('plain'), withExpectation(record).scenario);
-    expect(outcome.traceHash).toBe(record.traceHash);
   });
 });
 

@@ -110,7 +110,7 @@ describe('a run that has already failed', () => {
     ...around([CRASH]),
     clients: [{ operations: [put('a'), get(), during(500, 501, get())] }],
   };
-  const BRIEFLY = { endsAtViolationOf: ['linearizable'] };
+  const BRIEFLY = { purpose: { kind: 'search', guarantees: ['linearizable'] } };
 
   it.each([
     ['an exception', system, thrown, 'crash'],
@@ -129,8 +129,19 @@ describe('a run that has already failed', () => {
     }
   });
 
+  it.each([
+    ['value-never-written', true],
+    ['liveness', false],
+  ])('skips the long waits in the replay of a saved %s: %s', async (signature, isBrief) => {
+    const expected = { verdict: 'violation', signature };
+    const { outcome } = await runOn('sim', misread, { ...read, expected } as never);
+    expect(endMsOf(outcome) < 10_000).toBe(isBrief);
+  });
+
   it('keeps its waits if the result is wrong only under a stronger guarantee', async () => {
-    const { outcome } = await runOn('sim', misread, read, { endsAtViolationOf: [] });
+    const { outcome } = await runOn('sim', misread, read, {
+      purpose: { kind: 'search', guarantees: [] },
+    });
     expect(endMsOf(outcome)).toBeGreaterThan(20 * MINUTE_MS);
   });
 });
@@ -148,12 +159,6 @@ describe('the final reads of a server that does not answer', () => {
     const reads = outcome.history.filter(({ input }) => input?.kind === 'get');
     expect(new Set(reads.map(({ input }) => input?.key)).size).toBe(keys.length);
     expect(endMsOf(outcome)).toBeLessThan(35_000);
-  });
-
-  it('wait in turn for a run that 0.7.0 saved', async () => {
-    const expected = { verdict: 'unknown', traceHash: '6327734cc7741019' };
-    const { outcome } = await runOn('sim', system, { ...scenario, expected } as never);
-    expect(outcome.traceHash).toBe(expected.traceHash);
   });
 });
 

@@ -71,7 +71,7 @@ describe('a process that exits by itself', () => {
     const running = await system.start('sim');
     onTestFinished(() => running.stop());
     // The trial is not repeated, so the rule needs to exit only once.
-    const outcome = await running.execute(around([PAUSE]), { isTrial: true });
+    const outcome = await running.execute(around([PAUSE]), { purpose: { kind: 'trial' } });
     expect(outcome.activity?.exits).toBeDefined();
     expect([outcome.undecided, outcome.complaint]).toEqual([undefined, undefined]);
   });

@@ -14,8 +14,7 @@ import { findOutsideServer } from './outside-servers.ts';
 import { reduceFailure } from './reduction.ts';
 import type { Failure, Reduction } from './repetition.ts';
 import { unshrunkFinding } from './repetition.ts';
-import type { RunningSystem } from '../../run/system.ts';
-import { withRunOptions } from '../../run/watch.ts';
+import { asSearches } from '../../run/watch.ts';
 
 export type { Examination, Finding, OtherFailure } from './finding-types.ts';
 
@@ -126,9 +125,12 @@ async function examineOne(failure: Failure): Promise<Reduction> {
  * `findingsMax`. Exceptions do not reject the promise: they are listed in `Finding.errors`.
  */
 export async function examineFailure(request: Examination): Promise<ExaminationResult> {
-  const briefly = (running: RunningSystem): RunningSystem =>
-    withRunOptions(running, { endsAtViolationOf: request.guarantees });
-  const examination = { ...request, running: briefly(request.running), sim: briefly(request.sim) };
+  const { running, sim, guarantees } = request;
+  const examination = {
+    ...request,
+    running: asSearches(running, guarantees),
+    sim: asSearches(sim, guarantees),
+  };
   const { system, host, known, findingsMax, firstCase, budget, repeats } = examination;
   const isFlaky = host === 'live' || repeats?.isForced === true;
   const isExpensive = !isFlaky && capabilitiesOf(system, 'sim').isExpensive === true;

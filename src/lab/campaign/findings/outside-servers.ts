@@ -21,7 +21,10 @@ export async function findOutsideServer(
   try {
     await sim.execute(
       { ...scenario, faults: [...scenario.faults, idle] },
-      { callSites: false, isImpatient: record.judgement.anomaly === 'liveness' },
+      {
+        callSites: false,
+        ...(record.judgement.anomaly === 'liveness' && { purpose: { kind: 'guess' } }),
+      },
     );
   } catch (error) {
     if (!(error instanceof HostError)) throw error;

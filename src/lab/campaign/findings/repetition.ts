@@ -12,7 +12,6 @@ import { failureRate } from '../../run/rate.ts';
 import { recordOf, withExpectation } from '../../run/record.ts';
 import type { RunningSystem } from '../../run/system.ts';
 import { capabilitiesOf, HostError } from '../../run/system.ts';
-import { withRunOptions } from '../../run/watch.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { withParts } from '../../shrink/parts.ts';
 import type { ShrinkResult } from '../../shrink/shrink.ts';
@@ -201,5 +200,9 @@ export const unshrunkFinding = (failure: Failure): Finding | null =>
     ? null
     : failure.judged && findingOf(failure, unshrunk(failure), failure.judged, false, SEEN_ONCE);
 
-export const impatient = (running: RunningSystem): RunningSystem =>
-  withRunOptions(running, { isImpatient: true });
+/** Makes every run a guess. */
+export const impatient = (running: RunningSystem): RunningSystem => ({
+  execute: (scenario, options) =>
+    running.execute(scenario, { ...options, purpose: { kind: 'guess' } }),
+  stop: () => running.stop(),
+});

@@ -4,10 +4,10 @@
 import { checkVerdict } from '../../run/check-run.ts';
 import { mergeDoubts } from '../../run/doubts.ts';
 import { sessionMapping } from '../../run/guarantees.ts';
+import type { RunOptions } from '../../run/outcome.ts';
 import type { RunningSystem } from '../../run/system.ts';
 import { HostError } from '../../run/system.ts';
-import { isSuspected, isUnfinished } from '../../run/watch.ts';
-import type { WatchOptions } from '../../run/watch.ts';
+import { asSearches, isSuspected, isUnfinished } from '../../run/watch.ts';
 import type { Guarantee } from '../../scenario/guarantee.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { BatchResult, CheckedRun, UndecidedCase } from '../execution/batch.ts';
@@ -36,11 +36,13 @@ export class Suspicions {
     this.#context = context;
   }
 
-  async #run(scenario: Scenario, options: WatchOptions): Promise<CheckedRun | HostError> {
+  async #run(scenario: Scenario, options: RunOptions): Promise<CheckedRun | HostError> {
     const { running, guarantees, statesMax } = this.#context;
     try {
-      const brief: WatchOptions = { ...options, callSites: false, endsAtViolationOf: guarantees };
-      const outcome = await running.execute(scenario, brief);
+      const outcome = await asSearches(running, guarantees).execute(scenario, {
+        ...options,
+        callSites: false,
+      });
       const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
       return { outcome, judgement };
     } catch (error) {
@@ -59,7 +61,7 @@ export class Suspicions {
     const cutOff = (): BatchResult =>
       withNote(batch, suspect, 'The campaign ended before the full wait did', true);
     if (signal.aborted) return cutOff();
-    const guess = await this.#run(scenario, { isImpatient: true, trace: true });
+    const guess = await this.#run(scenario, { purpose: { kind: 'guess' }, trace: true });
     if (!(guess instanceof HostError) && guess.judgement.anomaly === 'liveness') {
       if (isKnown(guess.judgement.signature as string))
         return withNote(batch, suspect, NOT_CONFIRMED);

@@ -12,7 +12,7 @@ import { finalReadsFor, operationsIn } from '../../shared/probes.ts';
 import { wasSkipped } from '../../shared/results.ts';
 import type { ServerOutcome } from '../dead-nodes.ts';
 import type { ProcessDefinition } from '../definition.ts';
-import type { FollowUpOptions } from '../run-state.ts';
+import type { ServerOptions } from '../purpose.ts';
 import { finalWriteKindOf, finalWriteOf } from './demands.ts';
 import { SILENT_NODE_REMEDY } from './wait.ts';
 
@@ -21,7 +21,10 @@ type Control = Partial<Scenario>;
 
 type Execute = (control: Scenario) => Promise<ServerOutcome>;
 
-const CONTROL_OPTIONS = { isImpatient: true, mayRejectWrites: true, callSites: false } as const;
+const controlOptions = (isForGuess: boolean): ServerOptions => ({
+  purpose: { kind: 'answer-control', isForGuess },
+  callSites: false,
+});
 
 const inSequence = (operations: readonly Operation[], firstAfterMs = 0): ClientPlan => ({
   operations: operations.map((operation, nth) => ({
@@ -126,13 +129,12 @@ export async function judgeUnanswered(
   scenario: Scenario,
   { unanswered, ...outcome }: ServerOutcome,
   operations: Operations,
-  execute: (control: Scenario, options: FollowUpOptions) => Promise<ServerOutcome>,
+  execute: (control: Scenario, options: ServerOptions) => Promise<ServerOutcome>,
 ): Promise<ServerOutcome> {
   if (unanswered === undefined || outcome.failures.length > 0) return outcome;
   const isGuess = outcome.mayCatchUp === true;
   const failed = { ...outcome, failures: [unanswered.failure] };
-  const run: Execute = (control) =>
-    execute(control, { ...CONTROL_OPTIONS, awaitsFinalReads: !isGuess });
+  const run: Execute = (control) => execute(control, controlOptions(isGuess));
   if (unanswered.kind === 'write') {
     const isFailure = await acceptsAllWrites(scenario, outcome, operations, run);
     return isFailure ? failed : { ...outcome, rejectsWrites: true };
@@ -153,16 +155,13 @@ export async function judgeClient(
   scenario: Scenario,
   { hasStalledClient, ...outcome }: ServerOutcome,
   { operations, connect, nodes = 1 }: ProcessDefinition,
-  execute: (control: Scenario, options: FollowUpOptions) => Promise<ServerOutcome>,
+  execute: (control: Scenario, options: ServerOptions) => Promise<ServerOutcome>,
 ): Promise<ServerOutcome> {
   const stall = outcome.failures.find(({ kind }) => kind === 'liveness');
   if (!hasStalledClient || stall === undefined || connect !== undefined) return outcome;
   const { expected: _, ...rest } = scenario;
   const stalls = async (control: Control): Promise<boolean> => {
-    const result = await execute(
-      { ...rest, ...control },
-      { ...CONTROL_OPTIONS, awaitsFinalReads: true },
-    );
+    const result = await execute({ ...rest, ...control }, controlOptions(false));
     return result.mayBeDamaged === true || result.failures.some(({ kind }) => kind === 'liveness');
   };
   for (let node = 0; node < nodes; node++) {

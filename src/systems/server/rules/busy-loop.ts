@@ -6,11 +6,11 @@ import type { RunCheckResult } from '../../../lab/run/check-run.ts';
 import { checkVerdict } from '../../../lab/run/check-run.ts';
 import { sessionMapping } from '../../../lab/run/guarantees.ts';
 import { AT_STEP_LIMIT } from '../../../lab/run/outcome.ts';
-import type { RunningSystem } from '../../../lab/run/system.ts';
 import { attentionOf } from '../../../lab/run/watch.ts';
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { BusyLoop, ServerOutcome } from '../dead-nodes.ts';
-import type { FollowUpOptions } from '../run-state.ts';
+import type { RunningServers, ServerOptions } from '../purpose.ts';
+import { isGuess, purposeOf } from '../purpose.ts';
 
 function describeLoop({ node, peer, rate, place, isRepeating }: BusyLoop): string {
   const times = `about ${formatDecimal(Number(rate.toPrecision(2)))} times per second`;
@@ -75,10 +75,10 @@ function asUndecided({ complaint: _, ...outcome }: ServerOutcome, reason: string
 
 /** Names the loop in a failure of the final wait, unless the case without its faults shows that it is only load. */
 async function judgeLoop(
-  running: RunningSystem,
+  running: RunningServers,
   scenario: Scenario,
   outcome: ServerOutcome,
-  options: FollowUpOptions,
+  options: ServerOptions,
 ): Promise<ServerOutcome> {
   const { busyLoop, hasSlowedLoop, isCutShort } = outcome;
   if (busyLoop === undefined && !hasSlowedLoop) return outcome;
@@ -86,10 +86,15 @@ async function judgeLoop(
   const [problem] = problemsOf(outcome);
   if (problem === undefined)
     return isCutShort ? asUndecided(outcome, `${AT_STEP_LIMIT}, and ${loop}`) : outcome;
-  if (!hasSlowedLoop && (!busyLoop?.isRepeating || options.isImpatient)) return outcome;
+  if (!hasSlowedLoop && (!busyLoop?.isRepeating || isGuess(options))) return outcome;
   const { expected: _, ...rest } = scenario;
   const faultless = { ...rest, faults: [] };
-  const quickly = { ...attentionOf(options), hash: false, callSites: false, isImpatient: true };
+  const quickly: ServerOptions = {
+    ...attentionOf(options),
+    hash: false,
+    callSites: false,
+    purpose: { kind: 'guess' },
+  };
   const control: ServerOutcome = await running.execute(faultless, quickly);
   if (hasPassed(faultless, control))
     // A loop that also runs in a correct case has not caused the failure.
@@ -101,18 +106,22 @@ async function judgeLoop(
   return asUndecided(outcome, reason);
 }
 
-export function withBusyLoops(running: RunningSystem): RunningSystem {
+export function withBusyLoops(running: RunningServers): RunningServers {
   /** The trace of the latest failure that has recurred at full speed. Its repetitions need no such run. */
   let confirmed: string | null = null;
   const atFullSpeed = async (
     scenario: Scenario,
     slowed: ServerOutcome,
-    options: FollowUpOptions,
+    options: ServerOptions,
   ): Promise<ServerOutcome> => {
-    if (options.isImpatient) return { ...slowed, mayCatchUp: true };
+    if (isGuess(options)) return { ...slowed, mayCatchUp: true };
     if (slowed.traceHash === null || slowed.traceHash === confirmed) return slowed;
     const { expected: _, ...rest } = scenario;
-    const late: FollowUpOptions = { ...options, slowsLoopsLate: true, onEarlyResult: undefined };
+    const late: ServerOptions = {
+      ...options,
+      purpose: { kind: 'full-speed', of: purposeOf(options) },
+      onEarlyResult: undefined,
+    };
     const faster: ServerOutcome = await running.execute(rest, late);
     // The slowed run is much cheaper to repeat, so it stands for a failure that both have.
     const isSame = faster.hasSlowedLoop && signatureOf(rest, faster) === signatureOf(rest, slowed);
@@ -122,7 +131,7 @@ export function withBusyLoops(running: RunningSystem): RunningSystem {
   };
   return {
     stop: () => running.stop(),
-    async execute(scenario, options: FollowUpOptions = {}) {
+    async execute(scenario, options = {}) {
       const first: ServerOutcome = await running.execute(scenario, options);
       const isInDoubt = first.hasSlowedLoop && !first.isSuspected && !hasPassed(scenario, first);
       const outcome = isInDoubt ? await atFullSpeed(scenario, first, options) : first;

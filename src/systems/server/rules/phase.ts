@@ -62,7 +62,7 @@ export class RulePhase {
       .map(([name, check]) => ({ name, check, awaits: new AwaitCheck(host) }));
   }
 
-  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp' | 'wasStill' | 'doubts'> {
+  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp' | 'doubts'> {
     const doubts = [...this.#silent].flatMap(({ name, check }) =>
       doubtsOfUndefined('rule', name, check),
     );
