@@ -59,6 +59,7 @@ export const causeSchema = z.strictObject({
     .describe('Changes of leader, with more precise times than the polls have.'),
   source: z.record(z.string(), z.string()).describe('Source text, by file:line.'),
   digests: z
-    .exactOptional(z.record(z.string(), z.string()))
+    .record(z.string(), z.string())
+    .default({})
     .describe('Digest of each program file that ran, by its path from the working directory.'),
 });

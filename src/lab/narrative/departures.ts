@@ -3,7 +3,6 @@
 
 import { pluralize } from '../../base/numbers.ts';
 import type { RunRecord } from '../run/record.ts';
-import { faultPeriodsOf } from '../run/record.ts';
 import type { Override } from '../scenario/scenario.ts';
 import { countPlannedOperations, FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import { describeTrigger } from './descriptions.ts';
@@ -25,7 +24,7 @@ export const untimedEvent = (timeLabel: string, text: string): RunEvent => ({
 /** Returns the indices of the faults that started, or undefined if the host does not report them. */
 const begunFaults = (record: RunRecord): number[] | undefined =>
   record.trace?.flatMap((entry) => (entry.kind === 'fault' ? entry.fault : [])) ??
-  faultPeriodsOf(record)?.map(({ fault }) => fault);
+  record.faultPeriods?.map(({ fault }) => fault);
 
 interface Share {
   readonly planned: number;

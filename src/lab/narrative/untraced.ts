@@ -15,7 +15,7 @@ import {
   describeTriggerTime,
 } from './descriptions.ts';
 import { nodeName } from './names.ts';
-import { faultPeriodsOf, leadersOf } from '../run/record.ts';
+import { leadersOf } from '../run/record.ts';
 import { faultAsApplied } from '../run/unapplied.ts';
 import { describeUnusedOverride } from './unapplied.ts';
 import type { FaultPeriod, RunFailure } from '../run/outcome.ts';
@@ -86,7 +86,7 @@ function faultEvents(record: NarratedRun): RunEvent[] {
       isFault: true,
     };
   };
-  const periods = faultPeriodsOf(record);
+  const periods = record.faultPeriods;
   if (periods === undefined)
     return scenario.faults.filter(({ atMs }) => atMs <= virtualMs).map((fault) => toEvent(fault));
   return periods.flatMap((period) => {

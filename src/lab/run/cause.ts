@@ -65,7 +65,7 @@ export interface Cause {
   /** The source text of each place above and of the lines around it. */
   readonly source: Readonly<Record<string, string>>;
   /** The digest of each program file that ran. A replay reuses the evidence while they match. */
-  readonly digests?: Readonly<Record<string, string>>;
+  readonly digests: Readonly<Record<string, string>>;
 }
 
 /** Returns a name that tells a fault from the others of its run, such as `crash fault of n0 at 83 ms`. */
@@ -98,7 +98,7 @@ export function placesAround(place: string): string[] {
 }
 
 /** Returns the places that a cause names. */
-export function placesOf(cause: Omit<Cause, 'source'>): string[] {
+export function placesOf(cause: Omit<Cause, 'source' | 'digests'>): string[] {
   const { steps, windows, comparison, thrownAt, unsynced } = cause;
   const sides = comparison === undefined ? [] : [comparison.failing, comparison.passing];
   const places = [

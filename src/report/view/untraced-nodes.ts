@@ -20,7 +20,6 @@ import {
   selectFollowedMessages,
 } from './opaque-messages.ts';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
-import { faultPeriodsOf } from '../../lab/run/record.ts';
 
 type FaultEntry = Extract<TraceEntry, { readonly kind: 'fault' }>;
 
@@ -28,8 +27,7 @@ type FaultEntry = Extract<TraceEntry, { readonly kind: 'fault' }>;
  * Returns the recorded start and end of each fault, or null if only the planned schedule is known.
  */
 export function faultEntries(record: ReportedRun): readonly FaultEntry[] | null {
-  const { trace } = record;
-  const faultPeriods = faultPeriodsOf(record);
+  const { trace, faultPeriods } = record;
   if (trace !== null) return trace.filter((entry) => entry.kind === 'fault');
   if (faultPeriods === undefined) return null;
   return faultPeriods.flatMap(({ fault, fromMs, toMs, replica = null }): FaultEntry[] => {

@@ -33,10 +33,7 @@ it.each([
   ],
 ])('a confirmation tries %s', async (_, settleMs, waitedMs, expectedRuns, expected) => {
   const runs: RunOptions[] = [];
-  const execute = async (
-    _scenario: unknown,
-    { endsAtViolationOf: _guarantees, ...options }: WatchOptions,
-  ) => {
+  const execute = async (_scenario: unknown, { purpose: _purpose, ...options }: WatchOptions) => {
     runs.push(options);
     return { ...EMPTY_OUTCOME, complaint: { anomaly: 'lost', sentence: '', core: [] } };
   };

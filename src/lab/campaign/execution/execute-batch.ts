@@ -62,12 +62,11 @@ function runOptionsOf(
 ): WatchOptions {
   return {
     hash: false,
-    endsAtViolationOf: guarantees,
+    purpose: { kind: watch ? 'screening' : 'search', guarantees },
     ...(needsTrace(generator, index, scenario) && { trace: true }),
     ...(assigned && { callSites: assigned.isProbe, keepsFiles: true }),
     ...(watch && {
       signal: watch.signal,
-      endsAtSuspicion: true,
       onWait: (phrase) => watch.onWait(index, phrase),
       onEarlyResult: (judged) => watch.onEarlyResult({ case: index, scenario, judged }),
     }),

@@ -76,7 +76,7 @@ export async function confirmLive(
     };
   // Only an irreversible failure ends the wait early. Anything else must outlast the whole wait again.
   const options: WatchOptions = {
-    endsAtViolationOf: guarantees,
+    purpose: { kind: 'search', guarantees },
     ...(waitedMs < (settleMs ?? Infinity) && { waitMsMax: waitedMs + WAIT_MARGIN_MS }),
   };
   const liveMs = Math.ceil(
