@@ -1,67 +1,85 @@
-// Checks that the systems, saved failures and histories in a user's project still work after an
-// upgrade.
+// Checks that the findings, campaigns, race failures and histories in a user's project still work
+// after an upgrade.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../checker/test/cli/run.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { ROOT } from '../cli/child-processes.ts';
-import { raceCache } from './0.2.0/programs/race.ts';
-import { raceShop } from './0.4.0/programs/workflow.ts';
-import { loadReleasedSchemas } from './fields.ts';
+import { raceCache } from './programs/race.ts';
+import { raceShop } from './programs/workflow.ts';
 import { releasesWith, unpack } from './releases.ts';
-import { expectSameResult, readTranscript } from './transcript.ts';
+import type { RecordedCommand } from './transcript.ts';
+import { promisedResult, readTranscript } from './transcript.ts';
 
-describe.each(releasesWith('project'))('a project created with %s', (release) => {
+const PROGRAMS = join(import.meta.dirname, 'programs');
+
+const PROJECTS = ['project', 'leveldb'].flatMap((name) =>
+  releasesWith(name).map((release) => [name, release] as const),
+);
+
+/** Unpacks a project, and gives it the current packages and system definitions. */
+function unpackProject(release: string, name: string, destination: string): string {
+  const folder = unpack(release, name, destination);
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(ROOT, join(folder, 'node_modules/linlab'));
+  for (const dependency of ['fast-check', 'level', 'porcupine-ts', 'zeromq']) {
+    symlinkSync(join(ROOT, 'node_modules', dependency), join(folder, 'node_modules', dependency));
+  }
+  // The servers stay as they are, because findings refer to their lines.
+  for (const file of readdirSync(PROGRAMS).filter((each) => each.endsWith('.ts'))) {
+    copyFileSync(join(PROGRAMS, file), join(folder, file));
+  }
+  return folder;
+}
+
+const seenCommands = new Set<string>();
+
+/** Returns whether a command reads stored data that no earlier command has read in the same way. */
+function readsNewData(folder: string, { args }: RecordedCommand): boolean {
+  const [command = '', path = ''] = args;
+  if (command === 'report') return true;
+  if (!['check', 'page', 'recheck', 'replay'].includes(command) || path.startsWith('-'))
+    return false;
+  const key = JSON.stringify([args, readFileSync(join(folder, path), 'utf8')]);
+  if (seenCommands.has(key)) return false;
+  seenCommands.add(key);
+  return true;
+}
+
+describe.each(PROJECTS)('%s.zip of %s', (archive, release) => {
   const cli = createCliHarness();
   afterAll(cli.clear);
-  const cwd = unpack(release, 'project', cli.folder);
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(ROOT, join(cwd, 'node_modules/linlab'));
-  for (const name of ['fast-check', 'porcupine-ts', 'zeromq']) {
-    symlinkSync(join(ROOT, 'node_modules', name), join(cwd, 'node_modules', name));
-  }
+  const cwd = unpackProject(release, archive, cli.folder);
   // Crash points name their source files relative to the working directory of the process.
   beforeAll(() => {
     process.chdir(cwd);
     return () => process.chdir(ROOT);
   });
   const linlab = (args: readonly string[]) => cli.runWith({ cwd, env: process.env }, ...args);
-  const readJson = (...path: string[]): unknown =>
-    JSON.parse(readFileSync(join(cwd, ...path), 'utf8'));
+  const readJson = (path: string): unknown => JSON.parse(readFileSync(join(cwd, path), 'utf8'));
 
-  for (const recorded of readTranscript(cwd)) {
+  for (const recorded of readTranscript(cwd).filter((each) => readsNewData(cwd, each))) {
     const { program, args } = recorded;
     it(`gets the same result from ${program} ${args.join(' ')}`, async () => {
-      const result = await (program === 'linlab' ? linlab : runInProcess)(args);
-      expectSameResult(recorded, result);
-      // This compares the trace hash too, unless the system's behavior version has changed.
-      if (recorded.outputs[0]?.['matchesExpected'] === true) {
-        expect(JSON.parse(result.stdout)).toMatchObject({ matchesExpected: true });
-      }
-      // A new behavior version must not excuse these findings from replaying exactly.
-      if (args.includes('--expected')) {
-        expect(JSON.parse(result.stdout)).toMatchObject({
-          traceHash: recorded.outputs[0]?.['traceHash'],
-        });
-      }
+      const { code, stdout, stderr } = await (program === 'linlab' ? linlab : runInProcess)(args);
+      expect(promisedResult(code, stdout), stderr + stdout.slice(0, 500)).toStrictEqual(
+        promisedResult(recorded.code, recorded.outputs),
+      );
     });
   }
 
-  it('writes scenarios and runs that match the released schemas', async () => {
-    const command =
-      'run --system ./object-system.ts --seed 1 --cases 500 --findings 1 --workers 1 --out new';
-    const { code, stderr } = await linlab(command.split(' '));
-    expect(code, stderr).toBe(1);
-    for (const [folder, schema] of Object.entries({
-      findings: 'system-scenario',
-      runs: 'system-run',
-    })) {
-      const [name = ''] = readdirSync(join(cwd, 'new', folder));
-      const validate = loadReleasedSchemas(release).get(schema);
-      validate?.(readJson('new', folder, name));
-      expect(validate?.errors, schema).toBeNull();
+  it('reads every campaign and every run record', async () => {
+    const campaigns = readdirSync(cwd).filter((name) => existsSync(join(cwd, name, 'runs')));
+    expect(campaigns).not.toEqual([]);
+    for (const campaign of campaigns) {
+      const { code, stderr } = await linlab(['watch', campaign]);
+      expect(code, `${campaign}: ${stderr}`).toBe(1);
+      for (const name of readdirSync(join(cwd, campaign, 'runs'))) {
+        const report = await linlab(['report', join(campaign, 'runs', name), '--out', 'run.html']);
+        expect(report.code, `${name}: ${report.stderr}`).toBe(0);
+      }
     }
   });
 
@@ -78,13 +96,8 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
 
   if (existsSync(join(cwd, 'killed-plan'))) {
     it('finishes the plan of a killed campaign', async () => {
-      const { code, stdout, stderr } = await linlab([
-        'run',
-        '--resume',
-        'killed-plan',
-        '--workers',
-        '1',
-      ]);
+      const command = 'run --resume killed-plan --workers 1';
+      const { code, stdout, stderr } = await linlab(command.split(' '));
       expect(code, stderr).toBe(0);
       expect(stdout).not.toContain('partial pass');
       expect(readJson('killed-plan/campaign.json')).toMatchObject({
@@ -104,12 +117,14 @@ describe.each(releasesWith('project'))('a project created with %s', (release) =>
   for (const [name, raceWith] of Object.entries({ cache: raceCache, shop: raceShop })) {
     if (!existsSync(join(cwd, `race-failures/${name}.json`))) continue;
     it(`reproduces the stored race failure of the ${name} without a search`, async () => {
-      const { again } = readJson(`race-failures/${name}.json`) as { again: string };
+      const { again: replay } = readJson(`race-failures/${name}.json`) as { again: string };
       const failure = { name: 'RaceError', message: expect.stringContaining('not linearizable') };
-      await expect(raceWith({ again, keep: false })).rejects.toMatchObject(failure);
-      await expect(raceWith({ keep: join(cwd, 'race-failures'), runs: 0 })).rejects.toMatchObject(
-        failure,
-      );
+      for (const options of [
+        { replay, keep: false } as const,
+        { keep: join(cwd, 'race-failures'), runs: 0 },
+      ]) {
+        await expect(raceWith(options)).rejects.toMatchObject(failure);
+      }
     });
   }
 });

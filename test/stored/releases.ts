@@ -1,4 +1,4 @@
-// Locates the fixtures of each past release and unpacks them into writable directories.
+// Locates the stored data of each release and unpacks it into writable directories.
 
 import {
   existsSync,
@@ -75,7 +75,7 @@ export async function reassignPorts(files: readonly string[]): Promise<void> {
 
 /** Creates a temporary directory that is removed after the enclosing suite. */
 export function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'linlab-released-'));
+  const folder = mkdtempSync(join(tmpdir(), 'linlab-stored-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }

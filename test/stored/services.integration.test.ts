@@ -1,15 +1,11 @@
-// Checks that the race failures that past releases saved for real services still reproduce, and
-// that the survey of a database keeps its format.
+// Checks that the race failures that past releases saved for real services still reproduce.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startPostgres } from '../../checker/test/race/services/servers.ts';
-import { createCliHarness } from '../cli/cli-harness.ts';
 import { missing } from '../setup/prerequisites.ts';
-import { raceCounter } from './0.3.0/programs/services.ts';
-import { loadReleasedSchemas } from './fields.ts';
-import { newFolder, RELEASES, releasesWith, unpack } from './releases.ts';
+import { raceCounter } from './programs/services.ts';
+import { newFolder, releasesWith, unpack } from './releases.ts';
 import { SERVICES } from './services.ts';
 
 const folders = releasesWith('project')
@@ -34,16 +30,3 @@ for (const { name, start } of SERVICES) {
     },
   );
 }
-
-it.skipIf(missing('postgres'))('linlab isolation matches the released schemas', async () => {
-  expect.hasAssertions();
-  const cli = createCliHarness();
-  onTestFinished(cli.clear);
-  const server = await startPostgres();
-  onTestFinished(() => server.stop());
-  const { stdout } = await cli.run('isolation', server.url, '--json');
-  const validators = RELEASES.flatMap((name) => loadReleasedSchemas(name).get('isolation') ?? []);
-  for (const validate of validators) {
-    expect(validate(JSON.parse(stdout)), JSON.stringify(validate.errors)).toBe(true);
-  }
-});

@@ -7,7 +7,7 @@ import type { TestServer } from '../../checker/test/race/services/servers.ts';
 import { startPostgres, startRedis } from '../../checker/test/race/services/servers.ts';
 
 async function createDirectory(): Promise<TestServer> {
-  const url = await mkdtemp(join(tmpdir(), 'linlab-released-'));
+  const url = await mkdtemp(join(tmpdir(), 'linlab-stored-'));
   return { url, stop: () => rm(url, { recursive: true }) };
 }
 

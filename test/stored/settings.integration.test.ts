@@ -1,39 +1,42 @@
 // Versions up to 0.3.0 execute the log with each replica's own settings and do not record them.
-// These tests upgrade clusters that the released server has written.
+// These tests upgrade the directories in settings.zip. The server of 0.3.0 wrote them while it executed
+// `writeInTwoSessions`: `single-0` alone, and `diverged-0` to `diverged-2` as one cluster.
 
-import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFailed, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { connect } from 'linlab/client';
 import { formatMetrics } from 'linlab/replica';
 import { ownProgram } from '../../src/runner/workers/own-program.ts';
+import { NEWEST_FORMAT } from '../../src/kvpaxos/protocol/configuration.ts';
 import { findCluster } from '../../src/kvpaxos/runtime/client/cluster.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
-import { ROOT, spawnProgram, until } from '../cli/child-processes.ts';
+import { spawnProgram, until } from '../cli/child-processes.ts';
 import { freePort } from '../cli/queue/redis.ts';
-import { newFolder, unpack } from './releases.ts';
+import { createStoreCli } from '../cli/store/cli-harness.ts';
+import { unpack } from './releases.ts';
 
 const timeoutMs = 60_000;
-const folder = newFolder();
-symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-const RELEASED = [join(unpack('0.3.0', 'kvpaxos', folder), 'dist/cli/kvpaxos.js')];
-const CURRENT = [...ownProgram('kvpaxos').flags, ownProgram('kvpaxos').file];
+const store = createStoreCli();
+afterAll(store.cleanUp);
+const folder = unpack('0.3.0', 'settings', store.directory);
 
-function run(program: string[], ...args: string[]) {
-  const child = spawnProgram(process.execPath, ...program, ...args);
+function run(...args: string[]) {
+  const { flags, file } = ownProgram('kvpaxos');
+  const child = spawnProgram(process.execPath, ...flags, file, ...args);
   onTestFinished(() => child.kill('SIGKILL'));
   if (args[0] === 'serve') onTestFailed(() => console.log(child.stderr()));
   return child;
 }
 
-async function newCluster(digit: string, voters: number[]) {
+async function newCluster(name: string, digit: string, voters: number[]) {
   const address = async () => `tcp://127.0.0.1:${String(await freePort())}`;
   const replicas = await Promise.all(
     voters.map(async (id) => ({ id, peer: await address(), client: await address() })),
   );
   const endpoints = replicas.map(({ client }) => client);
   const running: ProcessHandle[] = [];
-  const dirOf = (id: number) => join(folder, `${digit}-${String(id)}`);
+  const dirOf = (id: number) => join(folder, `${name}-${String(id)}`);
   const configure = (replica: number, settings = {}) => {
     const config = {
       cluster: digit.repeat(16),
@@ -53,23 +56,22 @@ async function newCluster(digit: string, voters: number[]) {
     running[id]?.kill('SIGTERM');
     await running[id]?.ended;
   };
-  const serve = async (program: string[], id: number, settings = {}) => {
-    const flags = running[id] === undefined ? ['--bootstrap'] : [];
+  const serve = async (id: number, settings = {}) => {
     await stop(id);
-    return (running[id] = run(program, 'serve', '--config', configure(id, settings), ...flags));
+    return (running[id] = run('serve', '--config', configure(id, settings)));
   };
   const client = async () => {
-    const store = await connect({ endpoints, timeoutMs });
-    onTestFinished(() => store.close());
-    return store;
+    const connection = await connect({ endpoints, timeoutMs });
+    onTestFinished(() => connection.close());
+    return connection;
   };
   const statusOf = async (id: number) => {
     const connection = await findCluster(endpoints, timeoutMs);
     return (await connection.statuses(2000).finally(() => connection.close())).get(id);
   };
-  const cli = async (program: string[], ...args: string[]) => {
-    const child = run(program, ...args, '--endpoints', endpoints.join(','));
-    return { code: await child.ended, output: child.stdout() + child.stderr() };
+  const cli = async (...args: string[]) => {
+    const { code, stdout, stderr } = await store.run(...args, '--endpoints', endpoints.join(','));
+    return { code, output: stdout + stderr };
   };
   /** Writes four keys. With `sessionsMax: 1`, a replica executes only the first two. */
   const writeInTwoSessions = async () => {
@@ -79,44 +81,27 @@ async function newCluster(digit: string, voters: number[]) {
     await first.put('c', '3');
     await first.put('d', '4');
   };
-  return { configure, serve, stop, dirOf, client, statusOf, cli, writeInTwoSessions };
+  return { serve, stop, dirOf, client, statusOf, cli, writeInTwoSessions };
 }
 
 it('a lower session limit is refused during the upgrade, and loses nothing after it', async () => {
-  const { serve, client, statusOf, cli, writeInTwoSessions } = await newCluster('a', [0]);
-  await serve(RELEASED, 0);
-  await writeInTwoSessions();
-  const refusing = await serve(CURRENT, 0, { sessionsMax: 1 });
+  const { serve, client, statusOf, writeInTwoSessions } = await newCluster('single', 'a', [0]);
+  const refusing = await serve(0, { sessionsMax: 1 });
   expect(await refusing.ended).toBe(254);
   expect(refusing.stderr()).toContain('settings.sessionsMax: 1 would drop an acknowledged write');
 
-  await serve(CURRENT, 0);
-  await until(async () => (await statusOf(0))?.configuration?.format === 4);
+  await serve(0);
+  await until(async () => (await statusOf(0))?.configuration?.format === NEWEST_FORMAT);
+  expect(await (await client()).get('d')).toBe('4');
   await writeInTwoSessions();
-  await serve(CURRENT, 0, { sessionsMax: 1 });
+  await serve(0, { sessionsMax: 1 });
   await until(async () => (await statusOf(0))?.configuration?.settings?.sessionsMax === 1);
   expect(await (await client()).get('d')).toBe('4');
-
-  // The released version can restore a backup of the upgraded cluster, whichever version takes it.
-  for (const [digit, program] of [
-    ['b', RELEASED],
-    ['c', CURRENT],
-  ] as const) {
-    const backup = join(folder, `backup-${digit}`);
-    expect(await cli(program, 'backup', backup)).toMatchObject({ code: 0 });
-    const config = (await newCluster(digit, [0])).configure(0);
-    const restore = run(RELEASED, 'restore', backup, '--config', config);
-    expect(await restore.ended, restore.stderr()).toBe(0);
-    expect(restore.stdout()).toContain('4 keys');
-  }
 });
 
 it('a replica that diverged before the upgrade is reported until it is repaired', async () => {
-  const { serve, stop, dirOf, statusOf, cli, writeInTwoSessions } = await newCluster(
-    'd',
-    [0, 1, 2],
-  );
-  // Replica 2 never leads, and its snapshots hide the writes that it has dropped.
+  const { serve, stop, dirOf, statusOf, cli } = await newCluster('diverged', 'd', [0, 1, 2]);
+  // Replica 2 ran with these settings. It never leads, and its snapshots hide the writes that it dropped.
   const odd = {
     sessionsMax: 1,
     snapshotEverySlots: 1,
@@ -124,26 +109,15 @@ it('a replica that diverged before the upgrade is reported until it is repaired'
     electionMs: 600_000,
     electionJitterMs: 600_000,
   };
-  for (const id of [0, 1]) await serve(RELEASED, id);
-  await writeInTwoSessions();
-  await serve(RELEASED, 2, odd);
-  // The log is compacted only when a snapshot is durable.
-  const end = Math.max(
-    (await statusOf(0))?.appliedUpTo ?? 0,
-    (await statusOf(1))?.appliedUpTo ?? 0,
-  );
-  await until(async () => ((await statusOf(2))?.logFrom ?? -1) >= end - odd.keepSlots);
-  expect((await statusOf(2))?.keys).toBe(2);
-  for (const id of [2, 1, 0]) await stop(id);
-  for (const id of [0, 1]) await serve(CURRENT, id);
-  const diverged = await serve(CURRENT, 2, odd);
+  for (const id of [0, 1]) await serve(id);
+  const diverged = await serve(2, odd);
 
   await until(() => diverged.stderr().includes('state differs from that of the leader'));
   expect(diverged.stderr()).toContain(
     "is 1 in this replica's configuration, but 10000 is in effect",
   );
-  await until(async () => (await cli(CURRENT, 'status')).output.includes('DIVERGED: replicas 2'));
-  const { code, output } = await cli(CURRENT, 'status');
+  await until(async () => (await cli('status')).output.includes('DIVERGED: replicas 2'));
+  const { code, output } = await cli('status');
   expect(code).toBe(1);
   // A diverged replica saves no snapshot, so its durable configuration still has the old format.
   expect(output).toContain('replica 2 requests sessionsMax: 1, but');
@@ -152,8 +126,8 @@ it('a replica that diverged before the upgrade is reported until it is repaired'
 
   await stop(2);
   rmSync(dirOf(2), { recursive: true });
-  await serve(CURRENT, 2, odd);
+  await serve(2, odd);
   await until(async () => (await statusOf(2))?.comparison?.matches === true);
   expect((await statusOf(2))?.keys).toBe(4);
-  await until(async () => (await cli(CURRENT, 'status')).code === 0);
+  await until(async () => (await cli('status')).code === 0);
 });

@@ -1,66 +1,53 @@
-// Checks that kvpaxos serves reads and writes from data directories written by past releases.
+// Checks that kvpaxos serves the data directories of each release after a full restart, and imports
+// its export.
 
-import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { parse } from 'yaml';
 import { createStoreCli, startDevCluster } from '../cli/store/cli-harness.ts';
-import { use } from './0.1.0/programs/client.ts';
-import { findBrokenFields, loadReleasedSchemas } from './fields.ts';
-import { RELEASES, unpack, unpackStore } from './releases.ts';
-import { expectSameResult, readTranscript } from './transcript.ts';
+import { parseExport, storedEntries } from './keys.ts';
+import { releasePath, RELEASES, unpackStore } from './releases.ts';
 
-describe.each(RELEASES)('kvpaxos data written by release %s', async (release) => {
+describe.each(RELEASES)('kvpaxos data written by release %s', (release) => {
   const store = createStoreCli();
   afterAll(store.cleanUp);
-  const configs = await unpackStore(release, store.directory);
-  const outputs = unpack(release, 'outputs', store.directory);
-  const readReleasedOutput = (name: string) =>
-    JSON.parse(readFileSync(join(outputs, `kvpaxos-${name}.json`), 'utf8')) as never;
-  const replicas = configs.map((file) => basename(file, '.yaml'));
+  const kvpaxos = async (...args: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await store.run(...args, '--timeout', '60');
+    expect(code, `${args.join(' ')}: ${stderr}`).toBe(0);
+    return stdout;
+  };
 
-  it("inspect finds no damage in any replica's data directory", async () => {
-    for (const name of replicas) {
-      const { code, stdout } = await store.run('inspect', `store/${name}`, '--json');
-      expect([name, code]).toStrictEqual([name, 0]);
-      const inspection = JSON.parse(stdout) as { readonly snapshot: object | null };
-      expect(findBrokenFields(readReleasedOutput('inspect'), inspection as never)).toStrictEqual(
-        [],
-      );
-      expect(inspection).toMatchObject({ isDamaged: false, isDoubtful: false, findings: [] });
-      expect(inspection.snapshot).not.toBeNull();
+  it('has no damage, serves all keys, and accepts writes, commits and an import', async () => {
+    for (const config of await unpackStore(release, store.directory)) {
+      const directory = `store/${basename(config, '.yaml')}`;
+      const { code, stdout } = await store.run('inspect', directory, '--json');
+      expect([directory, code]).toStrictEqual([directory, 0]);
+      expect(JSON.parse(stdout)).toMatchObject({
+        isDamaged: false,
+        isDoubtful: false,
+        findings: [],
+        snapshot: { slot: expect.any(Number) },
+      });
     }
-  });
-
-  it('serves the stored keys and accepts new writes', async () => {
-    const isValid = loadReleasedSchemas(release).get('kvpaxos-config');
-    for (const file of configs) expect(isValid?.(parse(readFileSync(file, 'utf8')))).toBe(true);
 
     const dev = await startDevCluster(store, '--dir', 'store');
     onTestFinished(async () => void (await dev.stop('SIGTERM')));
     store.env['KVPAXOS_ENDPOINTS'] = dev.endpoints.join(',');
     // Data directories of 0.1.0 do not record which replica they belong to, which causes a warning.
     expect(dev.stderr().includes('r0 had no recorded owner')).toBe(release === '0.1.0');
-    const get = async (key: string): Promise<string> => (await store.run('get', key)).stdout;
-    for (let count = 1; count < 20; count++) {
-      expect(await get(`key-${String(count)}`)).toBe(`value ${String(count)}\n`);
-    }
-    expect((await store.run('get', 'key-20')).code).toBe(1);
-    const greeting = await store.run('get', 'greeting', '--json');
-    expect(JSON.parse(greeting.stdout)).toStrictEqual(readReleasedOutput('get'));
-    const status = await store.run('status', '--json');
-    const brokenFields = findBrokenFields(
-      readReleasedOutput('status'),
-      JSON.parse(status.stdout) as never,
-    );
-    // The coverage counters in `marks` vary between runs and are not a stable interface. A replica
-    // has a `comparison` only after it has compared its state with those of the others.
-    expect(
-      brokenFields.filter((field) => !/\/marks\/|\/comparison was removed/.test(field)),
-    ).toStrictEqual([]);
-    for (const recorded of release === '0.1.0' ? [] : readTranscript(outputs)) {
-      expectSameResult(recorded, await store.run(...recorded.args));
-    }
-    expect(await use(dev.endpoints)).toStrictEqual(['hello, world', true, null]);
+    const entries = storedEntries(release);
+    expect(parseExport(await kvpaxos('export'))).toStrictEqual(entries);
+
+    await kvpaxos('put', 'new', '1', '--ttl', '3600');
+    await kvpaxos('append', 'new', '2');
+    await kvpaxos('commit', '--if', 'new=12', 'key-1=value 1', '--set', 'new=3', 'key-2=both');
+    const written = { ...entries, new: '3', 'key-2': 'both' };
+    expect(parseExport(await kvpaxos('export'))).toStrictEqual(written);
+
+    const exported = releasePath(release, 'files/export.jsonl');
+    if (!existsSync(exported)) return;
+    for (const key of Object.keys(written)) await kvpaxos('delete', key);
+    await kvpaxos('import', exported);
+    expect(parseExport(await kvpaxos('export'))).toStrictEqual(entries);
   });
 });

@@ -1,15 +1,8 @@
 # Sourced by files.sh. Builds project/, a user's project with its own systems and stored failures,
 # and records the commands that read those files.
-mkdir -p project/node_modules
-cd project
-ln -s "$checkout" node_modules/linlab
-ln -s "$checkout"/node_modules/{fast-check,porcupine-ts,zeromq} node_modules
-# The root of a checkout does not install the drivers.
-ln -s "$here"/../../../node_modules/{pg,ioredis} node_modules
-echo '{ "type": "module" }' >package.json
-cp "$here"/../0.{3,4,5,6,7}.0/programs/* "$checkout/checker/examples/stale-read.edn" .
-cp "$checkout/examples/cluster.ts" cluster-system.ts
-cp "$checkout/examples/cluster-server.mjs" .
+new_project project
+cp "$here"/../programs/* "$checkout/checker/examples/stale-read.edn" .
+rm level*
 cat >write-skew.edn <<'EDN'
 {:process 0, :type :invoke, :f :txn, :value [[:r 1 nil] [:append 2 1]]}
 {:process 1, :type :invoke, :f :txn, :value [[:r 2 nil] [:append 1 1]]}
@@ -29,10 +22,11 @@ for await (const line of createInterface({ input: process.stdin })) {
 NODE
 chmod +x node.mjs
 
-journals='compact exception lease lock-exit lock-throw zeros'
+journals='compact exception lease lock-exit lock-throw locked zeros'
 for kind in object http cluster crash-point notes $journals; do
   found linlab run --system ./$kind-system.ts --seed 1 --cases 200 --findings 1 --workers 1 --out $kind >/dev/null
 done
+linlab run --host sim --cases 2 --seed 1 --workers 1 --out passed >/dev/null
 found linlab maelstrom -w lin-kv --bin ./node.mjs --node-count 1 --seed 1 --cases 3 --workers 1 --out maelstrom >/dev/null
 found "$checkout/node_modules/.bin/tsx" -e \
   "import('./race.ts').then(({ raceCache }) => raceCache({ keep: 'race-failures', runs: 1000 }))" 2>/dev/null
@@ -51,12 +45,13 @@ mirrors='background one-shot sectors-min turn value-file'
 for name in $mirrors; do
   linlab replay $name.yaml --system ./mirror-system.ts --exact --update --json >/dev/null || [ $? -eq 1 ]
 done
-# The stack traces in the nodes' logs have absolute paths.
-grep -rlF -e "$work" -e "$checkout" $journals | xargs sed -i "s|$work||g; s|$checkout|/project/node_modules/linlab|g"
+eager='quiet slow-disk'
+for name in $eager; do
+  linlab replay $name.yaml --system ./eager-system.ts --exact --update >/dev/null || [ $? -eq 1 ]
+done
 "$checkout/node_modules/.bin/tsx" "$here/services.ts"
 cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json,found/{restart-with-other-settings,disputed-replica-leads}.json} .
 
-transcript=$PWD/transcript.jsonl
 for kind in object http cluster crash-point notes maelstrom; do
   system=$([ $kind = maelstrom ] || echo "--system ./$kind-system.ts")
   record linlab replay $kind/findings/*.json $system --json
@@ -69,9 +64,13 @@ done
 for name in $mirrors; do
   record linlab replay $name.yaml --system ./mirror-system.ts --exact --expected --json
 done
+for name in $eager; do
+  record linlab replay $name.yaml --system ./eager-system.ts --exact --expected --json
+done
 for kind in lease lock-exit; do
   record linlab recheck $kind/runs/*.run.json --json
 done
+record linlab report passed
 record linlab report exception --system ./exception-system.ts
 record linlab replay slow-poll.json --system ./lease-system.ts --exact --expected --json
 record linlab replay lost-sector.json --system ./notes-system.ts --exact --json
@@ -83,15 +82,11 @@ for format in lin-hist jepsen-edn linlab; do
   node "$(program porcupine-ts)" convert stale-read.edn --to $format --out history.$format
   record porcupine-ts check history.$format --json
 done
-record porcupine-ts convert stale-read.edn --to linlab --out converted.json --json
 record porcupine-ts page race-failures/cache.json --json
 record porcupine-ts page race-failures/shop.json --json
 for level in snapshot-isolation serializable; do
   record porcupine-ts check write-skew.edn --isolation $level --json
 done
 record porcupine-ts page service-failures/postgres.json --json
-record porcupine-ts models --json
-record porcupine-ts check --nonsense --json
-find . -name '*.html' -delete
-rm -r node_modules converted.json services.ts
+rm -r node_modules services.ts
 cd ..

@@ -2,7 +2,7 @@
 
 import { rejects } from 'node:assert/strict';
 import { resolve } from 'node:path';
-import type * as Program from '../0.3.0/programs/services.ts';
+import type * as Program from '../programs/services.ts';
 import { SERVICES } from '../services.ts';
 
 const { raceCounter } = (await import(resolve('services.ts'))) as typeof Program;

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Usage: bash guides.sh CHECKOUT OUT
+# Writes OUT/guides.zip with the handwritten manual, the templates and the examples of a checkout.
+source "$(dirname "$0")/common.sh"
+mkdir guides
+cd "$checkout"
+git ls-files -z -- README.md docs/tutorial.md docs/guides docs/kvpaxos/{usage,runbook}.md checker/examples \
+  ':(glob)'{docs/reference/*.md,checker/*.md,checker/docs/*.md,examples/*.{ts,mjs}} \
+  ':!docs/guides/upgrading.md' |
+  xargs -0 cp --parents -t "$work/guides"
+node "$here/pack.mjs" "$work" "$out"

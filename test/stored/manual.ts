@@ -1,0 +1,77 @@
+// Extracts programs, options and flags from the Markdown pages of a stored manual.
+
+import ts from 'typescript';
+import { CODE_BLOCK } from '../docs/markdown.ts';
+
+interface Block {
+  readonly marker: string;
+  readonly language: string;
+  readonly text: string;
+}
+
+function blocksOf(markdown: string): Block[] {
+  return [...markdown.matchAll(CODE_BLOCK)].map(([, marker = '', language = '', text = '']) => ({
+    marker,
+    language,
+    text,
+  }));
+}
+
+const isScript = ({ language }: Block): boolean => language === 'js' || language === 'ts';
+
+/**
+ * Returns the files that a page tells its reader to create, by name. A script that starts with its
+ * imports but has no name is called `example-N`, where N counts from 1.
+ */
+export function filesOf(markdown: string): Map<string, string> {
+  const files = new Map<string, string>();
+  let examples = 0;
+  for (const block of blocksOf(markdown)) {
+    const { marker, language, text } = block;
+    if (marker.startsWith('file: ')) files.set(marker.slice('file: '.length), text);
+    else if (isScript(block) && text.startsWith('import '))
+      files.set(`example-${String(++examples)}.${language === 'js' ? 'mjs' : 'ts'}`, text);
+  }
+  return files;
+}
+
+/** Returns the option names in the blocks that show only some members of an options object. */
+export function optionsOf(markdown: string): string[] {
+  return blocksOf(markdown)
+    .filter((block) => isScript(block) && /^(\w+:|(async )?\w+\(.*\) \{$)/m.test(block.text))
+    .flatMap(({ text }) => {
+      const source = ts.createSourceFile('block.ts', `({${text}})`, ts.ScriptTarget.Latest);
+      const [statement] = source.statements;
+      const isObject =
+        source.statements.length === 1 && statement && ts.isExpressionStatement(statement);
+      if (!isObject || !ts.isParenthesizedExpression(statement.expression)) return [];
+      const object = statement.expression.expression;
+      if (!ts.isObjectLiteralExpression(object)) return [];
+      return object.properties.flatMap(({ name }) =>
+        name && ts.isIdentifier(name) ? [name.text] : [],
+      );
+    });
+}
+
+export interface ShownCommand {
+  readonly program: string;
+  /** The words before the first flag, which start with the subcommand. */
+  readonly words: readonly string[];
+  readonly flags: readonly string[];
+}
+
+/** Returns the commands of the three programs, both in code blocks and in the text. */
+export function commandsOf(markdown: string): ShownCommand[] {
+  const matches = markdown.matchAll(/(?:npx |`)(linlab|kvpaxos|porcupine-ts) ([a-z][^`#|;&\n]*)/g);
+  return [...matches].map(([, program = '', line = '']) => {
+    // The arguments after `--` belong to another program.
+    const [own = ''] = line.split(' -- ');
+    const [words = ''] = own.split(' -');
+    return { program, words: words.trim().split(' '), flags: own.match(/(?<= )--?[a-z][\w-]*/g) ?? [] };
+  });
+}
+
+/** Returns the flags that the text mentions without their command. */
+export function flagsOf(markdown: string): string[] {
+  return markdown.match(/(?<=`)--[a-z][a-z-]*/g) ?? [];
+}
