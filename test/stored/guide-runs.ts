@@ -65,7 +65,7 @@ export const RUNS: readonly Run[] = [
   passes('redlock.ts', 'redis'),
   { ...finds('postgres-isolation.ts', 'findings/01-', '--faults none --cases 100'), needs: ['postgres'] },
   prints(
-    'linlab maelstrom -w lin-kv --bin ./maelstrom-node.mjs --node-count 3 --cases 2 --seed 1 --workers 1 --time-limit 2',
+    'linlab maelstrom -w lin-kv --bin ./maelstrom-node.mjs --node-count 3 --cases 2 --seed 1 --workers 1 --time-limit 2 --log-net-recv --log-net-send',
     0,
     '0 violations',
   ),

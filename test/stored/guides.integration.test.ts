@@ -29,6 +29,19 @@ const pages = new Map(
 const pageFiles = [...pages].flatMap(([page, markdown]) =>
   [...filesOf(markdown)].map(([name, text]) => ({ page, path: join(page, name), text })),
 );
+const UNLISTED_FLAGS = new Set([
+  // These belong to Node.js, pnpm, a server or a benchmark.
+  '--allow-build',
+  '--hasty',
+  '--heap-growing-percent',
+  '--inspect-brk',
+  '--max-old-space-size',
+  '--rounds',
+  // The help hides these, so the run of the Maelstrom template passes them.
+  '--log-net-recv',
+  '--log-net-send',
+]);
+
 const cli = createCliHarness();
 afterAll(cli.clear);
 
@@ -48,7 +61,6 @@ describe('the commands in the manual of 0.8.0', () => {
   }
 
   it('have subcommands, flags and templates that still exist', async () => {
-    const FOREIGN = /^--(allow-build|hasty|heap-growing-percent|inspect-brk|max-old-space-size)$/;
     const unseen = new Set([...pages.values()].flatMap(flagsOf));
     expect(commands.length).toBeGreaterThan(200);
     for (const { program, words, flags } of commands) {
@@ -59,7 +71,7 @@ describe('the commands in the manual of 0.8.0', () => {
         expect(Object.keys(TEMPLATES)).toContain(words[1]);
       for (const flag of known) unseen.delete(flag);
     }
-    expect([...unseen].filter((flag) => !FOREIGN.test(flag))).toEqual([]);
+    expect([...unseen].filter((flag) => !UNLISTED_FLAGS.has(flag))).toEqual([]);
   });
 });
 
