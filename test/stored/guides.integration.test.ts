@@ -102,8 +102,9 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
       `import type { defineSystem } from 'linlab';
       import type { race } from 'linlab/porcupine/race';
       type Keys<T> = T extends unknown ? keyof T : never;
+      type WithNode<T> = T | (T extends { node?: infer N } ? NonNullable<N> : never);
       type Options<F> = F extends { (a: infer A): unknown; (b: infer B): unknown; (c: infer C): unknown }
-        ? Keys<A | B | C> : never;
+        ? Keys<WithNode<A | B | C>> : never;
       export const shown: (Options<typeof defineSystem> | Options<typeof race>)[] = ${JSON.stringify([...options])};`,
     );
     // The example of services.md imports its reader's application.

@@ -48,7 +48,8 @@ export function optionsOf(markdown: string): string[] {
       const object = statement.expression.expression;
       if (!ts.isObjectLiteralExpression(object)) return [];
       return object.properties.flatMap(({ name }) =>
-        name && ts.isIdentifier(name) ? [name.text] : [],
+        // A block may also declare a constant that its options use.
+        name && ts.isIdentifier(name) && name.text !== 'const' ? [name.text] : [],
       );
     });
 }

@@ -11,7 +11,7 @@ import { raceCache } from './programs/race.ts';
 import { raceShop } from './programs/workflow.ts';
 import { releasesWith, unpack } from './releases.ts';
 import type { RecordedCommand } from './transcript.ts';
-import { promisedResult, readTranscript } from './transcript.ts';
+import { expectSameResult, readTranscript } from './transcript.ts';
 
 const PROGRAMS = join(import.meta.dirname, 'programs');
 
@@ -63,10 +63,7 @@ describe.each(PROJECTS)('%s.zip of %s', (archive, release) => {
   for (const recorded of readTranscript(cwd).filter((each) => readsNewData(cwd, each))) {
     const { program, args } = recorded;
     it(`gets the same result from ${program} ${args.join(' ')}`, async () => {
-      const { code, stdout, stderr } = await (program === 'linlab' ? linlab : runInProcess)(args);
-      expect(promisedResult(code, stdout), stderr + stdout.slice(0, 500)).toStrictEqual(
-        promisedResult(recorded.code, recorded.outputs),
-      );
+      expectSameResult(recorded, await (program === 'linlab' ? linlab : runInProcess)(args));
     });
   }
 
