@@ -1,11 +1,11 @@
 // Assigns a diagram color to each fault kind.
 
-import type { FaultKind } from '../lab/faults/fault.ts';
+import type { Fault } from '../lab/faults/fault.ts';
 import type { FaultColor, ServerFaultKind } from '../lab/faults/traits.ts';
 import { kindsWith } from '../lab/faults/traits.ts';
 
 /** The kinds that systems add through declaration merging. */
-const ADDED_KINDS: Record<Exclude<FaultKind, ServerFaultKind>, FaultColor> = {
+const ADDED_KINDS: Record<Exclude<Fault['kind'], ServerFaultKind>, FaultColor> = {
   upgrade: 'crash',
   'wrong-folder': 'crash',
   'change-settings': 'crash',

@@ -20,7 +20,8 @@ it.concurrent.for(releasesWith('secured'))(
       expect(code, `${args.join(' ')}: ${stderr}`).toBe(0);
       return stdout;
     };
-    const client = (...args: string[]) => kvpaxos(...args, '--key', 'client.key', '--timeout', '60');
+    const client = (...args: string[]) =>
+      kvpaxos(...args, '--key', 'client.key', '--timeout', '60');
     const config = join(cwd, 'r0.yaml');
     await reassignPorts([config, join(cwd, 'client.key')]);
 

@@ -63,7 +63,10 @@ export const RUNS: readonly Run[] = [
   passes('redis-lock.ts', 'redis'),
   passes('redis.ts', 'redis'),
   passes('redlock.ts', 'redis'),
-  { ...finds('postgres-isolation.ts', 'findings/01-', '--faults none --cases 100'), needs: ['postgres'] },
+  {
+    ...finds('postgres-isolation.ts', 'findings/01-', '--faults none --cases 100'),
+    needs: ['postgres'],
+  },
   prints(
     'linlab maelstrom -w lin-kv --bin ./maelstrom-node.mjs --node-count 3 --cases 2 --seed 1 --workers 1 --time-limit 2 --log-net-recv --log-net-send',
     0,
@@ -107,7 +110,10 @@ export const RUNS: readonly Run[] = [
   ...on(
     'docs/reference/scenarios.md',
     prints('linlab replay stale-read.yaml --host sim --system kvpaxos:local-reads', 1, 'stale'),
-    { ...prints('linlab replay blackout.yaml --system http-store.ts', 1, 'power'), needs: ['fuse'] },
+    {
+      ...prints('linlab replay blackout.yaml --system http-store.ts', 1, 'power'),
+      needs: ['fuse'],
+    },
   ),
 ];
 

@@ -114,7 +114,12 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
     const paths = pageFiles.map(({ path }) => path);
     project.write('tsconfig.json', {
       compilerOptions: { ...common, strict: true, allowImportingTsExtensions: true },
-      include: ['options.ts', 'examples/*.ts', 'races', ...paths.filter((path) => path.endsWith('.ts'))],
+      include: [
+        'options.ts',
+        'examples/*.ts',
+        'races',
+        ...paths.filter((path) => path.endsWith('.ts')),
+      ],
     });
     await project.run(`node '${CHECKOUT}/node_modules/typescript-7/bin/tsc' --noEmit`);
   });
@@ -141,7 +146,9 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
     );
     const imports = examples.map(({ path }) => `await import('./${path}');`);
     project.write('print.mjs', imports.join('\n'));
-    const shown = examples.flatMap(({ text }) => text.match(/(?<=^console.log.*; \/\/ ).*/gm) ?? []);
+    const shown = examples.flatMap(
+      ({ text }) => text.match(/(?<=^console.log.*; \/\/ ).*/gm) ?? [],
+    );
     expect(shown.length).toBeGreaterThan(10);
     expect((await project.run('node print.mjs')).trim().split('\n')).toEqual(shown);
   });

@@ -68,7 +68,11 @@ export function commandsOf(markdown: string): ShownCommand[] {
     // The arguments after `--` belong to another program.
     const [own = ''] = line.split(' -- ');
     const [words = ''] = own.split(' -');
-    return { program, words: words.trim().split(' '), flags: own.match(/(?<= )--?[a-z][\w-]*/g) ?? [] };
+    return {
+      program,
+      words: words.trim().split(' '),
+      flags: own.match(/(?<= )--?[a-z][\w-]*/g) ?? [],
+    };
   });
 }
 

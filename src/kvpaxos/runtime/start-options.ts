@@ -46,7 +46,8 @@ const SETTINGS = Object.keys(withFixedShape(DEFAULT_SETTINGS));
 
 /** Throws a `TypeError` if an argument of `startReplica` has an unknown field. */
 export function checkNames(config: ReplicaConfig, options: StartOptions): void {
-  const check = (name: string, fields: object | undefined, known: readonly string[]): void => assertKnownOptions(name, fields ?? {}, known);
+  const check = (name: string, fields: object | undefined, known: readonly string[]): void =>
+    assertKnownOptions(name, fields ?? {}, known);
   check('startReplica', options, OPTIONS);
   check('configuration', config, CONFIG_FIELDS);
   for (const address of config.replicas) check('replicas', address, ADDRESS_FIELDS);

@@ -138,11 +138,7 @@ async function startProcessHost(
 export function kvpaxos(variant: Variant): KvpaxosSystem {
   assertKnownOptions('kvpaxos', variant, VARIANT_OPTIONS);
   for (const field of ['rules', 'sessionRules'] as const) {
-    assertKnownOptions(
-      `kvpaxos: ${field}`,
-      variant[field] ?? {},
-      Object.keys(CORRECT_CODE[field]),
-    );
+    assertKnownOptions(`kvpaxos: ${field}`, variant[field] ?? {}, Object.keys(CORRECT_CODE[field]));
   }
   const code: ProtocolRules = {
     rules: { ...CORRECT_CODE.rules, ...variant.rules },

@@ -16,7 +16,7 @@ import type { HostName, SystemUnderTest } from './system.ts';
 import type { LeaderChange, Observations } from './observations.ts';
 import { observationsOf } from './observations.ts';
 import { versionOf } from './system.ts';
-import { listsFaults, periodsWithEffect, unusedOverrides } from './unapplied.ts';
+import { periodsWithEffect, unusedOverrides } from './unapplied.ts';
 import type { Cause } from './cause.ts';
 import type { Doubt } from './doubts.ts';
 import { mergeDoubts } from './doubts.ts';
@@ -123,8 +123,7 @@ export function runRecord(
   const isAsPlanned = ({ after }: Fault, index: number): boolean =>
     after === undefined &&
     faultPeriods.some(({ fault, replica }) => fault === index && replica === undefined);
-  const includesFaultPeriods =
-    trace === null && listsFaults(outcome) && !scenario.faults.every(isAsPlanned);
+  const includesFaultPeriods = trace === null && !scenario.faults.every(isAsPlanned);
   const unused = trace === null ? unusedOverrides(scenario, outcome) : [];
   const judged = { history, failures, judgement };
   const violatedMs = violatedMsOf(judged);

@@ -5,13 +5,8 @@ import { CRASH_KINDS, stopPointOf, withStopPoint } from '../faults/fault.ts';
 import type { MessageAddress, Scenario } from '../scenario/scenario.ts';
 import type { FaultPeriod, RunOutcome } from './outcome.ts';
 
-/** A handwritten system may count its faults without listing them. */
-export const listsFaults = ({ faultsBegun, faultPeriods }: RunOutcome): boolean =>
-  faultPeriods.length > 0 || faultsBegun === 0;
-
 /** Returns the indices of the faults that never started, missed their location, or had no effect. */
 export function unappliedFaults({ faults }: Scenario, outcome: RunOutcome): number[] {
-  if (!listsFaults(outcome)) return [];
   const { faultPeriods, ineffectiveFaults = [] } = outcome;
   return faults.flatMap((planned, index) => {
     const period = faultPeriods.find(({ fault }) => fault === index);

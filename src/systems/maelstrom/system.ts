@@ -3,6 +3,7 @@
 
 import { isUnfinished } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import { isLinearizable } from '../../lab/run/check-run.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
@@ -26,7 +27,7 @@ import { withFixedKeyOrder } from '../shared/key-order.ts';
 const SHRINK_RUNS_MAX = 250;
 
 const EMPTY_SCENARIO: Scenario = {
-  format: 'linlab/scenario@1',
+  format: SYSTEM_SCENARIO_FORMAT,
   replicas: 1,
   clients: [],
   faults: [],

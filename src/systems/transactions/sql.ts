@@ -111,11 +111,7 @@ export async function runSqlTransaction(
     'isAbort',
     'isOrdered',
   ]);
-  assertKnownOptions('runSqlTransaction: rows', dialect.rows ?? {}, [
-    'select',
-    'insert',
-    'delete',
-  ]);
+  assertKnownOptions('runSqlTransaction: rows', dialect.rows ?? {}, ['select', 'insert', 'delete']);
   const statements: Statement[] = [];
   const session = sessionOf(steps);
   const isOrdered = dialect.isOrdered !== false;

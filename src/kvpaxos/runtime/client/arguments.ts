@@ -103,9 +103,7 @@ export function checkOptions(method: Method, options: unknown): CheckedOptions {
     throw invalid('options', 'an object like { signal }', options);
   const fields = checkObject('options', options);
   const problem =
-    method === 'connect'
-      ? describeUnknownOption(fields, METHOD_OPTIONS.connect)
-      : null;
+    method === 'connect' ? describeUnknownOption(fields, METHOD_OPTIONS.connect) : null;
   if (problem !== null) throw new KvError('fail', `connect: ${problem}`);
   checkSpelling('options', fields, OPTIONS);
   const { signal, read, ttlMs, after } = fields;
