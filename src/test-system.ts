@@ -23,6 +23,7 @@ import { runCampaign } from './lab/campaign/campaign.ts';
 import { describeErrors } from './lab/campaign/findings/error-log.ts';
 import {
   checkIsSystem,
+  emitWarning,
   FAULT_LIST,
   InconclusiveError,
   libraryFrontEnd,
@@ -53,6 +54,7 @@ import { checkScenarioNames, loadScenario } from './runner/load/load-file.ts';
 import type { Workspace } from './runner/workspace.ts';
 import { terminalWidth } from './runner/workspace.ts';
 import { loadExplainedRun } from './runner/load/saved-cause.ts';
+import { maskError, maskSecrets } from 'linlab/porcupine/internal/text';
 
 /** The options of `testSystem`. */
 export interface TestOptions {
@@ -160,7 +162,7 @@ const workspace = (): Workspace => ({
 });
 
 const printLine = ({ name }: SystemUnderTest, line: string): void =>
-  void process.stderr.write(`testSystem: ${name}: ${line}\n`);
+  void process.stderr.write(`testSystem: ${name}: ${maskSecrets(line)}\n`);
 
 /** A campaign can take minutes, and test runners show nothing until a test ends. */
 function progressPrinter(system: SystemUnderTest, isSlow: boolean): (progress: Progress) => void {
@@ -248,7 +250,7 @@ async function violationError(
     '',
     ...(finding === undefined ? [] : [...describeRun(finding.record), '']),
     ...(first.rate?.runs ? [`Reproduced in ${describeRate(first.rate)}.`] : []),
-    ...(finding === undefined ? [] : describeErrors(finding)),
+    ...(finding === undefined ? [] : describeErrors(finding).map(maskSecrets)),
     ...problems,
     ...(scenario === null
       ? []
@@ -313,7 +315,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
   signal?.throwIfAborted();
   warnOfDoubts(`testSystem: ${file}`, doubts);
   if (nearby?.warning !== undefined)
-    process.emitWarning(`testSystem: ${file}: ${nearby.warning}`, 'LinlabWarning');
+    emitWarning(`testSystem: ${file}: ${nearby.warning}`);
   if (verdict === 'unknown')
     throw new Error(
       `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : (nearby.undecided ?? (nearby.passed > 0 ? 'some nearby schedules did not settle; set `settleMs`' : 'no nearby schedule completed a call and reached a verdict'))}`,
@@ -338,8 +340,13 @@ export async function testSystem(
 ): Promise<void> {
   validate(system, options);
   options = { ...options, cases: options.cases ?? options.runs };
-  if (options.replay !== undefined) return replay(system, options.replay, options);
-  return withHandover(() => runTest(system, options));
+  try {
+    if (options.replay !== undefined) await replay(system, options.replay, options);
+    else await withHandover(() => runTest(system, options));
+  } catch (error) {
+    // A violation is already masked, and may quote a scenario that must stay as it is.
+    throw error instanceof ViolationError ? error : maskError(error);
+  }
 }
 
 async function runTest(system: SystemUnderTest, options: TestOptions): Promise<void> {
@@ -393,9 +400,6 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));
   const partial = describePartialPass({ ...result, allowInconclusive: options.allowInconclusive });
   if (partial !== null)
-    process.emitWarning(
-      `testSystem: ${system.name}: ${partial}. ${result.evidence?.plan ? "Use `until: 'plan'` in place of other limits" : 'Run more cases'}`,
-      'LinlabWarning',
-    );
+    emitWarning(`testSystem: ${system.name}: ${partial}. ${result.evidence?.plan ? "Use `until: 'plan'` in place of other limits" : 'Run more cases'}`);
   for (const gap of result.evidence?.plan?.gaps.slice(0, 3) ?? []) print(`not tested: ${gap}`);
 }

@@ -18,6 +18,7 @@ import { layOutScenario } from '../schemas/scenario-layout.ts';
 import { systemScenarioSchema } from '../schemas/system-scenario.ts';
 import { runSchema } from '../kvpaxos/schemas/run.ts';
 import { storeScenarioSchema } from '../kvpaxos/schemas/scenario.ts';
+import { restoreSecrets, withPlaceholders } from 'linlab/porcupine/internal/text';
 
 export { parseHistory } from '../kvpaxos/schemas/history.ts';
 
@@ -41,13 +42,14 @@ export function parseScenario(text: string, fileName: string): Scenario {
   const isCustomSystem = declaredFormat(text, fileName) === SYSTEM_SCENARIO_FORMAT;
   const schema = isCustomSystem ? systemScenarioSchema : storeScenarioSchema;
   return withSavedKeyOrder(
-    parseWithSchema(schema as unknown as z.ZodType<Scenario>, text, fileName),
+    restoreSecrets(parseWithSchema(schema as unknown as z.ZodType<Scenario>, text, fileName)),
   );
 }
 
 /**
  * Serializes a scenario as canonical JSON, with keys in schema order and one line per operation,
- * fault and override. `parseScenario` restores the same scenario.
+ * fault and override. A secret from the environment becomes the name of its variable.
+ * `parseScenario` restores the same scenario.
  *
  * @example
  * ```ts
@@ -55,7 +57,7 @@ export function parseScenario(text: string, fileName: string): Scenario {
  * ```
  */
 export function formatScenario(scenario: Scenario): string {
-  return layOutScenario(scenarioSchema.parse(scenario));
+  return layOutScenario(withPlaceholders(scenarioSchema.parse(scenario)));
 }
 
 /** Parses a run record. Throws `InputError` if it is invalid. */
@@ -63,17 +65,19 @@ export function parseRun(text: string, fileName: string): RunRecord {
   // The cast is needed because the schema validates only the displayed fields of trace steps and
   // produces unbranded numbers.
   const isCustomSystem = declaredFormat(text, fileName) === SYSTEM_RUN_FORMAT;
-  return parseWithSchema(
+  const record = parseWithSchema(
     isCustomSystem ? systemRunSchema : runSchema,
     text,
     fileName,
   ) as unknown as RunRecord;
+  return { ...record, ...restoreSecrets({ system: record.system, scenario: record.scenario }) };
 }
 
 /** Parses a campaign's progress file. Throws `InputError` if it is invalid. */
 export function parseProgress(text: string, fileName: string): ProgressFile {
   const migrate = (file: unknown): unknown => migrateProgress(file, PLAN_VERSION);
-  return parseWithSchema(z.preprocess(migrate, progressSchema(scenarioSchema)), text, fileName);
+  const schema = z.preprocess(migrate, progressSchema(scenarioSchema));
+  return restoreSecrets(parseWithSchema(schema, text, fileName));
 }
 
 const BATCH_RESULT = batchResultSchema(scenarioSchema);

@@ -14,6 +14,7 @@ import type { ReportedRun, ReportPlugin } from '../report/plugin.ts';
 import type { CampaignSummary, FindingReport, RunReportOptions } from '../report/report.ts';
 import { STORE_REPORT_PLUGIN } from '../kvpaxos/report/plugin.ts';
 import { replayForReport, withReplayedTrace } from '../kvpaxos/report/replay.ts';
+import { withoutSecrets } from '../lab/run/secrets.ts';
 
 export { explainBrokenRule, formatBrokenRule } from '../kvpaxos/report/explanation/broken-rule.ts';
 
@@ -21,10 +22,10 @@ const DEFAULT_PLUGIN: ReportPlugin = { faults: {}, ...TRANSACTION_WORDING };
 
 const isStoreRun = ({ format }: RunRecord): boolean => format !== SYSTEM_RUN_FORMAT;
 
-/** Attaches the plugin. The result is for display only and must not be saved. */
+/** Masks the secrets and attaches the plugin. The result is for display only and must not be saved. */
 export function withPlugin(record: RunRecord): ReportedRun {
   const plugin = isStoreRun(record) ? STORE_REPORT_PLUGIN : DEFAULT_PLUGIN;
-  return { ...record, plugin: { ...plugin, naming: namingOf(record.nodeNames) } };
+  return { ...withoutSecrets(record), plugin: { ...plugin, naming: namingOf(record.nodeNames) } };
 }
 
 /** Adds the trace to a short passing run of kvpaxos, whose campaigns record none. */
@@ -66,7 +67,7 @@ export function screenOf(record: RunRecord, options?: ScreenOptions): string[] {
   try {
     return formatScreen(withPlugin(record), options);
   } catch (error) {
-    return formatBareScreen(record, error, options);
+    return formatBareScreen(withoutSecrets(record), error, options);
   }
 }
 

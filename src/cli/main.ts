@@ -43,7 +43,8 @@ export function newProgram(context: Context): Command {
 }
 
 /** Runs a command and returns its exit code. `argv` excludes the program name. Never rejects. */
-export async function program(argv: readonly string[], io: Io): Promise<ExitCode> {
+export async function program(argv: readonly string[], given: Io): Promise<ExitCode> {
+  const io: Io = { ...given, masksSecrets: true };
   return runCommandLine(argv, io, newProgram, (error, json) =>
     printFailure(io, 'linlab', error, json),
   );

@@ -1,6 +1,6 @@
 // What a front end supplies so that a campaign can read and write files.
 
-import { printable } from 'linlab/porcupine/internal/text';
+import { maskSecrets, printable } from 'linlab/porcupine/internal/text';
 
 export interface Workspace {
   /** Receives warnings. */
@@ -18,7 +18,7 @@ export interface Workspace {
 }
 
 export function warn({ stderr }: Pick<Workspace, 'stderr'>, text: string): void {
-  stderr.write(`${printable(text)}\n`);
+  stderr.write(`${printable(maskSecrets(text))}\n`);
 }
 
 /** Reports an exception that cost only a part of the output. */

@@ -6,6 +6,7 @@ import type { CaseStatistics } from '../lab/campaign/execution/batch.ts';
 import { STATE_COUNT_MAX } from '../lab/campaign/statistics/discovery.ts';
 import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
+import { withoutSecrets } from '../lab/run/secrets.ts';
 
 const caseNumber = count('Case number.');
 
@@ -99,7 +100,7 @@ export function parseCounts(text: string, fileName: string): CampaignCounters {
 
 /** Serializes the counters as JSON with one top-level field per line. */
 export function formatCounts(counters: CampaignCounters): string {
-  const { signatures, firstSeen, states, mix, service, tellers } = counters;
+  const { signatures, firstSeen, states, mix, service, tellers } = withoutSecrets(counters);
   const format = 'linlab/counts@1';
   const parts = Object.entries({ format, signatures, firstSeen, states, mix, service, tellers });
   return `{\n${parts.map(([name, part]) => `  "${name}": ${JSON.stringify(part)}`).join(',\n')}\n}\n`;

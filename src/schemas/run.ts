@@ -19,6 +19,7 @@ import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
 import { causeSchema, leaderChangeSchema } from './cause.ts';
 import { doubtsSchema } from './doubts.ts';
+import { withoutSecrets } from '../lab/run/secrets.ts';
 
 const locationFields = {
   replica: z
@@ -308,9 +309,9 @@ const MULTILINE_FIELDS: ReadonlySet<string> = new Set([
   'stateChanges',
 ]);
 
-/** Serializes a run record as JSON, with one line per field, history event and trace step. */
+/** Serializes a run record as JSON without secrets, with one line per field, history event and trace step. */
 export function formatRun({ nodeFiles: _, ...record }: RunRecord): string {
-  const lines = Object.entries(record).map(([key, value]: [string, unknown]) => {
+  const lines = Object.entries(withoutSecrets(record)).map(([key, value]: [string, unknown]) => {
     const isMultiline = MULTILINE_FIELDS.has(key) && Array.isArray(value);
     if (!isMultiline || value.length === 0) return `  "${key}": ${JSON.stringify(value)}`;
     const items = value.map((item) => `    ${JSON.stringify(item)}`);

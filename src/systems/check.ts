@@ -13,6 +13,7 @@ import type { PlannedOperation, Scenario } from '../lab/scenario/scenario.ts';
 import { formatOperationCall } from './definition.ts';
 import { withExpectedValues } from '../lab/generate/expected-values.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../lab/scenario/scenario.ts';
+import { maskError } from 'linlab/porcupine/internal/text';
 
 type ClientEvent = HistoryEvent<Operation, unknown>;
 
@@ -187,9 +188,8 @@ export async function checkSystem(
     );
     if (problem !== null) throw new Error(problem);
   } catch (error) {
-    throw new Error(`${name}: ${error instanceof Error ? error.message : String(error)}`, {
-      cause: error,
-    });
+    const text = error instanceof Error ? error.message : String(error);
+    throw maskError(new Error(`${name}: ${text}`, { cause: error }));
   } finally {
     await running.stop();
   }

@@ -1,6 +1,6 @@
 /**
- * Decodes files of unknown encoding, parses JSON without rounding numbers, and escapes text for
- * terminals. This is not a public API, and it does not load the checker.
+ * Decodes files of unknown encoding, parses JSON without rounding numbers, escapes text for
+ * terminals, and masks secrets. This is not a public API, and it does not load the checker.
  */
 
 export { bytesOfFile, bytesOfStream } from '../text/read-bytes.ts';
@@ -13,3 +13,18 @@ export { findClosestName } from '../base/nearest.ts';
 export { printable } from '../text/printable.ts';
 export { TextError } from '../text/text-error.ts';
 export { decodeText } from '../text/decode.ts';
+export { rememberSecrets } from '../secrets/known.ts';
+export {
+  createMasker,
+  maskError,
+  maskKnownSecrets,
+  maskSecrets,
+  overwriteSecrets,
+} from '../secrets/mask.ts';
+export {
+  describeMissingSecrets,
+  restoreSecrets,
+  withNumberedPlaceholders,
+  withPlaceholders,
+} from '../secrets/placeholders.ts';
+export { mapStrings } from '../secrets/strings.ts';

@@ -1,6 +1,7 @@
 /** The entry point. It gathers the facts of a test, decides its outcome, and reports it. */
 
 import { performance } from 'node:perf_hooks';
+import { maskError } from '../secrets/mask.ts';
 import type { Clock } from './engine/conditions.ts';
 import { runExclusively } from './engine/install.ts';
 import { assertSupportedRuntime } from './engine/platform.ts';
@@ -16,7 +17,6 @@ import { Investigation } from './outcome/investigation.ts';
 import type { TestId } from './outcome/saved-failures.ts';
 import { currentTest, saveFailure } from './outcome/saved-failures.ts';
 import { interruptedMethods } from './outcome/signature.ts';
-import { redactError } from './report/errors.ts';
 import type { FindingReport, ReportContext } from './report/finding.ts';
 import { reportFinding } from './report/finding.ts';
 import { createProgressPrinter } from './report/progress.ts';
@@ -75,7 +75,6 @@ async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<Ra
     name: id.name,
     seed,
     services: services?.settings ?? [],
-    redact: services?.redact ?? String,
   };
   const printer = createProgressPrinter(context, now);
   const onFinding = (findings: readonly Finding[]): void => {
@@ -86,7 +85,7 @@ async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<Ra
   try {
     const facts = await new Investigation(test, runner, baseline, { ...printer, onFinding })
       .run()
-      .catch((error: unknown) => Promise.reject(redactError(error, context.redact)));
+      .catch((error: unknown) => Promise.reject(maskError(error)));
     if (baseline.harmsToAccept.length > 0) accept(facts, baseline, context);
     const outcome = decide(facts, {
       accepted: runner.accepted.entries,

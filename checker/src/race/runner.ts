@@ -98,7 +98,7 @@ export class Runner {
       typeof test.exhaustive === 'object' ? test.exhaustive.flat().map(([method]) => method) : null;
     this.#test = test;
     this.now = now;
-    this.accepted = new AcceptedDamage(accepted, services?.redact ?? String);
+    this.accepted = new AcceptedDamage(accepted);
     this.setup = planFixedSetup(test.setup);
     this.#lateMs = services === null ? test.lateMs : serviceLateMs;
     this.services = services;

@@ -183,7 +183,6 @@ it('a long search prints its progress at growing intervals', () => {
     name: null,
     seed: 1,
     services: [],
-    redact: String,
   };
   const printer = createProgressPrinter(context, () => seconds * 1000);
   const plan = { finishedPairs: [], unfinishedPairs: [['a', 'b']] };

@@ -5,7 +5,7 @@ import type { Unchecked } from '../../src/race/outcome/unchecked.ts';
 import type { ReportContext } from '../../src/race/report/finding.ts';
 import { groupWarnings } from '../../src/race/report/warnings.ts';
 
-const context = { services: [], redact: String } as unknown as ReportContext;
+const context = { services: [] } as unknown as ReportContext;
 
 it('gives one line to all warnings with the same remedy', () => {
   const unchecked: Unchecked[] = [

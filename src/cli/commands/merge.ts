@@ -335,9 +335,7 @@ export async function mergeCommand(
   const { missingShards: missing = [] } = output;
   if (flags.json === true) printJson(io, output);
   else printCampaign(io, finished, rerunCommand);
-  reportUnsavedFindings(io, finished, (text) =>
-    flags.json === true ? printStderr(io, text) : print(io, text),
-  );
+  reportUnsavedFindings(io, finished, flags.json === true);
   if (missing.length > 0) {
     printStderr(io, `missing: shard ${missing.join(', ')} of ${String(first.shard.of)}`);
   }

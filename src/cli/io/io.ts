@@ -4,8 +4,9 @@
 
 import { randomUUID } from 'node:crypto';
 import pc from 'picocolors';
-import { printable } from 'linlab/porcupine/internal/text';
+import { maskSecrets, printable } from 'linlab/porcupine/internal/text';
 import type { Workspace } from '../../runner/workspace.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 export type OutputStream = NodeJS.WritableStream & {
   readonly isTTY?: boolean;
@@ -23,6 +24,8 @@ export interface Io extends Workspace {
   readonly stdout: OutputStream;
   /** Receives progress, warnings and errors. */
   readonly stderr: OutputStream;
+  /** Set for `linlab`. The output of `kvpaxos` is the data and the keys that its user has asked for. */
+  readonly masksSecrets?: boolean;
   /** Returns standard input in chunks. Without it, commands use `readStdin`. */
   readonly streamStdin?: () => AsyncIterable<Uint8Array>;
   /**
@@ -40,6 +43,8 @@ export interface Io extends Workspace {
   readonly ignoreHangup?: () => void;
 }
 
+const mask = (io: Io, text: string): string => (io.masksSecrets ? maskSecrets(text) : text);
+
 function isSet(value: string | undefined): boolean {
   return value !== undefined && value !== '';
 }
@@ -54,13 +59,14 @@ const ESCAPE = '\u001b';
 /**
  * Returns color functions for `stream`. Color support is detected separately for stdout and stderr.
  */
-export function colorsFor({ env }: Io, stream: OutputStream): Colors {
+export function colorsFor(io: Io, stream: OutputStream): Colors {
+  const { env } = io;
   const forceColor = env['FORCE_COLOR'];
   const isForced = isSet(forceColor) && forceColor !== '0';
   const isColorTerminal = stream.isTTY === true && env['TERM'] !== 'dumb';
   const colors = pc.createColors(!isSet(env['NO_COLOR']) && (isForced || isColorTerminal));
   const colorize = (color: Color) => (text: string) =>
-    colors[color](printable(text)).replaceAll(ESCAPE, ESCAPE_PLACEHOLDER);
+    colors[color](printable(mask(io, text))).replaceAll(ESCAPE, ESCAPE_PLACEHOLDER);
   return {
     isColorSupported: colors.isColorSupported,
     bold: colorize('bold'),
@@ -80,12 +86,12 @@ export function sanitizeOutput(text: string): string {
 
 /** Prints a line to stdout. */
 export function print(io: Io, text: string): void {
-  io.stdout.write(`${sanitizeOutput(text)}\n`);
+  io.stdout.write(`${sanitizeOutput(mask(io, text))}\n`);
 }
 
 /** Prints a line to stderr. */
 export function printStderr(io: Io, text: string): void {
-  io.stderr.write(`${sanitizeOutput(text)}\n`);
+  io.stderr.write(`${sanitizeOutput(mask(io, text))}\n`);
 }
 
 /** Warns that an option was accepted but does nothing in this command. */
@@ -111,5 +117,6 @@ export function printCiCommand(io: Io, line: string): void {
 
 /** Prints a command's `--json` result as a single line. */
 export function printJson(io: Io, value: object): void {
-  print(io, JSON.stringify(value));
+  const json = JSON.stringify(io.masksSecrets ? withoutSecrets(value) : value);
+  io.stdout.write(`${sanitizeOutput(json)}\n`);
 }

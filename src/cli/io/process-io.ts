@@ -11,6 +11,7 @@ export function processIo(name: string, onInterrupt?: (message?: string) => void
     stderr: process.stderr,
     readStdin: () => bytesOfStream(process.stdin),
     streamStdin: () => process.stdin,
+    ...(name === 'linlab' && { masksSecrets: true }),
     env: process.env,
     cwd: process.cwd(),
     command: `npx ${name}`,

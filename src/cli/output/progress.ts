@@ -15,6 +15,7 @@ import { SILENCE_MS_MAX } from '../../runner/attend.ts';
 import type { ProgressView } from '../../runner/campaign/views.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, sanitizeOutput, printStderr } from '../io/io.ts';
+import { maskSecrets } from 'linlab/porcupine/internal/text';
 
 const REDRAW_MS = 100;
 const PLAIN_LINE_MS = 5000;
@@ -113,7 +114,7 @@ async function liveView(
       drawnAt = now;
       phase = progress.phase;
       const line = format(progress);
-      log(sanitizeOutput(progress.findings > 0 ? colors.red(line) : line));
+      log(sanitizeOutput(progress.findings > 0 ? colors.red(line) : maskSecrets(line)));
     },
     log: (text) => {
       log.clear();

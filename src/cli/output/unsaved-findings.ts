@@ -3,23 +3,23 @@
 import { formatScenario } from '../../builtin/formats.ts';
 import type { FinishedCampaign } from '../../runner/campaign/campaign.ts';
 import type { Io } from '../io/io.ts';
-import { printStderr, colorsFor } from '../io/io.ts';
+import { print, printStderr, colorsFor } from '../io/io.ts';
 
-/**
- * Passes each scenario that could not be saved to `write`, then prints the write error to stderr.
- */
+/** Prints each scenario that could not be saved, and then the write error. */
 export function reportUnsavedFindings(
   io: Io,
   { folder, closeResult, output }: FinishedCampaign,
-  write: (text: string) => void,
+  isJson: boolean,
 ): void {
+  const write = isJson ? printStderr : print;
   const { problem, lost } = closeResult;
   if (problem === null) return;
   for (const index of lost) {
     const finding = folder.findings[index];
     if (finding === undefined) continue;
-    write(`${output.findings[index]?.scenario ?? ''} could not be written; its content follows:`);
-    write(formatScenario(finding.scenario));
+    write(io, `${output.findings[index]?.scenario ?? ''} could not be written; its content follows:`);
+    // The scenario has placeholders, and would not replay after any further masking.
+    write({ ...io, masksSecrets: false }, formatScenario(finding.scenario));
   }
   printStderr(io, `${colorsFor(io, io.stderr).red('linlab:')} ${problem.message}`);
 }

@@ -8,9 +8,10 @@ import type { RunRecord } from '../../lab/run/record.ts';
 import { withExpectation } from '../../lab/run/record.ts';
 import type { Expectation, Scenario } from '../../lab/scenario/scenario.ts';
 import { CliError } from '../../runner/errors.ts';
+import { withPlaceholders } from 'linlab/porcupine/internal/text';
 
 function formatInline(expected: Expectation): string {
-  const members = Object.entries(expected).map(
+  const members = Object.entries(withPlaceholders(expected)).map(
     ([key, value]) => `${JSON.stringify(key)}: ${JSON.stringify(value)}`,
   );
   return `{ ${members.join(', ')} }`;
@@ -65,7 +66,7 @@ export function withSchedule(text: string, fileName: string, variation: Scenario
   visit(document, { Alias: (_, alias) => document.createNode(alias.toJS(document)) });
   for (const key of ['clients', 'faults', 'noise', 'seed', 'overrides'] as const) {
     if (isDeepStrictEqual(saved[key], variation[key])) continue;
-    document.set(key, document.createNode(variation[key], { aliasDuplicateObjects: false }));
+    document.set(key, document.createNode(withPlaceholders(variation[key]), { aliasDuplicateObjects: false }));
   }
   return document.toString();
 }

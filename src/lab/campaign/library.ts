@@ -26,6 +26,7 @@ import { describeGaps } from './inconclusive.ts';
 import type { CampaignOptions, FrontEnd } from './options.ts';
 import { resolveOptions } from './options.ts';
 import { campaignVerdict, doubtsOf } from './verdict.ts';
+import { maskError, maskSecrets } from 'linlab/porcupine/internal/text';
 
 /**
  * Thrown when a campaign finds no violation, but exercised the system too little to count as a
@@ -39,7 +40,7 @@ export class InconclusiveError extends Error {
     super(
       [
         `The campaign on ${result.system} (seed ${String(result.seed)}) is inconclusive:`,
-        ...describeGaps(result).map((line) => `- ${line}`),
+        ...describeGaps(result).map((line) => `- ${maskSecrets(line)}`),
         ...(result.verdicts.unknown > 0
           ? []
           : ['Set `allowInconclusive: true` to accept this result.']),
@@ -67,10 +68,13 @@ export function withUndecidedCases(result: CampaignResult): CampaignResult {
   return { ...result, inconclusive: gaps };
 }
 
+export const emitWarning = (text: string): void =>
+  process.emitWarning(maskSecrets(text), 'LinlabWarning');
+
 /** Emits a process warning for each doubt. `owner` names the function and the system. */
 export function warnOfDoubts(owner: string, doubts: readonly Doubt[]): void {
   for (const doubt of doubts)
-    process.emitWarning(`${owner}: doubt: ${describeDoubt(doubt)}`, 'LinlabWarning');
+    emitWarning(`${owner}: doubt: ${describeDoubt(doubt)}`);
 }
 
 /** Throws a TypeError unless `system` is a system under test. */
@@ -92,7 +96,7 @@ export function libraryFrontEnd(owner: string, knownFaults: readonly string[]): 
       throw reject(option, why);
     },
     onSkippedFault: (why) =>
-      process.emitWarning(`${owner}: skipped fault: ${why}`, 'LinlabWarning'),
+      emitWarning(`${owner}: skipped fault: ${why}`),
   };
 }
 
@@ -142,7 +146,7 @@ const SHARD: OptionRules<NonNullable<CampaignOptions['shard']>> = {
  * enough to count as a pass. In a test, prefer `testSystem`, which also rejects on a violation.
  */
 export const runLibraryCampaign = (options: CampaignOptions): Promise<CampaignResult> =>
-  withHandover(() => resolveAndRun(options));
+  withHandover(() => resolveAndRun(options)).catch((error: unknown) => Promise.reject(maskError(error)));
 
 async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> {
   checkOptions('runCampaign', options, OPTIONS);
@@ -154,14 +158,11 @@ async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> 
   warnOfDoubts(`runCampaign: ${result.system}`, doubtsOf(result));
   for (const finding of result.findings)
     for (const line of describeErrors(finding))
-      process.emitWarning(
-        `runCampaign: ${result.system}: ${finding.signature}: ${line}`,
-        'LinlabWarning',
-      );
+      emitWarning(`runCampaign: ${result.system}: ${finding.signature}: ${line}`);
   if (request.allowInconclusive === true || result.interrupted) return result;
   if (campaignVerdict(result, { allowsChance: true }) === 'unknown')
     throw new InconclusiveError(result);
   if (campaignVerdict(result) === 'unknown')
-    process.emitWarning(new InconclusiveError(withUndecidedCases(result)).message, 'LinlabWarning');
+    emitWarning(new InconclusiveError(withUndecidedCases(result)).message);
   return result;
 }

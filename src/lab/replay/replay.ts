@@ -22,6 +22,7 @@ import { canExplain, withCause } from '../cause/explain.ts';
 import { isUnfinished } from '../run/watch.ts';
 import type { Doubts } from '../run/doubts.ts';
 import { mergeDoubts } from '../run/doubts.ts';
+import { describeMissingSecrets } from 'linlab/porcupine/internal/text';
 
 export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly host: HostName;
@@ -206,14 +207,17 @@ function briefBudget(
   return { runsMax: Math.max(BRIEF.runsMin, runs), msMax: Infinity };
 }
 
+function withdrawPass(replay: ReplayResult, undecided: string): ReplayResult {
+  const judgement = downgradeToUnknown(replay.exact.judgement, undecided);
+  const exact = { ...replay.exact, judgement, undecided };
+  return { ...replay, verdict: 'unknown', exact, record: exact };
+}
+
 /** Withdraws the pass of a run that lacked a saved fault. */
 function requireFaults(replay: ReplayResult): ReplayResult {
   if (replay.unapplied.length === 0) return replay;
   const remedy = replay.nearby === null ? '. Run linlab replay without --exact' : '';
-  const undecided = replay.unapplied.join('; ') + remedy;
-  const judgement = downgradeToUnknown(replay.exact.judgement, undecided);
-  const exact = { ...replay.exact, judgement, undecided };
-  return { ...replay, verdict: 'unknown', exact, record: exact };
+  return withdrawPass(replay, replay.unapplied.join('; ') + remedy);
 }
 
 /** After an edit, a saved location or seed may select something else, so its substitutes must pass too. */
@@ -236,8 +240,8 @@ async function verifyFaults(request: ReplayRequest, replay: ReplayResult): Promi
   return { ...replay, unapplied: [`${doubt}, and ${reason}`] };
 }
 
-/** Completes a replay with a search, if it needs one. An interrupted search counts no variations. */
-export async function searchNearby(
+/** An interrupted search counts no variations. */
+async function searchIfNeeded(
   request: ReplayRequest,
   replay: ReplayResult,
 ): Promise<ReplayResult> {
@@ -265,6 +269,15 @@ export async function searchNearby(
   if (verdict === 'holds') return { ...replay, nearby, ...mergeDoubts(replay, found) };
   const result = { ...requireFaults({ ...replay, nearby }), verdict } as const;
   return failure === null ? result : { ...result, record: failure, output: failure };
+}
+
+/** Completes a replay with a search, if it needs one. A run that lacked a secret cannot pass. */
+export async function searchNearby(
+  request: ReplayRequest,
+  replay: ReplayResult,
+): Promise<ReplayResult> {
+  const undecided = isPass(replay.verdict) ? describeMissingSecrets(request.scenario.clients) : null;
+  return undecided === null ? searchIfNeeded(request, replay) : withdrawPass(replay, undecided);
 }
 
 /** Runs a saved scenario. If it was saved as a failure and now passes, also searches nearby schedules. */

@@ -26,6 +26,7 @@ import { AT_STEP_LIMIT } from './outcome.ts';
 import { signatureOf } from './signature.ts';
 import type { CustomViolation } from './custom-violation.ts';
 import type { RecordedOperation } from './outcome.ts';
+import { maskKnownSecrets, maskSecrets } from 'linlab/porcupine/internal/text';
 
 /**
  * The verdict of a run. A pass is `linearizable`, or `holds` if other guarantees were requested.
@@ -111,7 +112,7 @@ const resultOf = (
   { history }: CheckableOutcome,
 ): RunCheckResult => ({
   ...violation(anomaly, sentence, core),
-  signature: signatureOf(anomaly, origin, history),
+  signature: signatureOf(anomaly, origin && { ...origin, error: maskKnownSecrets(origin.error) }, history),
 });
 
 /**
@@ -401,7 +402,9 @@ export function checkRun(
   sessionOf: SessionMapping = (process) => process,
   statesMax: number | null = null,
 ): RunCheckResult {
-  return checkOutcome(outcome, guarantees, sessionOf, statesMax, true);
+  const result = checkOutcome(outcome, guarantees, sessionOf, statesMax, true);
+  // A generated test prints the explanation.
+  return isPass(result.verdict) ? result : { ...result, explanation: maskSecrets(result.explanation) };
 }
 
 /**

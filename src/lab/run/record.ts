@@ -20,6 +20,7 @@ import { periodsWithEffect, unusedOverrides } from './unapplied.ts';
 import type { Cause } from './cause.ts';
 import type { Doubt } from './doubts.ts';
 import { mergeDoubts } from './doubts.ts';
+import { maskNodeFile } from './secrets.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
 export const SYSTEM_RUN_FORMAT = 'linlab/system-run@1';
@@ -68,7 +69,7 @@ export interface RunRecord extends RunLog, Observations {
   readonly cause?: Cause;
   /** The errors that the nodes logged before a stall or an exit. They come from the whole log. */
   readonly loggedErrors?: readonly LoggedError[];
-  /** The logs and data of servers. A campaign saves them as files, apart from the record. */
+  /** The logs and data of servers, without secrets. A campaign saves them as files, apart from the record. */
   readonly nodeFiles?: readonly NodeFile[];
 }
 
@@ -145,7 +146,7 @@ export function runRecord(
     ...(messages === undefined ? {} : { messages }),
     ...(includesFaultPeriods ? { faultPeriods } : outcome.nodeNames && { faultPeriods: [] }),
     ...(unused.length > 0 ? { unusedOverrides: unused } : {}),
-    ...(nodeFiles && ['violation', 'unknown'].includes(judgement.verdict) && { nodeFiles }),
+    ...(nodeFiles && ['violation', 'unknown'].includes(judgement.verdict) && { nodeFiles: nodeFiles.map(maskNodeFile) }),
     ...observationsOf(outcome),
     ...(isPassWithoutResults(outcome, judgement) && mergeDoubts(outcome, { doubts: [NO_RESULTS] })),
     ...truncateRunLog(outcome, violatedMs),

@@ -5,6 +5,7 @@ import type { RunArtifacts } from '../../lab/run/outcome.ts';
 import { CliError } from '../errors.ts';
 import { writeText } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
+import { maskSecrets } from '../../lab/run/secrets.ts';
 
 const LOG_FILE = /^node-logs\/(.*)\.log$/;
 
@@ -20,7 +21,7 @@ export function saveArtifacts(
 ): string[] {
   return Object.entries(files).flatMap(([path, text]) => {
     try {
-      writeText(io, join(folder, path), text);
+      writeText(io, join(folder, path), maskSecrets(text));
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       return [error.message];

@@ -41,6 +41,7 @@ import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { EXAMPLE_FILE, runPathOf, stagePathOf } from './run-path.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 export interface CampaignFolder extends UnshrunkFiles {
   /** The directory path as the user typed it. */
@@ -361,7 +362,7 @@ export function campaignOutput(
   const hasFailed = findings.length + result.verdicts.violation > 0;
   const mayPass = folder.parent === undefined && !hasFailed && !hasStopped;
   const untested = mayPass ? listUntested([result, ...(deployed ?? [])]) : [];
-  return {
+  return withoutSecrets<CampaignOutput>({
     format: 'linlab/campaign@1',
     system,
     ...(folder.systemGiven === system ? {} : { systemGiven: folder.systemGiven }),
@@ -389,7 +390,7 @@ export function campaignOutput(
     ...(deployed && { deployed: [...deployed] }),
     ...(untested.length === 0 ? {} : { untested }),
     out: displayPath(io, resolve(io.cwd, folder.path)),
-  };
+  });
 }
 
 /** The file that contains the command to rerun the campaign. */

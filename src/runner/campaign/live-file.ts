@@ -15,6 +15,7 @@ import type { CampaignFolder } from './folder.ts';
 import { findingOutputs } from './folder.ts';
 import { writeText } from '../files.ts';
 import { unknownOutputs } from './unknown-cases.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 export const LIVE_FILE = 'live.json';
 
@@ -122,7 +123,7 @@ export function newLiveFile(
       unknowns: unknownOutputs(io, folder.path, folder.unknowns),
     };
     try {
-      writeText(io, path, JSON.stringify(live));
+      writeText(io, path, JSON.stringify(withoutSecrets(live)));
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
     }

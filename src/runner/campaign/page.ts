@@ -17,6 +17,7 @@ import { listNodeFiles } from './node-files.ts';
 import { formatRetryCommand } from './unknown-cases.ts';
 import { VERSION } from '../version.ts';
 import { findSystem } from '../../builtin/systems.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 export interface CampaignPage {
   readonly campaign: CampaignOutput;
@@ -80,7 +81,7 @@ export function buildReportData(io: Workspace, page: CampaignPage): CampaignRepo
   const confirmed = campaign.findings.map((finding) => {
     return { ...finding, confirmed: toConfirmations(finding.confirmed) };
   });
-  const countsField = counts === null ? {} : { counts };
+  const countsField = counts === null ? {} : { counts: withoutSecrets(counts) };
   const unknowns = (campaign.unknowns ?? []).map((unknown) => ({
     ...unknown,
     command: formatRetryCommand(io, unknown, campaign, systemGiven),

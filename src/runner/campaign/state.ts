@@ -16,6 +16,7 @@ import { findingOutputs, PROGRESS_FILE } from './folder.ts';
 import { readText, writeText } from '../files.ts';
 import { loadUnknownCase, unknownOutputs } from './unknown-cases.ts';
 import { runPathOf } from './run-path.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 /** Interval between checkpoints, which limits how much work a crash can lose. */
 const SAVE_EVERY_MS = 2000;
@@ -101,7 +102,7 @@ export function newCheckpointer(
     const { commits, deployed } = folder;
     const file = { format: 'linlab/progress@1', ...settings, commits, deployed, ...progress };
     try {
-      writeText(io, path, JSON.stringify(file));
+      writeText(io, path, JSON.stringify(withoutSecrets(file)));
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
     }

@@ -2,6 +2,7 @@
 // only `redactedUrl`.
 
 import { CliError } from '../errors.ts';
+import { maskSecrets } from '../../lab/run/secrets.ts';
 
 /** How long to retry a lost connection. This is long enough to outlast a failover. */
 const RETRY_TIMEOUT_MS = 30_000;
@@ -16,12 +17,6 @@ export interface RedisAddress {
 
 const SCHEMES = ['redis:', 'rediss:'];
 
-function redactUrl(parsed: URL): string {
-  const { protocol, username, password, host, pathname } = parsed;
-  const user = username === '' && password === '' ? '' : `${username}${password && ':***'}@`;
-  return `${protocol}//${user}${host}${pathname === '/' ? '' : pathname}`;
-}
-
 /**
  * Parses a Redis URL. Throws CliError if the URL is invalid; the message omits the input, which may
  * contain a password.
@@ -34,7 +29,10 @@ export function parseRedisAddress(url: string): RedisAddress {
     parsed.hostname !== '' &&
     parsed.search === '' &&
     /^(\/\d*)?$/.test(parsed.pathname);
-  if (isValid) return { url, redactedUrl: redactUrl(parsed), retryTimeoutMs: RETRY_TIMEOUT_MS };
+  if (isValid) {
+    const redactedUrl = maskSecrets(parsed.href.replace(/\/$/, ''));
+    return { url, redactedUrl, retryTimeoutMs: RETRY_TIMEOUT_MS };
+  }
   const hint = 'redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS';
   throw new CliError('arguments', `--backend must be a URL of the form ${hint}`, '--backend');
 }

@@ -1,6 +1,6 @@
 // The entry point of a local worker process, which runs the tasks from its parent one at a time.
 
-import { printable } from 'linlab/porcupine/internal/text';
+import { maskSecrets, printable } from 'linlab/porcupine/internal/text';
 import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';
 import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
 import { executeTask, toSerializable } from './case-worker.ts';
@@ -40,8 +40,8 @@ process.on('message', (message) => {
 });
 // Uncaught errors can come from user code, so sanitize their text before printing.
 process.on('uncaughtException', (error) => {
-  if (recordUncaughtError(error, (text) => console.error(printable(text)))) return;
-  console.error(printable(error.stack ?? error.message));
+  if (recordUncaughtError(error, (text) => console.error(printable(maskSecrets(text))))) return;
+  console.error(printable(maskSecrets(error.stack ?? error.message)));
   process.exit(1);
 });
 // Ignore Ctrl-C, which reaches the whole process group. The parent decides when workers stop.

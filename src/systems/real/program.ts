@@ -10,6 +10,7 @@ import { removeSegments, segmentsCreatedBy } from './shared-memory.ts';
 import { Child, shellCommand } from '../../platform/child.ts';
 import type { Ending } from '../server/ending.ts';
 import { decodeStatus } from '../server/ending.ts';
+import { rememberSecrets } from '../../lab/run/secrets.ts';
 
 export interface ProgramOptions {
   /** Returns a shell command or an argument array. Called at every start. */
@@ -89,6 +90,7 @@ export class Program {
     const { cwd, environment, commandPrefix, onChange } = this.#options;
     const command = this.#options.command();
     this.#command = command;
+    rememberSecrets(command);
     const argv = typeof command === 'string' ? shellCommand(command) : command;
     const [file = '', ...args] = [...commandPrefix, ...argv];
     this.#startedAtMs = Date.now();

@@ -7,6 +7,7 @@ import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError, withStart } from '../../lab/run/system.ts';
 import { originOfOutput, originOfStack, quoteError } from '../shared/crash-origin.ts';
 import type { NodeProgram, RunningNode } from './platform.ts';
+import { maskSecrets } from '../../lab/run/secrets.ts';
 
 const OWN_ADDRESS_ADVICE =
   "A node must listen on the `port` or `ports` that linlab assigns. Its own entry in `nodes` also works for a Node.js server, and with `network: 'namespaces'`.";
@@ -56,7 +57,7 @@ export class StartError extends HostError {
 function saveLogs(error: StartError): void {
   try {
     const folder = mkdtempSync(join(tmpdir(), 'linlab-start-'));
-    for (const [name, text] of error.logs) writeFileSync(join(folder, `${name}.log`), text);
+    for (const [name, text] of error.logs) writeFileSync(join(folder, `${name}.log`), maskSecrets(text));
     error.message += `\nlogs of all nodes: ${folder}`;
   } catch {
     // Missing logs must not hide the failure.

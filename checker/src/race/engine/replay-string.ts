@@ -21,6 +21,7 @@ import type { Call, Plan, PlannedCall } from './plan.ts';
 import { FINAL_CLIENT, SETUP_CLIENT, clientsOf, isSetup, numberCalls, planCalls } from './plan.ts';
 import type { RequestFault, Step } from './pending-event.ts';
 import { isContainer } from './values.ts';
+import { restoreSecrets, withPlaceholders } from '../../secrets/placeholders.ts';
 
 const STEP =
   /^(?<name>\S+?)(?:\/(?<mishap>refused|lost|twice|crash))?(?:\+(?<late>\d+))?(?:~(?<ticks>\d+))?$/;
@@ -59,7 +60,7 @@ function withPrototypes(calls: readonly Call[]): unknown {
 }
 
 function serializeCalls(original: readonly Call[]): string | null {
-  const calls = withPrototypes(original);
+  const calls = withPlaceholders(withPrototypes(original));
   try {
     const text = JSON.stringify(calls);
     if (isDeepStrictEqual(JSON.parse(text), calls)) return text;
@@ -133,7 +134,7 @@ function parseCalls(part: string, text: string): readonly Call[] {
     Array.isArray(calls) &&
     calls.every((call) => Array.isArray(call) && typeof call[0] === 'string');
   if (!isCalls) throw replaySyntaxError(text, `${part} is not a list of calls`);
-  return calls as readonly Call[];
+  return restoreSecrets(calls as readonly Call[]);
 }
 
 function parseStep(step: string, text: string): Step {

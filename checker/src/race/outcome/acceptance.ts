@@ -6,23 +6,21 @@ import { looksRejected } from '../search/coverage.ts';
 import type { AcceptedEntry } from './accepted.ts';
 import type { Calls, Harm, Signature } from './signature.ts';
 import { accepts, callsOf, interruptedMethods, keyOf } from './signature.ts';
+import { maskSecrets } from '../../secrets/mask.ts';
 
 export class AcceptedDamage {
   readonly entries: AcceptedEntry[];
   readonly recognized = new Map<string, Signature>();
-  /** The names in a committed file contain no passwords. */
-  readonly #redact: (text: string) => string;
 
-  constructor(entries: readonly AcceptedEntry[], redact: (text: string) => string) {
+  constructor(entries: readonly AcceptedEntry[]) {
     this.entries = [...entries];
-    this.#redact = redact;
   }
 
   add({ harm, damage, methods, trigger, run }: Signature & { readonly run: Run }): void {
     const interrupted = interruptedMethods(run);
     const entry = {
       harm,
-      damage: damage.map(this.#redact),
+      damage: damage.map(maskSecrets),
       methods,
       trigger,
       interrupted,
@@ -39,9 +37,10 @@ export class AcceptedDamage {
     const acceptedNames = (harm: Harm, name: string): string[] =>
       this.entries.flatMap((entry) => {
         const found = { ...(calls ??= callsOf(run)), harm };
+        // A committed file has masked names, unless its machine did not know the secret.
         return entry
           .namesOf(name, run)
-          .map(this.#redact)
+          .flatMap((each) => [...new Set([each, maskSecrets(each)])])
           .filter((each) => accepts(entry, found, each));
       });
     const has: Acceptance['has'] = (harm, name) => acceptedNames(harm, name).length > 0;

@@ -7,6 +7,7 @@ import { parsePlan } from '../engine/replay-string.ts';
 import type { Runner } from '../runner.ts';
 import type { CheckedRun } from '../oracle/check-run.ts';
 import { validatePlanMethods, validateReferences } from '../validate.ts';
+import { describeMissingSecrets } from '../../secrets/placeholders.ts';
 
 const RENAMED_PLANS_MAX = 200;
 
@@ -34,7 +35,8 @@ async function attemptWithOldLimit(
 
 /**
  * Replays a saved plan. If it passes, tries substituting similar events for the steps that no
- * longer match an event, or for all steps if `variesAll` is true.
+ * longer match an event, or for all steps if `variesAll` is true. Throws if it passes without a
+ * secret that the failure had.
  */
 export async function replayPlan(
   runner: Runner,
@@ -59,5 +61,7 @@ export async function replayPlan(
     const attempt = await runner.attempt(other);
     if (attempt.fault !== null) return attempt;
   }
+  const missing = describeMissingSecrets([...plan.calls, ...plan.last].map(({ call }) => call));
+  if (missing !== null) throw new Error(`race: the replay has no verdict, because ${missing}.`);
   return exact;
 }

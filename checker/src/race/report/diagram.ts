@@ -7,6 +7,7 @@ import type { ExecutedStep } from '../engine/pending-event.ts';
 import { thrownFields } from '../engine/thrown.ts';
 import { previewValue } from './difference.ts';
 import { clientColumn, columnOf, isAfterCrash } from './statements.ts';
+import { describeTurn } from '../services/message-text.ts';
 
 const SECOND_MS = 1000;
 
@@ -47,14 +48,14 @@ export function buildDiagram(run: Run, views?: ReadonlyMap<number, StepView>): S
     if (view && 'folded' in view) addFolded(columnOf(step.turn), view.folded);
     else if (view !== null) {
       rowOf[stepIndex] = rows.length;
-      const text = view?.text ?? step.turn.tell();
+      const text = view?.text ?? describeTurn(step.turn);
       rows.push(rowFor(step, text, rowOf[step.turn.since - 1]));
     }
     if (step.turn.kind === 'call') busy.add(columnOf(step.turn));
     addReturnRows(stepIndex + 1);
   });
   for (const turn of run.hasFinished ? run.pendingEvents : []) {
-    const text = `${turn.tell()} is still in flight`;
+    const text = `${describeTurn(turn)} is still in flight`;
     if (turn.kind === 'push') rows.push({ client: columnOf(turn), kind: 'open', text });
   }
   const text = run.hasFinished ? 'never returns' : 'keeps running';

@@ -46,12 +46,3 @@ export class InconclusiveError extends Error {
     Object.defineProperty(this, 'unchecked', { value: unchecked });
   }
 }
-
-/** Removes passwords from an error of a driver or of `reset`, which may quote a URL. */
-export function redactError(error: unknown, redact: (text: string) => string): unknown {
-  for (const key of ['message', 'stack', 'input']) {
-    const text: unknown = Reflect.get(Object(error), key);
-    if (typeof text === 'string') Reflect.set(Object(error), key, redact(text));
-  }
-  return error;
-}

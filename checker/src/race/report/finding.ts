@@ -13,14 +13,14 @@ import { summarize } from './failure-summary.ts';
 import { formatHeadline, formatSummary, listRaces } from './headline.ts';
 import { hintsFor } from './hints.ts';
 import { createAbbreviator } from './tokens.ts';
+import { maskKnownSecrets, maskSecrets } from '../../secrets/mask.ts';
+import { hasUrlPassword } from '../../secrets/recognize.ts';
 
 export interface ReportContext {
   readonly test: AnyRaceOptions;
   readonly name: string | null;
   readonly seed: number;
   readonly services: readonly ServiceSettings[];
-  /** Removes the passwords of the services. */
-  readonly redact: (text: string) => string;
 }
 
 export interface FindingReport extends Required<RaceFinding> {
@@ -42,10 +42,10 @@ export const isShortReplay = (replay: string | null): boolean =>
 export const toStringLiteral = (text: string): string =>
   `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'").replaceAll('\n', '\\n')}'`;
 
-/** Returns null if the arguments cannot be serialized or contain a password. */
-function replayOf({ run: { plan }, fault }: Finding, { redact }: ReportContext): string | null {
-  const calls = JSON.stringify(serializePlan({ calls: plan.calls, last: plan.last, order: [] }));
-  if (redact(calls) !== calls) return null;
+/** Returns null if the arguments cannot be serialized or contain a secret that a replay could not restore. */
+function replayOf({ run: { plan }, fault }: Finding, { services }: ReportContext): string | null {
+  const calls = serializePlan({ calls: plan.calls, last: plan.last, order: [] }) ?? '';
+  if (maskKnownSecrets(calls) !== calls || (services.length > 0 && hasUrlPassword(calls))) return null;
   return serializePlan(fault.kind === 'data' ? withMode(plan, 'data') : plan);
 }
 
@@ -62,7 +62,7 @@ export function formatBriefly(
   context: ReportContext,
   withLongReplay = false,
 ): string {
-  const summary = formatSummary([finding], context.redact);
+  const summary = formatSummary([finding]);
   return withLongReplay || isShortReplay(replayOf(finding, context))
     ? `${summary}\n  ${describeReplay(finding, context)}`
     : summary;
@@ -78,13 +78,13 @@ const mapTexts = (
 
 export function reportFinding(group: Group<Finding>, context: ReportContext): FindingReport {
   const [finding, ...variants] = group;
-  const { test, seed, redact } = context;
+  const { test, seed } = context;
   const { run, harm, methods, runNumber } = finding;
   const headline = formatHeadline(finding);
   const parts = test.services && summarize(run, headline);
   const abbreviate = parts && test.replay === undefined ? createAbbreviator() : String;
-  const shown = (text: string): string => abbreviate(redact(text));
-  const scene = mapTexts(parts?.full ?? buildDiagram(run), redact);
+  const shown = (text: string): string => abbreviate(maskSecrets(text));
+  const scene = mapTexts(parts?.full ?? buildDiagram(run), maskSecrets);
   const isFolded = parts !== undefined && parts.short !== parts.full && test.replay === undefined;
   const origin = [
     runNumber !== null && `Found in run ${runNumber} of seed ${seed}.`,
@@ -100,15 +100,15 @@ export function reportFinding(group: Group<Finding>, context: ReportContext): Fi
     shown(headline),
     shown(parts?.cause ?? ''),
     formatDiagram(mapTexts(isFolded ? parts.short : scene, shown)),
-    notes.filter(Boolean).join('\n'),
+    maskSecrets(notes.filter(Boolean).join('\n')),
   ];
   const account = paragraphs.filter(Boolean).join('\n\n');
   const isRepeatable = !finding.endsSearch || finding.caveats.includes('unrecoverable');
   return {
     harm,
-    damage: finding.damage.map(redact),
+    damage: finding.damage.map(maskSecrets),
     methods,
-    summary: formatSummary(group, redact),
+    summary: formatSummary(group),
     message: `${account}\n\n${describeReplay(finding, context)}`,
     account,
     replay,

@@ -15,6 +15,7 @@ import type { Harm, Signature } from '../outcome/signature.ts';
 import { describeThrown, isThrown } from './diagram.ts';
 import { describeDifference, describeValue, isOpaque } from './difference.ts';
 import { createAbbreviator } from './tokens.ts';
+import { maskSecrets } from '../../secrets/mask.ts';
 
 const HARMS: Record<Harm, string> = {
   invariant: 'broken invariant',
@@ -182,15 +183,14 @@ export const listRaces = (findings: readonly Finding[]): string =>
 
 export function formatSummary(
   [finding, ...variants]: Group<Finding>,
-  redact: (text: string) => string,
 ): string {
   const abbreviate = createAbbreviator();
   const symptom = shorten(
-    toOneLine(abbreviate(redact(describeSymptom(finding)))),
+    toOneLine(abbreviate(maskSecrets(describeSymptom(finding)))),
     SYMPTOM_LENGTH_MAX,
   );
   const others = listRaces(variants);
   const names = finding.harm === 'data' ? finding.damage.slice(1) : [];
-  const further = redact(abridge(names.map((name) => name.replace(/ \(\w+ rows\)$/, ''))));
+  const further = maskSecrets(abridge(names.map((name) => name.replace(/ \(\w+ rows\)$/, ''))));
   return `${formatSignature(finding)}: ${symptom}${further && `; also damages ${further}`}${others && ` (also in ${others})`}`;
 }

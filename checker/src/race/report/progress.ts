@@ -31,7 +31,7 @@ export function createProgressPrinter(context: ReportContext, now: Clock): Print
       // The final report lists the other races with the same damage.
       if (finding === undefined || newDamage(findings.slice(0, -1), finding).length === 0) return;
       const text = saved?.isWritten
-        ? `${formatSummary([finding], context.redact)}\n  Saved in ${saved.file}`
+        ? `${formatSummary([finding])}\n  Saved in ${saved.file}`
         : formatBriefly(finding, context);
       print(`found: ${text}`);
     },

@@ -15,6 +15,7 @@ import { abridge, formatSignature, formatSummary } from './headline.ts';
 import { isRepeatedRequest, suggestWrites } from './repeated-requests.ts';
 import { describeReason, describeUnchecked } from './unchecked.ts';
 import { groupWarnings } from './warnings.ts';
+import { maskSecrets } from '../../secrets/mask.ts';
 
 export interface Conclusion extends ReportContext, Observed, Outcome<Finding> {
   readonly acceptedFile: string | null;
@@ -34,7 +35,7 @@ export function describePairs({ finishedPairs, unfinishedPairs }: PlanProgress):
 
 function describeWithRemedy(each: Unchecked, context: ReportContext): string {
   const full = isRepeatedRequest(each) ? { ...each, detail: suggestWrites([each], context) } : each;
-  return context.redact(describeUnchecked(full));
+  return maskSecrets(describeUnchecked(full));
 }
 
 function describeFully(each: Unchecked, context: ReportContext): string {
@@ -67,16 +68,16 @@ const describeOutdated = ({ obsolete, unrelated, acceptedFile }: Conclusion): st
 
 /** Says why the list of findings may be incomplete. */
 function describeOmissions(conclusion: Conclusion): string[] {
-  const { unchecked, findings, progress, test, redact } = conclusion;
+  const { unchecked, findings, progress, test } = conclusion;
   // The hints of such a finding explain why it has ended the search.
   const isExplained = findings.some(({ endsSearch }) => endsSearch);
   const lines = unchecked.flatMap((each) => {
     if (each.finding && !hasEffect(each, 'warning'))
-      return `Not confirmed (${each.code}): ${formatSummary([each.finding], redact)}`;
+      return `Not confirmed (${each.code}): ${formatSummary([each.finding])}`;
     if (each.code === 'aborted' && !isExplained)
-      return `The search ended early: ${redact(describeReason(each))}`;
+      return `The search ended early: ${maskSecrets(describeReason(each))}`;
     return each.code === 'unexamined-failures'
-      ? `Also failed, but not examined: ${abridge(each.names ?? [])}.`
+      ? `Also failed, but not examined: ${maskSecrets(abridge(each.names ?? []))}.`
       : [];
   });
   // An error has no `unchecked` list, so its message gives the details.
@@ -174,7 +175,7 @@ const formatCode = ({ code, names = [] }: Unchecked): string =>
 
 /** Only the user can tell whether a repeated request is a double charge, so the first line asks. */
 function formatOpening(conclusion: Conclusion, runs: number): string {
-  const { verdict, evidence, unchecked, redact } = conclusion;
+  const { verdict, evidence, unchecked } = conclusion;
   const opening =
     verdict === 'partial'
       ? 'partial search, no failure in'
@@ -187,7 +188,7 @@ function formatOpening(conclusion: Conclusion, runs: number): string {
   const names = new Set(repeated.flatMap((each) => each.names ?? []));
   const warning = `concurrent calls repeated ${abridge([...names])}`;
   const remedy = `To fail on a request that has an effect, ${suggestWrites(repeated, conclusion)}`;
-  return `${outcome}, but ${redact(`${warning}. ${remedy}`)}. If it has none, list it in \`ignore\`.\n  ${describeEvidence(evidence)}`;
+  return `${outcome}, but ${maskSecrets(`${warning}. ${remedy}`)}. If it has none, list it in \`ignore\`.\n  ${describeEvidence(evidence)}`;
 }
 
 function formatPass(conclusion: Conclusion, runs: number): string {
@@ -222,7 +223,7 @@ function formatPass(conclusion: Conclusion, runs: number): string {
   ];
   const lines = [
     formatOpening(conclusion, runs),
-    conclusion.redact(parts.filter(Boolean).join('; ')),
+    maskSecrets(parts.filter(Boolean).join('; ')),
     ...describeOutdated(conclusion),
   ];
   return `${lines.filter(Boolean).join('\n  ')}\n`;
@@ -230,7 +231,7 @@ function formatPass(conclusion: Conclusion, runs: number): string {
 
 /** Prints the summary of a test that does not reject, and returns its result. */
 export function reportPass(conclusion: Conclusion): RaceResult {
-  const { unchecked, evidence, coverage, progress, test, redact } = conclusion;
+  const { unchecked, evidence, coverage, progress, test } = conclusion;
   const { runs = test.replay === undefined ? 0 : 1, complete = false } = progress ?? {};
   // The first line of the summary has the repeated requests.
   const others = unchecked.filter((each) => !isRepeatedRequest(each));
@@ -238,7 +239,7 @@ export function reportPass(conclusion: Conclusion): RaceResult {
   process.stderr.write(formatPass(conclusion, runs));
   const limits = unchecked
     .filter((each) => hasEffect(each, 'limit'))
-    .map((each) => redact(describeReason(each)));
+    .map((each) => maskSecrets(describeReason(each)));
   const { verdict: decided } = conclusion;
   const verdict: RaceResult['verdict'] =
     decided === 'passed' || decided === 'partial' ? decided : 'inconclusive';

@@ -6,6 +6,7 @@ import type { ReportContext } from './finding.ts';
 import { abridge } from './headline.ts';
 import { isRepeatedRequest, suggestWrites } from './repeated-requests.ts';
 import { describeReason, describeRemedy } from './unchecked.ts';
+import { maskSecrets } from '../../secrets/mask.ts';
 
 interface WarningGroup {
   /** The reasons and their common remedy. */
@@ -34,7 +35,7 @@ export function groupWarnings(
   return [...new Set(merged.map(describeRemedy))].map((remedy) => {
     const members = merged.filter((each) => describeRemedy(each) === remedy);
     return {
-      line: context.redact(`${members.map(describeReason).join('; ')}. ${remedy}`),
+      line: maskSecrets(`${members.map(describeReason).join('; ')}. ${remedy}`),
       warnings: warnings.filter(({ code }) => members.some((each) => each.code === code)),
     };
   });

@@ -9,7 +9,7 @@ import { eventMessages } from '../services/message-text.ts';
 const SCHEMA_CHANGE = /^\s*create\s+(schema|table|extension|type|(unique\s+)?index)\b/i;
 
 function changesSchema({ turn }: Run['trace'][number]): boolean {
-  const content = eventMessages.get(turn)?.[0].content;
+  const content = eventMessages.get(turn)?.content;
   return content !== undefined && 'sql' in content && SCHEMA_CHANGE.test(content.sql);
 }
 

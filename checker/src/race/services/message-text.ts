@@ -5,6 +5,7 @@ import type { Places } from './callers.ts';
 import { eventPlaces } from './callers.ts';
 import type { Message } from './host.ts';
 import { foldStatement, shorten, toOneLine, wrap } from '../../wire/text.ts';
+import { maskSecrets } from '../../secrets/mask.ts';
 
 export interface EventText extends Places {
   readonly text: string;
@@ -16,15 +17,16 @@ export interface EventText extends Places {
 
 const NOWHERE: Places = { place: null, libraryPlace: null };
 
-type Redact = (text: string) => string;
+/** It applies before a text is shortened or wrapped, which could split a secret. */
+type Mask = (text: string) => string;
 
-export const eventMessages = new WeakMap<PendingEvent, readonly [Message, Redact]>();
+export const eventMessages = new WeakMap<PendingEvent, Message>();
 
 function messageText(
   { kind, origin, content, label, describe }: Message,
-  redact: Redact,
+  mask: Mask,
 ): EventText {
-  const [line = '', ...notes] = describe().map((each) => toOneLine(redact(each)));
+  const [line = '', ...notes] = describe().map((each) => toOneLine(mask(each)));
   const hasFilter =
     content !== undefined && 'collections' in content && !label.startsWith('insert');
   // A response stays whole, because the report picks the fields that matter.
@@ -38,8 +40,8 @@ export function textOf(turn: PendingEvent): EventText {
   const known = eventMessages.get(turn);
   const places = eventPlaces.get(turn) ?? NOWHERE;
   if (known !== undefined)
-    return { ...messageText(...known), ...(known[0].origin.places ?? places) };
-  const text = toOneLine(turn.tell()).replace(/^.*? (?=⇒ )/, '');
+    return { ...messageText(known, maskSecrets), ...(known.origin.places ?? places) };
+  const text = toOneLine(maskSecrets(turn.tell())).replace(/^.*? (?=⇒ )/, '');
   return { text, notes: [], ...places, sender: turn.owner };
 }
 
@@ -58,8 +60,14 @@ export function copyPlaces(
   }
 }
 
-export function describeMessage(message: Message, redact: Redact): string {
-  const { text, notes, place } = messageText(message, redact);
+/** Returns `turn.tell()` without secrets. The search uses the real text. */
+export function describeTurn(turn: PendingEvent): string {
+  const message = eventMessages.get(turn);
+  return message === undefined ? maskSecrets(turn.tell()) : describeMessage(message, maskSecrets);
+}
+
+export function describeMessage(message: Message, mask: Mask = String): string {
+  const { text, notes, place } = messageText(message, mask);
   const remarks = [...notes.map((note) => wrap(note)), ...(place === null ? [] : [`at ${place}`])];
   const body = wrap(message.kind === 'question' ? text : shorten(text));
   return [body, ...remarks.map((remark) => `  (${remark})`)].join('\n');

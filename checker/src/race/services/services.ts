@@ -34,7 +34,7 @@ import { patienceMs } from './patience.ts';
 import { Server } from './server.ts';
 import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
-import { createRedactor } from './redact.ts';
+import { rememberSecrets } from '../../secrets/known.ts';
 import { UnrecoverableError } from './unrecoverable-error.ts';
 import { Alarm, StalledError, nextLoopIteration, withinTime } from '../../wire/wait.ts';
 
@@ -59,7 +59,6 @@ export class Services implements Host, RealServices<World> {
   /** The names of the services that have received neither a call's request nor an HTTP request. */
   readonly unused: Set<string>;
   readonly settings: readonly ServiceSettings[];
-  readonly redact: (text: string) => string;
   readonly usesRealTimers = usesRealTimers;
   readonly clock: SharedClock;
   readonly gate: Gate;
@@ -99,7 +98,7 @@ export class Services implements Host, RealServices<World> {
     this.#lateMs = lateMs;
     this.#allowsHangs = allowsHangs;
     this.settings = settings;
-    this.redact = createRedactor(settings);
+    for (const each of settings) if (each.kind === 'server') rememberSecrets(each.url.href);
     this.unused = new Set(
       settings.filter(({ kind }) => kind !== 'embedded').map(({ name }) => name),
     );
@@ -393,11 +392,11 @@ export class Services implements Host, RealServices<World> {
           of: service.name,
           mishaps: this.#faults.of(offer.message),
           access: kind === 'question' ? () => this.gate.accessOf(offer.message) : undefined,
-          tell: () => describeMessage(offer.message, this.redact),
+          tell: () => describeMessage(offer.message),
           fire,
         }),
       );
-      eventMessages.set(offer.event, [offer.message, this.redact]);
+      eventMessages.set(offer.event, offer.message);
     }
   }
 

@@ -14,7 +14,6 @@ import { race } from '../../../src/race/index.ts';
 import { parseServices } from '../../../src/race/services/options.ts';
 import { benefitsFromOverlap } from '../../../src/wire/postgres-commit.ts';
 import { tappedSockets } from '../../../src/race/services/tap.ts';
-import { createRedactor } from '../../../src/race/services/redact.ts';
 import { messageOf } from '../message-of.ts';
 import { WORKLOADS } from './bystanders.ts';
 import { compileFixture } from './programs.ts';
@@ -58,17 +57,6 @@ async function expectStaleCopy(
     await replay(op, { ...options, replay: `[["op"]] @ object:${service}.message>` }),
   ).toContain('Expected true, but got false');
 }
-
-it.each([`it's "secret"`, 'back\\slash'])(
-  'hides the password %s however it is quoted',
-  (password) => {
-    const redact = createRedactor(
-      parseServices([`redis://:${encodeURIComponent(password)}@localhost`]),
-    );
-    expect(redact(JSON.stringify(JSON.stringify(password)))).toBe('"\\"***\\""');
-    expect(redact(pg.escapeLiteral(password))).toContain("'***'");
-  },
-);
 
 it.each([
   ['insert into t select 1 where not exists (select from t)', true],

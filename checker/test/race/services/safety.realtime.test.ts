@@ -19,7 +19,6 @@ import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import type { ServerSettings } from '../../../src/race/services/options.ts';
 import { parseServices, resolveAddresses } from '../../../src/race/services/options.ts';
-import { createRedactor } from '../../../src/race/services/redact.ts';
 import { runs } from '../../trust/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key } from './search.ts';
@@ -41,13 +40,6 @@ describe('the services option', () => {
   ])('rejects %j', (service, reason) => {
     expect(() => parseServices([service])).toThrow(reason);
     expect(() => parseServices([service])).not.toThrow(/cret/);
-  });
-
-  it('hides a password that is an ordinary word only where it is a credential', () => {
-    const redact = createRedactor(parseServices(['postgres://test:test@localhost/test']));
-    expect(redact("test@example.com, password 'test', redis://a:test@b")).toBe(
-      "test@example.com, password '***', redis://a:***@b",
-    );
   });
 
   // A literal address is classified without any network access.

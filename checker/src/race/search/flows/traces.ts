@@ -39,7 +39,7 @@ export interface Trace extends PlannedCall {
 const SIZE_MAX = 3;
 
 const messageOf = (turn?: PendingEvent): Message | undefined =>
-  turn && eventMessages.get(turn)?.[0];
+  turn && eventMessages.get(turn);
 
 export function usesOf(turns: readonly PendingEvent[]): Use[] {
   const byName = new Map(turns.map((turn) => [turn.name, turn]));
