@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { importModule } from '../../src/runner/load/import-module.ts';
-import { HostError } from '../../src/lab/run/system.ts';
+import { Refused } from '../../src/index.ts';
 import { ROOT, spawnLinlab } from './child-processes.ts';
 
 let folder: string;
@@ -29,9 +29,9 @@ function write(name: string, text: string): string {
 }
 
 it('importModule reuses the loaded instances of linlab and other packages', async () => {
-  const text = "export { HostError } from 'linlab'; export { loaded } from 'counted';";
+  const text = "export { Refused } from 'linlab'; export { loaded } from 'counted';";
   const exported = await importModule(write('first.ts', text));
-  expect(exported['HostError']).toBe(HostError);
+  expect(exported['Refused']).toBe(Refused);
   expect(exported['loaded']).toBe(1);
   expect((await importModule(write('second.ts', text)))['loaded']).toBe(1);
 });

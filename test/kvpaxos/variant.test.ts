@@ -1,10 +1,9 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { kvpaxos } from '../../src/kvpaxos/testing/system.ts';
 
-it('warns about a misspelled rule, which would leave the store unchanged', () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-  onTestFinished(() => warn.mockRestore());
+it('rejects a misspelled rule, which would leave the store unchanged', () => {
   const rules = { mayAccept: () => true, mayPromis: () => true };
-  kvpaxos({ name: 'typo', description: 'typo', expected: 'violation', rules });
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('`mayPromise`?')]);
+  expect(() =>
+    kvpaxos({ name: 'typo', description: 'typo', expected: 'violation', rules }),
+  ).toThrow('Did you mean `mayPromise`?');
 });

@@ -79,7 +79,7 @@ function checkLinearizability(
 function checkGuarantees(
   name: string,
   foreign: HistoryFile,
-  options: FileCheckOptions,
+  { limits: _, ...options }: FileCheckOptions,
   checkOptions: HistoryCheckOptions,
 ): CheckedHistory {
   const spec = SPECS.find((each) => each === foreign.model);

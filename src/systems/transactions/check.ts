@@ -1,6 +1,6 @@
 // Checks the transactions of a run with the isolation checker.
 
-import type { IsolationLevel, TransactionAnomaly } from 'linlab/porcupine';
+import type { IsolationOptions, TransactionAnomaly } from 'linlab/porcupine';
 import type { MicroOperation, Transaction } from 'linlab/porcupine/internal';
 import { HistoryError, checkTransactions, operationsOf } from 'linlab/porcupine';
 import { formatTransactionName } from 'linlab/porcupine/internal';
@@ -14,22 +14,21 @@ import { describeRows, lacksInitialRows, toListEvents } from './predicates.ts';
 import type { RecordedStep } from './steps.ts';
 import { isRowStep } from './steps.ts';
 
-export interface TransactionFormat {
-  readonly isolation: IsolationLevel;
-  requestedSteps(operation: Operation): readonly RecordedStep[];
-  completedSteps(output: unknown): readonly RecordedStep[];
+export interface TransactionFormat extends IsolationOptions {
+  readonly requestedSteps: (operation: Operation) => readonly RecordedStep[];
+  readonly completedSteps: (output: unknown) => readonly RecordedStep[];
   /** Called if the search for an order of register writes reaches its limit. */
-  onUndecided?(): void;
+  readonly onUndecided?: () => void;
 }
 
 /** Returns the anomalies that the level forbids, or a sentence if the history is malformed. */
 export function findAnomalies(
   history: readonly ClientEvent[],
-  format: TransactionFormat,
+  { requestedSteps, completedSteps, onUndecided, ...options }: TransactionFormat,
 ): readonly TransactionAnomaly[] | string {
   const events = history.map(({ process, type, input, output }): StepEvent => {
-    if (input !== undefined) return { process, type, steps: format.requestedSteps(input) };
-    return { process, type, steps: type === 'ok' ? format.completedSteps(output) : [] };
+    if (input !== undefined) return { process, type, steps: requestedSteps(input) };
+    return { process, type, steps: type === 'ok' ? completedSteps(output) : [] };
   });
   if (lacksInitialRows(events))
     return 'no statement found the row 0 of any group. Create those rows at the start and in `reset`';
@@ -42,9 +41,9 @@ export function findAnomalies(
   };
   try {
     const { anomalies, cause } = asChecker(() =>
-      checkTransactions(toListEvents(events, format.isolation), format),
+      checkTransactions(toListEvents(events, options.isolation), options),
     );
-    if (cause !== undefined) format.onUndecided?.();
+    if (cause !== undefined) onUndecided?.();
     return anomalies.map((each) =>
       describeRows({ ...each, transactions: each.transactions.map(restoreSteps) }),
     );

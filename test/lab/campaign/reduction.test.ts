@@ -34,7 +34,7 @@ it('reports the original run if a slow failure does not recur within the time li
   const outcome = outcomeOf('never written');
   const judgement = checkRun(outcome);
   const { finding } = await reduceFailure({
-    system: { name: 'slow' },
+    system: { name: 'slow', capabilities: {} },
     host: 'live',
     running: { execute: async () => (runs++ === 0 ? outcome : outcomeOf(null)) },
     scenario: scenario([[clientStep(GET)]], []),
@@ -70,7 +70,12 @@ it.each([
   const outcome: RunOutcome = { ...(await execute(original)), mayCatchUp: true };
   const judgement = checkRun(outcome);
   const { finding } = await reduceFailure({
-    system: { name: 'slow', shrinkRunsMax: 100, operations: { simpler: () => [] } },
+    system: {
+      name: 'slow',
+      capabilities: {},
+      shrinkRunsMax: 100,
+      operations: { simpler: () => [] },
+    },
     sim: { execute },
     scenario: original,
     signature: judgement.signature,
@@ -97,7 +102,13 @@ it('a failure that shrinks to a related signature is reported once', async () =>
   });
   const examine = (known: readonly Finding[]) =>
     examineFailure({
-      system: { name: 'slow', hosts: [], shrinkRunsMax: 100, operations: { simpler: () => [] } },
+      system: {
+        name: 'slow',
+        capabilities: {},
+        hosts: [],
+        shrinkRunsMax: 100,
+        operations: { simpler: () => [] },
+      },
       running: { execute },
       sim: { execute },
       scenario: scenario([[readAfter(0)]], [crashAt(1)]),

@@ -102,7 +102,7 @@ const failureOf = (
   changes: Partial<Failure>,
 ): Failure =>
   ({
-    system: { name: 'scripted', operations: { simpler: () => [] } },
+    system: { name: 'scripted', capabilities: {}, operations: { simpler: () => [] } },
     host: 'sim',
     sim: { execute },
     running: { execute },
