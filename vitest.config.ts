@@ -59,7 +59,7 @@ const SIMULATOR_FILES = sharableFilesIn(
 const SHARED_FILES = [
   /^checker\/test\/(cli|formats|page|transactions)\//,
   /^test\/(cli|kvpaxos|lab\/campaign|report|schemas|systems\/maelstrom)\//,
-  /^test\/(tools\/|stored\/(commands|files|outputs|programs|routes|settings|store)\.)/,
+  /^test\/(tools\/|stored\/(files|settings|store)\.)/,
 ].flatMap((directories) => sharableFilesIn(directories));
 
 /** The tests of services need real timers, but mostly compute. They also share the same drivers. */

@@ -8,7 +8,7 @@ export { exactNumber, stringifyExactly, parseExactly } from '../text/json-token.
 export { openContent, textChunks } from '../text/content.ts';
 export type { Content } from '../text/content.ts';
 export { readJson } from '../text/json-parser.ts';
-export { assertKnownOptions, describeUnknownOption, optionNames } from '../base/option-names.ts';
+export { assertKnownOptions, describeUnknownOption } from '../base/option-names.ts';
 export { findClosestName } from '../base/nearest.ts';
 export { printable } from '../text/printable.ts';
 export { TextError } from '../text/text-error.ts';

@@ -13,7 +13,7 @@ import type { ProtocolRules } from './protocol-rules.ts';
 import { CORRECT_CODE } from './protocol-rules.ts';
 import type { Rules } from '../paxos/rules.ts';
 import { FAULT_KINDS, LIVE_FAULTS, OPTIONAL_FAULTS } from './faults.ts';
-import { assertKnownOptions } from 'linlab/porcupine/internal/text';
+import { assertKnownOptions } from 'linlab/porcupine/internal';
 import { PROTOCOL_VERSION } from '../protocol/version.ts';
 import { COVERAGE_POINTS } from '../replica/coverage-points.ts';
 import { simulate } from './sim/simulate.ts';

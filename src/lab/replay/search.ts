@@ -2,7 +2,7 @@
 // altered the timing. This module runs slightly different schedules (variations) to check that the
 // bug is gone.
 
-import { assertKnownOptions, optionNames } from 'linlab/porcupine/internal/text';
+import { assertKnownOptions, optionNames } from 'linlab/porcupine/internal';
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';

@@ -2,7 +2,7 @@
 // misspelled option would silently weaken their test.
 
 import { inspect } from 'node:util';
-import { assertKnownOptions } from 'linlab/porcupine/internal/text';
+import { assertKnownOptions } from 'linlab/porcupine/internal';
 
 /** A constraint on a value. `expected` completes the sentence "the option must be …". */
 export type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];

@@ -7,7 +7,7 @@ import type { FaultKind } from '../../lab/faults/fault.ts';
 import { customKind } from '../../lab/faults/fault.ts';
 import type { Rule } from '../../lab/run/check-options.ts';
 import { FUNCTION } from '../../lab/run/check-options.ts';
-import { assertKnownOptions } from 'linlab/porcupine/internal/text';
+import { assertKnownOptions } from 'linlab/porcupine/internal';
 import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
 import { NO_MODEL } from '../definition.ts';
 import { findGuaranteeProblem } from '../eventual/workload.ts';

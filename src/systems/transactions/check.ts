@@ -1,6 +1,6 @@
 // Checks the transactions of a run with the isolation checker.
 
-import type { IsolationOptions, TransactionAnomaly } from 'linlab/porcupine';
+import type { IsolationLevel, IsolationOptions, TransactionAnomaly } from 'linlab/porcupine';
 import type { MicroOperation, Transaction } from 'linlab/porcupine/internal';
 import { HistoryError, checkTransactions, operationsOf } from 'linlab/porcupine';
 import { formatTransactionName } from 'linlab/porcupine/internal';
@@ -15,6 +15,7 @@ import type { RecordedStep } from './steps.ts';
 import { isRowStep } from './steps.ts';
 
 export interface TransactionFormat extends IsolationOptions {
+  readonly isolation: IsolationLevel;
   readonly requestedSteps: (operation: Operation) => readonly RecordedStep[];
   readonly completedSteps: (output: unknown) => readonly RecordedStep[];
   /** Called if the search for an order of register writes reaches its limit. */

@@ -2,7 +2,7 @@
 
 import type { MicroOperation } from 'linlab/porcupine/internal';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assertKnownOptions } from 'linlab/porcupine/internal/text';
+import { assertKnownOptions } from 'linlab/porcupine/internal';
 import { Aborted } from '../definition.ts';
 import { resolvesWithin, sessionOf } from './schedule.ts';
 import type { ListTransaction, RecordedStep, TransactionStep } from './steps.ts';
