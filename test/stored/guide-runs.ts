@@ -53,6 +53,9 @@ export const RUNS: readonly Run[] = [
   finds('my-system.ts', 'findings/01-', '--cases 1000 --host sim'),
   finds('orders.ts', 'a canceled order costs nothing', '--cases 100 --seed 2'),
   finds('sync.ts', 'findings/01-'),
+  // These two tests come from `--emit-test`.
+  prints('vitest run failing.test', 1, 'Returned a stale value'),
+  prints('vitest run passing.test', 0, '1 passed'),
   passes('http-store.ts'),
   passes('mended-cache.ts'),
   passes('raft.ts'),

@@ -91,6 +91,7 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
       symlinkSync(project.path('node_modules'), project.path(join(folder, 'node_modules')));
     }
     for (const { path, text } of pageFiles) project.write(path, text);
+    cpSync(unpack('0.8.0', 'emitted', manual), project.path('examples'), { recursive: true });
     await reassignPorts([project.path('docs/kvpaxos/usage.md/embedded.mjs')]);
   });
 

@@ -55,10 +55,7 @@ export function monitorOf<S, I, O>({
  * @example
  * ```ts
  * type Input = RegisterInput & { key: string };
- * const registers = keyed<RegisterValue, Input, RegisterOutput>(
- *   registerModel,
- *   (input) => input.key,
- * );
+ * const registers = keyed(registerModel, (input: Input) => input.key);
  * ```
  */
 export function keyed<S, I, O>(

@@ -61,8 +61,10 @@ function readAll(name: string, chunks: Iterable<string>): string {
  *
  * @example
  * ```ts
- * const content = await openContent('history.edn.gz');
- * const history = readSources([openSource('history.edn.gz', () => textChunks(content))]);
+ * function* chunks(): Generator<string> {
+ *   for (const part of ['history-1.edn', 'history-2.edn']) yield readFileSync(part, 'utf8');
+ * }
+ * const history = readSources([openSource('history.edn', chunks)]);
  * ```
  */
 export function openSource(name: string, open: () => Iterable<string>): Source {
