@@ -51,8 +51,8 @@ export const systemScenarioSchema = createScenarioSchema(SYSTEM_SCENARIO_FORMAT,
   clientFields: {},
 })
   .superRefine((scenario, context) => {
-    checkScenario(scenario as unknown as Scenario, SERVER_FAULTS, createIssueReporter(context));
-    checkSpans(scenario as unknown as Scenario, createIssueReporter(context));
+    checkScenario(scenario, SERVER_FAULTS, createIssueReporter(context));
+    checkSpans(scenario, createIssueReporter(context));
   })
   .transform(({ $schema: _forEditors, ...scenario }) => migrateScenario(scenario))
   .meta({ title: 'linlab scenario of any system' });

@@ -126,7 +126,7 @@ async function run(running: RunningSystem, scenario: Scenario): Promise<RunSumma
     );
   }
   return {
-    history: history as unknown as readonly ClientEvent[],
+    history: history,
     traceHash,
     isEventual: eventual.length > 0,
     undecided,

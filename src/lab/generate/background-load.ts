@@ -33,7 +33,7 @@ export interface BackgroundSettings {
 
 export const withKeyPrefix = (operation: Operation, prefix: string): Operation => ({
   ...operation,
-  key: prefix + String((operation as Operation)['key']),
+  key: prefix + String(operation['key']),
 });
 
 export function backgroundClients(

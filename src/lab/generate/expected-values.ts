@@ -2,7 +2,7 @@
 // generated in isolation never matches, so its write is never tested.
 
 import { hashToUnitInterval } from '../../base/hash.ts';
-import type { Operation, Operations } from '../run/operations.ts';
+import type { Operations } from '../run/operations.ts';
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { withProducers } from './producers.ts';
 
@@ -36,7 +36,7 @@ export function withExpectedValues(drawn: Scenario, operations: Operations): Sce
   const valuesByKey = new Map<string | undefined, unknown[]>();
   const replacements = new Map<PlannedOperation, PlannedOperation>();
   for (const [index, step] of inPlannedOrder(scenario).entries()) {
-    const operation = step.operation as Operation;
+    const operation = step.operation;
     const { written, expected } = operations.valueArguments?.(operation.kind) ?? {};
     if (written === undefined) continue;
     const key = JSON.stringify(operation['key']);

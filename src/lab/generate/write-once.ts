@@ -46,7 +46,7 @@ export function withDistinctKeys(
   const clients = parts.clients.map((client) => ({
     ...client,
     operations: client.operations.map((planned) => {
-      const operation = planned.operation as Operation;
+      const operation = planned.operation;
       const key = `${String(writes)}-${String(operation['key'])}`;
       if (!operations.isReadOnly(operation)) writes++;
       return { ...planned, operation: { ...operation, key } };
@@ -111,7 +111,7 @@ export function withLastWrite(
   const drawn = operations.draw(kind, parts.seed, FIRST_VALUE + DRAWS_MAX + parts.clients.length);
   const loads = parts.clients.map((client) =>
     client.operations
-      .map(({ operation }) => operation as Operation)
+      .map(({ operation }) => operation)
       .filter((operation) => operations.mayShareKey?.(kind, operation) !== false),
   );
   // Without a spare key, the write takes one from the load, which continues on another key.
@@ -133,7 +133,7 @@ export function withLastWrite(
         return { ...planned, ...(span && { afterMs: 0 }), span: { fromMs, toMs: fromMs, ...span } };
       return {
         ...planned,
-        operation: moved(planned.operation as Operation),
+        operation: moved(planned.operation),
         // The client continues after the fault has started.
         ...(nth === last + 1 && { span: span ?? { fromMs: Math.max(fromMs, atMs + 1) } }),
       };

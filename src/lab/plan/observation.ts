@@ -6,7 +6,6 @@ import { isTooSmallToTear, tornStatesOf } from '../faults/disk-loss.ts';
 import type { CrashPoint, Faults } from '../faults/fault.ts';
 import { CRASH_KINDS } from '../faults/fault.ts';
 import type { SeenCall, SeenRequest } from '../run/activity.ts';
-import type { Operation } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { WatchedOutcome } from '../run/watch.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -126,7 +125,7 @@ function stepsOf(
       atMs,
       timeMs,
       operations: invoked.length,
-      shape: input === undefined ? '' : shapeOf(input as Operation),
+      shape: input === undefined ? '' : shapeOf(input),
       request: request ? { peer: request.peer, label: request.label } : undefined,
       ...guessAt(index),
     };

@@ -3,7 +3,7 @@
 // early drain of a queue would even rescue the items.
 
 import { CRASH_KINDS } from '../faults/fault.ts';
-import type { Operation, Operations } from '../run/operations.ts';
+import type { Operations } from '../run/operations.ts';
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 
 /** The wait costs real time on real processes, and could hide a wrong result during the recovery. */
@@ -33,7 +33,7 @@ const FIRST_VALUE = 70_000;
 function withoutConsumers(scenario: Scenario, operations: Operations): Scenario {
   let nth = FIRST_VALUE;
   const replace = (planned: PlannedOperation): PlannedOperation =>
-    (planned.operation as Operation).kind === 'deq'
+    planned.operation.kind === 'deq'
       ? { ...planned, operation: operations.draw('enq', 0, nth++) }
       : planned;
   const clients = scenario.clients.map((client) => ({

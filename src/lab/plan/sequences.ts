@@ -171,7 +171,7 @@ export class OperationSequences {
     afterMs: number,
     firstValue: number = FIRST_VALUE.followUp,
   ): PlannedOperation[] {
-    const last = earlier.at(-1)?.operation as Operation | undefined;
+    const last = earlier.at(-1)?.operation;
     const writes = this.#round(firstValue).map((write) =>
       last && this.#operations.mayShareKey?.(write.kind, last) === false
         ? write

@@ -4,7 +4,7 @@
 import type { CrashPoint, Fault } from '../faults/fault.ts';
 import { crashPointOf, cutsPower, targetOf, withStopPoint } from '../faults/fault.ts';
 import { MANY_WRITES } from '../generate/steady-load.ts';
-import type { Operation, Operations } from '../run/operations.ts';
+import type { Operations } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import { withoutProbes } from '../shrink/order.ts';
@@ -22,7 +22,7 @@ const SITES_MAX = 32;
 function repeatWrites({ clients, replicas }: Scenario, operations: Operations): ClientPlan | null {
   const writes = clients.flatMap((plan, client) =>
     plan.operations
-      .filter(({ operation }) => !operations.isReadOnly(operation as Operation))
+      .filter(({ operation }) => !operations.isReadOnly(operation))
       .map(({ operation: { kind } }) => ({ kind, node: plan.firstReplica ?? client % replicas })),
   );
   const [first] = writes;

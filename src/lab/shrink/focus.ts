@@ -3,7 +3,6 @@
 
 import { listedKindOf, turnOf } from '../faults/fault.ts';
 import type { LeaderChange } from '../run/observations.ts';
-import type { Operation } from '../run/operations.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { condense } from './condense.ts';
 import type { ShrinkHooks } from './hooks.ts';
@@ -144,7 +143,7 @@ function longRunSelections(state: ShrinkState, run: FailedRun): TimedPart[][] {
   const hasKey = ({ part }: TimedPart): boolean =>
     part.kind === 'operation' && (keys.size === 0 || keys.has(part.planned.operation.key));
   const isWrite = ({ part }: TimedPart): boolean =>
-    part.kind === 'operation' && !state.operations?.isReadOnly(part.planned.operation as Operation);
+    part.kind === 'operation' && !state.operations?.isReadOnly(part.planned.operation);
   const parts = timeline.parts
     .filter(({ fromMs }) => fromMs <= violatedMs && fromMs < Infinity)
     .filter(({ part }) => part.kind !== 'fault' || begun.includes(part.fault))

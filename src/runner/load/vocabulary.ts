@@ -2,7 +2,6 @@
 // that can never take effect are warnings.
 
 import { InputError } from '../../base/input-error.ts';
-import type { Operation } from '../../lab/run/operations.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
@@ -63,7 +62,7 @@ function unknownOperations(
   }
   return clients.flatMap(({ operations }, client) =>
     operations.flatMap(({ operation }, index) => {
-      const text = supported.problemWith(operation as Operation);
+      const text = supported.problemWith(operation);
       const path = ['clients', client, 'operations', index, 'operation'];
       return text === null ? [] : [{ path, text }];
     }),

@@ -127,7 +127,7 @@ function placeOperations(scenario: Scenario, { workload, names }: MaelstromDefin
   const assignKeys = workload.assignKeys?.() ?? ((operation: Operation) => operation);
   const placed = new Map(
     inPlannedOrder(scenario).map((planned) => {
-      const operation = assignKeys(planned.operation as Operation);
+      const operation = assignKeys(planned.operation);
       return [planned, { ...planned, operation }];
     }),
   );

@@ -122,7 +122,7 @@ export class Clients {
     for (let next = operations.next(); next.done !== true; next = operations.next()) {
       const { afterMs, operation } = next.value;
       if (this.#scheduler.nowMs + afterMs > untilMs) return;
-      yield* request(state, operation as Operation, afterMs);
+      yield* request(state, operation, afterMs);
     }
   }
 

@@ -123,7 +123,7 @@ export class Run {
   }
 
   #isLinearizable(): boolean {
-    const history = this.#clients.driver.history as unknown as RunOutcome['history'];
+    const history = this.#clients.driver.history;
     return isLinearizable({ history, failures: [], model: this.#definition.workload.model });
   }
 
@@ -224,7 +224,7 @@ export class Run {
     if (trace === true) for (const node of cluster.nodes) cluster.collectLog(node);
     const isMeasured = this.#scenario.name === FULL_TEST && 'provenance' in this.#scenario;
     return {
-      history: history as unknown as RunOutcome['history'],
+      history: history,
       model: workload.model,
       failures: [],
       nodeNames: names,

@@ -4,7 +4,6 @@
 import { isUnfinished } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
-import type { Operation } from '../../lab/run/operations.ts';
 import { isLinearizable } from '../../lab/run/check-run.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError, IS_SYSTEM } from '../../lab/run/system.ts';
@@ -40,7 +39,7 @@ const EMPTY_SCENARIO: Scenario = {
 function assertSupported({ workload, name }: MaelstromDefinition, { clients }: Scenario): void {
   for (const { operations } of clients) {
     for (const { operation, after } of operations) {
-      const problem = workload.operations.problemWith(operation as Operation);
+      const problem = workload.operations.problemWith(operation);
       if (problem !== null) throw new HostError('unsupported', `${name}: ${problem}`);
       if (after === undefined) continue;
       throw new HostError(

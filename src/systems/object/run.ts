@@ -269,7 +269,7 @@ export async function execute(
     error !== null && !isDisturbed && !history.some(({ type }) => type === 'ok');
   const storm = hasFinished ? null : findStorm(execution);
   return {
-    history: history as unknown as RunOutcome['history'],
+    history: history,
     model,
     failures,
     ...(storm && { complaint: storm }),

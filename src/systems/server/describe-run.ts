@@ -1,7 +1,6 @@
 // Builds the outcome of a run so far from its clients, faults and nodes.
 
 import { mergeDoubts } from '../../lab/run/doubts.ts';
-import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { AT_STEP_LIMIT } from '../../lab/run/outcome.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import { exitFailures } from './dead-nodes.ts';
@@ -23,7 +22,7 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
   const observed = observer.outcome();
   return {
     ...exits,
-    history: driver.history as unknown as RunOutcome['history'],
+    history: driver.history,
     failures: [crash ?? [], observer.checks.failure ?? []].flat(),
     ...observed,
     ...mergeDoubts(observed, judged),

@@ -163,7 +163,7 @@ export class ClientDriver {
       return done();
     }
     const planned = next.value;
-    const operation = planned.operation as Operation;
+    const operation = planned.operation;
     const call = { lane, process, planned, operation, isFirst: last === null };
     this.#host.schedule(call, () => {
       const complete = this.#record(call);
@@ -209,7 +209,7 @@ export class ClientDriver {
     };
     for (let next = lane.operations.next(); next.done !== true; next = lane.operations.next()) {
       const planned = next.value;
-      const operation = next.value.operation as Operation;
+      const operation = next.value.operation;
       const due = { lane, process: lane.firstProcess, planned, operation, isFirst: true };
       unfinished++;
       host.schedule(due, () => send(due));

@@ -18,7 +18,7 @@ const TOGETHER_MAX = 16;
 const FIRST_PROBE_VALUE = 90_000;
 
 export const operationsIn = ({ clients }: Scenario): Operation[] =>
-  clients.flatMap(({ operations }) => operations.map(({ operation }) => operation as Operation));
+  clients.flatMap(({ operations }) => operations.map(({ operation }) => operation));
 
 /** Returns the operations whose keys the final checks read. A background client may send few of its own. */
 export const operationsToCheck = (scenario: Scenario, { history }: ClientDriver): Operation[] =>

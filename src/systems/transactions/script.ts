@@ -38,7 +38,7 @@ interface Recorded {
 }
 
 function transactionsOf(outcome: RunOutcome): Recorded[] {
-  const history = outcome.history as unknown as readonly ClientEvent[];
+  const history = outcome.history;
   return pairEvents(history).map(({ invokeIndex, completeIndex, process, input }, index) => {
     const { type = 'info', output } = history[completeIndex ?? -1] ?? {};
     const steps = stepsOf(input);

@@ -21,8 +21,7 @@ const SCRIPT_HEADING =
 const NO_SCRIPT =
   'No script is shown, because none reproduced the anomaly with one statement at a time and without faults.';
 
-const historyOf = ({ history }: RunOutcome): readonly ClientEvent[] =>
-  history as unknown as readonly ClientEvent[];
+const historyOf = ({ history }: RunOutcome): readonly ClientEvent[] => history;
 
 /** Describes the first result of `perform` that cannot be checked. */
 function describeMalformedResult(history: readonly ClientEvent[]): string | undefined {

@@ -92,7 +92,7 @@ export async function runScheduled(
     scenario.clients.flatMap(({ operations }) => {
       let last = 0;
       return operations.map(({ operation }) =>
-        (turnsOf(operation as Operation) ?? []).map((turn) => (last = Math.max(last, turn))),
+        (turnsOf(operation) ?? []).map((turn) => (last = Math.max(last, turn))),
       );
     }),
   );

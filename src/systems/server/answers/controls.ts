@@ -7,7 +7,6 @@ import type { Operation, Operations } from '../../../lab/run/operations.ts';
 import { DAMAGE_ADVICE } from '../../../lab/run/outcome.ts';
 import type { ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../../lab/scenario/size.ts';
-import type { ClientEvent } from '../../shared/clients.ts';
 import { finalReadsFor, operationsIn } from '../../shared/probes.ts';
 import { wasSkipped } from '../../shared/results.ts';
 import type { ServerOutcome } from '../dead-nodes.ts';
@@ -82,7 +81,7 @@ async function acceptsAllWrites(
 ): Promise<boolean> {
   const kind = finalWriteKindOf(operations) as string;
   const writesIn = (events: ServerOutcome['history']) =>
-    pairEvents(events as unknown as readonly ClientEvent[]).filter(
+    pairEvents(events).filter(
       ({ input, completeIndex }) => input.kind === kind && !wasSkipped(events[completeIndex ?? -1]),
     );
   const sent = writesIn(history).flatMap(({ input, invokeIndex }) =>

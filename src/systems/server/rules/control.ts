@@ -30,7 +30,7 @@ export function stepsOf(scenario: Scenario, history: readonly ClientEvent[]): St
   const clientOf = (process: number): number | undefined =>
     process < FIRST_PROBE_PROCESS ? locateProcess(scenario.clients, process)?.client : undefined;
   const unsent = scenario.clients.map(({ operations }) =>
-    operations.map(({ operation }) => operation as Operation),
+    operations.map(({ operation }) => operation),
   );
   const originals = completedOperations(history).values();
   return pairEvents(history).flatMap(({ input, invokeIndex, completeIndex }) => {
