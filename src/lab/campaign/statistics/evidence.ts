@@ -63,13 +63,8 @@ export const zeros = (names: readonly string[]): Counts =>
   Object.fromEntries(names.map((name) => [name, 0]));
 
 /** Returns zero counts for every operation type and fault that a system declares. */
-export function emptyEvidence({
-  operations,
-  faults,
-  model,
-  marks,
-  triggers,
-}: SystemUnderTest): Evidence {
+export function emptyEvidence(system: SystemUnderTest): Evidence {
+  const { operations, faults, model, marks, triggers } = system;
   const kinds = operations?.kinds ?? [];
   // `put` and `append` return nothing, so a system with only these operations would pass every
   // check.
