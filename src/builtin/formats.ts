@@ -70,7 +70,8 @@ export function parseRun(text: string, fileName: string): RunRecord {
     text,
     fileName,
   ) as unknown as RunRecord;
-  return { ...record, ...restoreSecrets({ system: record.system, scenario: record.scenario }) };
+  const { system, scenario, history } = record;
+  return { ...record, ...restoreSecrets({ system, scenario, history }) };
 }
 
 /** Parses a campaign's progress file. Throws `InputError` if it is invalid. */

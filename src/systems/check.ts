@@ -13,7 +13,7 @@ import type { PlannedOperation, Scenario } from '../lab/scenario/scenario.ts';
 import { formatOperationCall } from './definition.ts';
 import { withExpectedValues } from '../lab/generate/expected-values.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../lab/scenario/scenario.ts';
-import { maskError } from 'linlab/porcupine/internal/text';
+import { maskError } from '../lab/run/secrets.ts';
 
 type ClientEvent = HistoryEvent<Operation, unknown>;
 

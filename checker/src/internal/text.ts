@@ -13,7 +13,7 @@ export { findClosestName } from '../base/nearest.ts';
 export { printable } from '../text/printable.ts';
 export { TextError } from '../text/text-error.ts';
 export { decodeText } from '../text/decode.ts';
-export { rememberSecrets } from '../secrets/known.ts';
+export { rememberedValues, rememberSecrets, rememberValues } from '../secrets/known.ts';
 export {
   createMasker,
   maskError,
@@ -27,4 +27,4 @@ export {
   withNumberedPlaceholders,
   withPlaceholders,
 } from '../secrets/placeholders.ts';
-export { mapStrings } from '../secrets/strings.ts';
+export { keepTag, mapStrings } from '../secrets/strings.ts';

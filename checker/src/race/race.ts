@@ -17,6 +17,7 @@ import { Investigation } from './outcome/investigation.ts';
 import type { TestId } from './outcome/saved-failures.ts';
 import { currentTest, saveFailure } from './outcome/saved-failures.ts';
 import { interruptedMethods } from './outcome/signature.ts';
+import { InconclusiveError, RaceError } from './report/errors.ts';
 import type { FindingReport, ReportContext } from './report/finding.ts';
 import { reportFinding } from './report/finding.ts';
 import { createProgressPrinter } from './report/progress.ts';
@@ -63,6 +64,10 @@ export function race<C extends object, const I = unknown>(
     // Setting `runs` removes every time limit.
     const budget = thorough && { runs: options.runs ?? budgetOf(options).runs };
     return runTest(Object.assign(options, { thorough }, budget), id, () => performance.now());
+  }).catch((error: unknown) => {
+    // A report is already masked, and its replay string must stay as it is.
+    const isReport = error instanceof RaceError || error instanceof InconclusiveError;
+    throw isReport ? error : maskError(error);
   });
 }
 
@@ -83,9 +88,7 @@ async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<Ra
     printer.onFinding(findings, save(reports, baseline, context));
   };
   try {
-    const facts = await new Investigation(test, runner, baseline, { ...printer, onFinding })
-      .run()
-      .catch((error: unknown) => Promise.reject(maskError(error)));
+    const facts = await new Investigation(test, runner, baseline, { ...printer, onFinding }).run();
     if (baseline.harmsToAccept.length > 0) accept(facts, baseline, context);
     const outcome = decide(facts, {
       accepted: runner.accepted.entries,

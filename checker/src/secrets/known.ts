@@ -63,6 +63,8 @@ export function lookUp(name: string): string | undefined {
 /** A definition may generate a new password for every start. */
 const REMEMBERED_MAX = 200;
 const remembered = new Set<string>();
+/** A request's template, as in `{ password: '{value}' }`, is no secret. */
+const TEMPLATE = /^\{[\w.]+\}$/;
 
 function valuesIn(settings: unknown, name: string, depth: number): string[] {
   if (typeof settings === 'string') return secretsOf(name, settings).map(({ value }) => value);
@@ -74,8 +76,14 @@ function valuesIn(settings: unknown, name: string, depth: number): string[] {
 }
 
 /** Finds the secrets in a command, a URL or an object of settings, and masks them from now on. */
-export function rememberSecrets(settings: unknown): void {
-  for (const value of valuesIn(settings, '', 6)) {
+export const rememberSecrets = (settings: unknown): void =>
+  rememberValues(valuesIn(settings, '', 6).filter((value) => !TEMPLATE.test(value)));
+
+/** Lists the secrets that are not in the environment, for `rememberValues` in another process. */
+export const rememberedValues = (): string[] => [...remembered];
+
+export function rememberValues(values: readonly string[]): void {
+  for (const value of values) {
     remembered.delete(value);
     remembered.add(value);
   }

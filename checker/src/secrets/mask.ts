@@ -10,7 +10,7 @@ import { escapePattern, mapStrings } from './strings.ts';
 /** The shortest piece of a secret that is masked beside an ellipsis. */
 const CUT_LENGTH_MIN = 4;
 /** A shorter secret must be a whole word, and a shorter piece must be beside an ellipsis. */
-export const PIECE_LENGTH_MIN = 10;
+const PIECE_LENGTH_MIN = 10;
 const CREDENTIAL_CONTEXT = '(?:[Pp]ass(?:word)?|PASSWORD|AUTH|identified by|IDENTIFIED BY)\\W{1,4}';
 
 function formsOf(value: string): string[] {
@@ -125,7 +125,7 @@ export const maskSecrets = (text: string): string => createMasker()(text);
 export const maskKnownSecrets = (text: string): string =>
   replaceSpans(text, knownValues().findPieces(text));
 
-/** Overwrites the known secrets in a binary file with asterisks. All other bytes keep their offsets. */
+/** Overwrites the known secrets in a data file with asterisks. All other bytes keep their offsets. */
 export function overwriteSecrets(bytes: Buffer): void {
   const values = knownSecrets().map(({ value }) => value);
   for (const form of new Set(values.filter(isDistinctive).flatMap(formsOf)))

@@ -5,9 +5,8 @@
 
 import type { Secret } from './known.ts';
 import { base64FormsOf, ENCODINGS, knownSecrets, lookUp } from './known.ts';
-import { PIECE_LENGTH_MIN } from './mask.ts';
 import { isDistinctive, MASK, mayNameSecret, valuesInContext } from './recognize.ts';
-import { escapePattern, mapStrings } from './strings.ts';
+import { escapePattern, keepTag, mapStrings } from './strings.ts';
 
 const PLACEHOLDER = /\*{3}([A-Za-z_]\w*(?:\.\d+)?)(?::([a-z\d]+))?\*{3}/g;
 const NUMBERED_PLACEHOLDER = /\*{3}(\d+)(?::[a-z\d]+)?\*{3}/g;
@@ -31,9 +30,8 @@ function createReplacer(secrets: readonly Secret[]): Replace {
         placeholders.set(encode(value), `${MASK}${name}${encoding && `:${encoding}`}${MASK}`);
   const patterns = [...placeholders.keys()]
     .sort((left, right) => right.length - left.length)
-    .map((form) =>
-      form.length < PIECE_LENGTH_MIN ? `(?<!\\w)${escapePattern(form)}(?!\\w)` : escapePattern(form),
-    );
+    .map(escapePattern);
+  // Even a short secret is replaced inside a word, so a value that was appended to keeps its start.
   const pattern = new RegExp(patterns.join('|'), 'g');
   const replace: Replace = (text) => text.replaceAll(pattern, (form) => placeholders.get(form) ?? '');
   const base64 = secrets.flatMap(({ value }) => base64FormsOf(value));
@@ -42,7 +40,7 @@ function createReplacer(secrets: readonly Secret[]): Replace {
 }
 
 const replaceAll = <T>(data: T, secrets: readonly Secret[]): T =>
-  secrets.length === 0 ? data : mapStrings(data, createReplacer(secrets));
+  secrets.length === 0 ? data : mapStrings(data, createReplacer(secrets), keepTag);
 
 const distinctiveSecrets = (): Secret[] => knownSecrets().filter(({ value }) => isDistinctive(value));
 

@@ -11,7 +11,18 @@ export function isPlainData(value: unknown): value is object {
 }
 
 /** Returns the replacement of a field, or undefined to have its strings mapped as usual. */
-export type FieldMapper = (key: string, value: unknown) => unknown;
+type FieldMapper = (key: string, value: unknown) => unknown;
+
+/** The saved formats take the values of these fields from fixed lists of words. */
+const TAG_FIELD =
+  /^(?:kind|type|format|verdict|anomaly|signature|guarantees?|faults|host|phase|strategy|outcome|code)$/;
+const isTag = (value: unknown): boolean => typeof value === 'string' && /^[a-z:-]+$/.test(value);
+
+/** Keeps a tag that happens to equal a secret, such as `linearizable`, so that its file stays valid. */
+export const keepTag: FieldMapper = (key, value) =>
+  TAG_FIELD.test(key) && (Array.isArray(value) ? value.every(isTag) : isTag(value))
+    ? value
+    : undefined;
 
 /** Maps all strings and keys. Only the objects that change are copied, and class instances stay as they are. */
 export function mapStrings<T>(root: T, map: (text: string) => string, mapField?: FieldMapper): T {

@@ -34,7 +34,7 @@ import { mergeCorpusResults } from '../../runner/campaign/corpus.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { readText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
-import { print, printJson, printStderr } from '../io/io.ts';
+import { printJson, printStderr } from '../io/io.ts';
 import { findSystem } from '../../builtin/systems.ts';
 import { printCampaign } from '../output/print-campaign.ts';
 import { loadOtherFailure } from '../../runner/campaign/other-failures.ts';

@@ -239,8 +239,6 @@ export async function demoCommand({ io }: Context, flags: DemoFlags): Promise<Ex
     };
     printJson(io, output);
   } else printConclusion(io, results);
-  const log = (text: string): void =>
-    flags.json === true ? printStderr(io, text) : print(io, text);
   const phases = mutated === null ? [unmodified] : [unmodified, mutated];
   for (const phase of phases) reportUnsavedFindings(io, phase, flags.json === true);
   if (phases.some(({ closeResult }) => closeResult.problem !== null)) return EXIT.internal;

@@ -2,6 +2,7 @@
 // checker's explanation until the bug is fixed.
 
 import { dirname, relative, resolve, sep } from 'node:path';
+import { withPlaceholders } from 'linlab/porcupine/internal/text';
 import type { VariationSearch } from '../../lab/replay/search.ts';
 import { defaultSearchMs } from '../../lab/replay/search.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
@@ -22,6 +23,9 @@ const RUNS = 10;
  * variations of its schedule.
  */
 const REPLAY_MS_MAX = 300_000;
+
+/** A placeholder remains if its variable is not set, and a pass would then prove nothing. */
+const SECRETS_CHECK = String.raw`  expect(JSON.stringify(scenario.clients).match(/\*{3}[A-Za-z_][\w.:]*\*{3}/g), 'set these environment variables').toBeNull();`;
 
 export interface TestOptions extends Pick<VariationSearch, 'statesMax' | 'stepsMax'> {
   /** The value of `--system`. */
@@ -118,6 +122,7 @@ function generateTestSource(io: Io, out: string, record: RunRecord, options: Tes
     `it(${JSON.stringify(title)}, async () => {`,
     `  const running = await system?.start(${JSON.stringify(record.host)});`,
     "  const scenario = parseScenario(JSON.stringify(SCENARIO), 'SCENARIO');",
+    ...(withPlaceholders(scenario.clients) === scenario.clients ? [] : [SECRETS_CHECK]),
     ...(isDeterministic
       ? singleRunLines(guarantees, options)
       : repeatedRunLines(guarantees, options)),

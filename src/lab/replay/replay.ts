@@ -22,7 +22,7 @@ import { canExplain, withCause } from '../cause/explain.ts';
 import { isUnfinished } from '../run/watch.ts';
 import type { Doubts } from '../run/doubts.ts';
 import { mergeDoubts } from '../run/doubts.ts';
-import { describeMissingSecrets } from 'linlab/porcupine/internal/text';
+import { describeMissingSecrets, restoreSecrets } from 'linlab/porcupine/internal/text';
 
 export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
   readonly host: HostName;
@@ -281,7 +281,9 @@ export async function searchNearby(
 }
 
 /** Runs a saved scenario. If it was saved as a failure and now passes, also searches nearby schedules. */
-export async function replayScenario(request: ReplayRequest): Promise<ReplayResult> {
+export async function replayScenario(given: ReplayRequest): Promise<ReplayResult> {
+  // The system's module may have loaded a `.env` file after the scenario was read.
+  const request = { ...given, scenario: restoreSecrets(given.scenario) };
   const exact = await withSystem(request.system, request.host, (running) =>
     replayExactly(request, running),
   );

@@ -69,7 +69,7 @@ export interface RunRecord extends RunLog, Observations {
   readonly cause?: Cause;
   /** The errors that the nodes logged before a stall or an exit. They come from the whole log. */
   readonly loggedErrors?: readonly LoggedError[];
-  /** The logs and data of servers, without secrets. A campaign saves them as files, apart from the record. */
+  /** The logs and data of servers. A campaign saves them as files, apart from the record. */
   readonly nodeFiles?: readonly NodeFile[];
 }
 

@@ -2,6 +2,7 @@
 // group is kept in full, so that users can inspect and replay it.
 
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 
 export interface HostErrorGroup {
@@ -25,7 +26,7 @@ export function groupHostErrors({ broken }: Pick<CampaignResult, 'broken'>): Hos
   for (const { code, case: firstCase, message, detail, scenario } of broken) {
     const existing = groups.get(code);
     if (existing === undefined) {
-      groups.set(code, { code, firstCase, cases: 1, message, detail, scenario });
+      groups.set(code, { code, firstCase, cases: 1, ...withoutSecrets({ message, detail }), scenario });
     } else groups.set(code, { ...existing, cases: existing.cases + 1 });
   }
   return [...groups.values()];

@@ -41,7 +41,9 @@ export type WorkerResponse =
 /** A worker's report on the case that it is running. */
 export type WorkerNotice =
   | { readonly kind: 'wait'; readonly case: number; readonly phrase: string | null }
-  | { readonly kind: 'early'; readonly early: EarlyCase };
+  | { readonly kind: 'early'; readonly early: EarlyCase }
+  /** The secrets that the worker has passed to its nodes. The parent masks them in the results. */
+  | { readonly kind: 'secrets'; readonly values: readonly string[] };
 
 export type WorkerRequest =
   | { readonly kind: 'task'; readonly task: CaseTask; readonly isWatched: boolean }

@@ -1,6 +1,6 @@
 // The entry point of a local worker process, which runs the tasks from its parent one at a time.
 
-import { maskSecrets, printable } from 'linlab/porcupine/internal/text';
+import { maskSecrets, printable, rememberedValues } from 'linlab/porcupine/internal/text';
 import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';
 import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
 import { executeTask, toSerializable } from './case-worker.ts';
@@ -10,8 +10,15 @@ import { takeCoverage } from 'node:v8';
 let queue: Promise<unknown> = Promise.resolve();
 
 /** Ignores send errors, because the parent may already have exited. */
-const send = (message: WorkerResponse | WorkerNotice): void =>
+const post = (message: WorkerResponse | WorkerNotice): void =>
   void process.send?.(message, undefined, undefined, () => undefined);
+
+/** Any message may quote a secret, so the parent must know the secrets first. */
+function send(message: WorkerResponse | WorkerNotice): void {
+  const values = rememberedValues();
+  if (values.length > 0) post({ kind: 'secrets', values });
+  post(message);
+}
 
 const ending = new AbortController();
 

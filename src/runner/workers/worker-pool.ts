@@ -2,6 +2,7 @@
 // dies. The pool forks processes directly, because tinypool 2.2 does not recover when a worker is
 // killed while starting or idle.
 
+import { rememberValues } from 'linlab/porcupine/internal/text';
 import type { Backend } from '../../lab/campaign/execution/backend.ts';
 import type { BatchResult } from '../../lab/campaign/execution/batch.ts';
 import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
@@ -90,6 +91,7 @@ export class ProcessPool {
   #onMessage(worker: Worker, message: WorkerResponse | WorkerNotice): void {
     if (message.kind === 'wait') this.#watch?.onWait(message.case, message.phrase);
     else if (message.kind === 'early') this.#watch?.onEarlyResult(message.early);
+    else if (message.kind === 'secrets') rememberValues(message.values);
     else this.#onResponse(worker, message);
   }
 

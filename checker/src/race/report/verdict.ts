@@ -171,7 +171,7 @@ export function reportAccepted(
 }
 
 const formatCode = ({ code, names = [] }: Unchecked): string =>
-  names.length === 0 ? code : `${code} (${abridge(names)})`;
+  names.length === 0 ? code : `${code} (${maskSecrets(abridge(names))})`;
 
 /** Only the user can tell whether a repeated request is a double charge, so the first line asks. */
 function formatOpening(conclusion: Conclusion, runs: number): string {

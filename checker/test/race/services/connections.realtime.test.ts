@@ -11,7 +11,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { missing } from '../../../../test/setup/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
-import { parseServices } from '../../../src/race/services/options.ts';
 import { benefitsFromOverlap } from '../../../src/wire/postgres-commit.ts';
 import { tappedSockets } from '../../../src/race/services/tap.ts';
 import { messageOf } from '../message-of.ts';
