@@ -314,8 +314,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
   }
   signal?.throwIfAborted();
   warnOfDoubts(`testSystem: ${file}`, doubts);
-  if (nearby?.warning !== undefined)
-    emitWarning(`testSystem: ${file}: ${nearby.warning}`);
+  if (nearby?.warning !== undefined) emitWarning(`testSystem: ${file}: ${nearby.warning}`);
   if (verdict === 'unknown')
     throw new Error(
       `The replay of ${file} has no verdict: ${broken > 0 ? 'the host failed' : nearby === null ? explanation : (nearby.undecided ?? (nearby.passed > 0 ? 'some nearby schedules did not settle; set `settleMs`' : 'no nearby schedule completed a call and reached a verdict'))}`,
@@ -400,6 +399,8 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));
   const partial = describePartialPass({ ...result, allowInconclusive: options.allowInconclusive });
   if (partial !== null)
-    emitWarning(`testSystem: ${system.name}: ${partial}. ${result.evidence?.plan ? "Use `until: 'plan'` in place of other limits" : 'Run more cases'}`);
+    emitWarning(
+      `testSystem: ${system.name}: ${partial}. ${result.evidence?.plan ? "Use `until: 'plan'` in place of other limits" : 'Run more cases'}`,
+    );
   for (const gap of result.evidence?.plan?.gaps.slice(0, 3) ?? []) print(`not tested: ${gap}`);
 }

@@ -48,7 +48,10 @@ const partsOf = (value: string): string[] =>
   valuesInContext(value).flatMap((part) => [decodeUrlPart(part), part]);
 
 function secretsOf(name: string, value: string): Secret[] {
-  const parts = partsOf(value).map((part, index) => ({ name: `${name}.${index + 1}`, value: part }));
+  const parts = partsOf(value).map((part, index) => ({
+    name: `${name}.${index + 1}`,
+    value: part,
+  }));
   return value !== '' && isSecretSetting(name, value) ? [{ name, value }, ...parts] : parts;
 }
 

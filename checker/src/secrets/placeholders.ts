@@ -33,7 +33,8 @@ function createReplacer(secrets: readonly Secret[]): Replace {
     .map(escapePattern);
   // Even a short secret is replaced inside a word, so a value that was appended to keeps its start.
   const pattern = new RegExp(patterns.join('|'), 'g');
-  const replace: Replace = (text) => text.replaceAll(pattern, (form) => placeholders.get(form) ?? '');
+  const replace: Replace = (text) =>
+    text.replaceAll(pattern, (form) => placeholders.get(form) ?? '');
   const base64 = secrets.flatMap(({ value }) => base64FormsOf(value));
   return (text) =>
     replace(base64.some((form) => text.includes(form)) ? replaceInBase64(text, replace) : text);
@@ -42,7 +43,8 @@ function createReplacer(secrets: readonly Secret[]): Replace {
 const replaceAll = <T>(data: T, secrets: readonly Secret[]): T =>
   secrets.length === 0 ? data : mapStrings(data, createReplacer(secrets), keepTag);
 
-const distinctiveSecrets = (): Secret[] => knownSecrets().filter(({ value }) => isDistinctive(value));
+const distinctiveSecrets = (): Secret[] =>
+  knownSecrets().filter(({ value }) => isDistinctive(value));
 
 /** Replaces the secrets of the environment in the input of a replay. `restoreSecrets` undoes this. */
 export function withPlaceholders<T>(input: T): T {
@@ -80,7 +82,8 @@ export function withNumberedPlaceholders<T>(results: T, input: unknown): T {
   ]);
   const text = strings.join('\n');
   let number = 0;
-  for (const [, used] of text.matchAll(NUMBERED_PLACEHOLDER)) number = Math.max(number, Number(used));
+  for (const [, used] of text.matchAll(NUMBERED_PLACEHOLDER))
+    number = Math.max(number, Number(used));
   return replaceAll(results, [
     ...known.filter(({ name }) => name !== null),
     ...[...others]

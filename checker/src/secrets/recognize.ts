@@ -49,7 +49,8 @@ const QUOTE = String.raw`\\{0,3}["']`;
 const VALUE = String.raw`(?![=>{[…]|\$[{(])([^\s&;,"'\`\\()<>{}]+)`;
 
 /** Shortening may have cut the password off. */
-const URL_PASSWORD = /:\/\/[^\s/:@"'[]{0,256}:(?!\d+[?#"'\\…]|\$[{(]|\$[A-Z_]+@)([^\s/@]{1,512}(?:@[^\s/@"',]{1,64}){0,3}(?=@)|[^\s/@\d][^\s/@]{0,512}(?=…))/g;
+const URL_PASSWORD =
+  /:\/\/[^\s/:@"'[]{0,256}:(?!\d+[?#"'\\…]|\$[{(]|\$[A-Z_]+@)([^\s/@]{1,512}(?:@[^\s/@"',]{1,64}){0,3}(?=@)|[^\s/@\d][^\s/@]{0,512}(?=…))/g;
 
 export const hasUrlPassword = (text: string): boolean =>
   [...text.matchAll(URL_PASSWORD)].some(([, password]) => !password?.startsWith(MASK));
@@ -74,7 +75,10 @@ const CONTEXTS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
     new RegExp(`(?:token|[?&](?:auth|sig|signature))=${VALUE}`, 'gi'),
     (value) => isRandom(value) && !UUID.test(value),
   ],
-  [new RegExp(String.raw`cookie(?:${QUOTE})?: ?(?:${QUOTE})?([\w.-]+=[^"'\\\r\n]+)`, 'gi'), Boolean],
+  [
+    new RegExp(String.raw`cookie(?:${QUOTE})?: ?(?:${QUOTE})?([\w.-]+=[^"'\\\r\n]+)`, 'gi'),
+    Boolean,
+  ],
   [/PRIVATE KEY-----(?:\s|\\+n)+([\w+/=][\w+/=\s\\]+)/g, isRandom],
 ];
 

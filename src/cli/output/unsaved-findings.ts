@@ -17,7 +17,10 @@ export function reportUnsavedFindings(
   for (const index of lost) {
     const finding = folder.findings[index];
     if (finding === undefined) continue;
-    write(io, `${output.findings[index]?.scenario ?? ''} could not be written; its content follows:`);
+    write(
+      io,
+      `${output.findings[index]?.scenario ?? ''} could not be written; its content follows:`,
+    );
     // The scenario has placeholders, and would not replay after any further masking.
     write({ ...io, masksSecrets: false }, formatScenario(finding.scenario));
   }

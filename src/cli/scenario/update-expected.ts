@@ -66,7 +66,10 @@ export function withSchedule(text: string, fileName: string, variation: Scenario
   visit(document, { Alias: (_, alias) => document.createNode(alias.toJS(document)) });
   for (const key of ['clients', 'faults', 'noise', 'seed', 'overrides'] as const) {
     if (isDeepStrictEqual(saved[key], variation[key])) continue;
-    document.set(key, document.createNode(withPlaceholders(variation[key]), { aliasDuplicateObjects: false }));
+    document.set(
+      key,
+      document.createNode(withPlaceholders(variation[key]), { aliasDuplicateObjects: false }),
+    );
   }
   return document.toString();
 }

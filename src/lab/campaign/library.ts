@@ -73,8 +73,7 @@ export const emitWarning = (text: string): void =>
 
 /** Emits a process warning for each doubt. `owner` names the function and the system. */
 export function warnOfDoubts(owner: string, doubts: readonly Doubt[]): void {
-  for (const doubt of doubts)
-    emitWarning(`${owner}: doubt: ${describeDoubt(doubt)}`);
+  for (const doubt of doubts) emitWarning(`${owner}: doubt: ${describeDoubt(doubt)}`);
 }
 
 /** Throws a TypeError unless `system` is a system under test. */
@@ -95,8 +94,7 @@ export function libraryFrontEnd(owner: string, knownFaults: readonly string[]): 
     onNoEffect(option, why) {
       throw reject(option, why);
     },
-    onSkippedFault: (why) =>
-      emitWarning(`${owner}: skipped fault: ${why}`),
+    onSkippedFault: (why) => emitWarning(`${owner}: skipped fault: ${why}`),
   };
 }
 
@@ -146,7 +144,9 @@ const SHARD: OptionRules<NonNullable<CampaignOptions['shard']>> = {
  * enough to count as a pass. In a test, prefer `testSystem`, which also rejects on a violation.
  */
 export const runLibraryCampaign = (options: CampaignOptions): Promise<CampaignResult> =>
-  withHandover(() => resolveAndRun(options)).catch((error: unknown) => Promise.reject(maskError(error)));
+  withHandover(() => resolveAndRun(options)).catch((error: unknown) =>
+    Promise.reject(maskError(error)),
+  );
 
 async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> {
   checkOptions('runCampaign', options, OPTIONS);

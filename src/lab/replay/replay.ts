@@ -241,10 +241,7 @@ async function verifyFaults(request: ReplayRequest, replay: ReplayResult): Promi
 }
 
 /** An interrupted search counts no variations. */
-async function searchIfNeeded(
-  request: ReplayRequest,
-  replay: ReplayResult,
-): Promise<ReplayResult> {
+async function searchIfNeeded(request: ReplayRequest, replay: ReplayResult): Promise<ReplayResult> {
   if (!needsSearch(request, replay)) return requireFaults(await verifyFaults(request, replay));
   const isAborted = (): boolean => request.signal?.aborted === true;
   if (!isAborted()) request.onSearch?.(replay.unapplied);
@@ -276,7 +273,9 @@ export async function searchNearby(
   request: ReplayRequest,
   replay: ReplayResult,
 ): Promise<ReplayResult> {
-  const undecided = isPass(replay.verdict) ? describeMissingSecrets(request.scenario.clients) : null;
+  const undecided = isPass(replay.verdict)
+    ? describeMissingSecrets(request.scenario.clients)
+    : null;
   return undecided === null ? searchIfNeeded(request, replay) : withdrawPass(replay, undecided);
 }
 

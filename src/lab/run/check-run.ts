@@ -112,7 +112,11 @@ const resultOf = (
   { history }: CheckableOutcome,
 ): RunCheckResult => ({
   ...violation(anomaly, sentence, core),
-  signature: signatureOf(anomaly, origin && { ...origin, error: maskKnownSecrets(origin.error) }, history),
+  signature: signatureOf(
+    anomaly,
+    origin && { ...origin, error: maskKnownSecrets(origin.error) },
+    history,
+  ),
 });
 
 /**
@@ -404,7 +408,9 @@ export function checkRun(
 ): RunCheckResult {
   const result = checkOutcome(outcome, guarantees, sessionOf, statesMax, true);
   // A generated test prints the explanation.
-  return isPass(result.verdict) ? result : { ...result, explanation: maskSecrets(result.explanation) };
+  return isPass(result.verdict)
+    ? result
+    : { ...result, explanation: maskSecrets(result.explanation) };
 }
 
 /**

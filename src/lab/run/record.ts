@@ -146,7 +146,10 @@ export function runRecord(
     ...(messages === undefined ? {} : { messages }),
     ...(includesFaultPeriods ? { faultPeriods } : outcome.nodeNames && { faultPeriods: [] }),
     ...(unused.length > 0 ? { unusedOverrides: unused } : {}),
-    ...(nodeFiles && ['violation', 'unknown'].includes(judgement.verdict) && { nodeFiles: nodeFiles.map(maskNodeFile) }),
+    ...(nodeFiles &&
+      ['violation', 'unknown'].includes(judgement.verdict) && {
+        nodeFiles: nodeFiles.map(maskNodeFile),
+      }),
     ...observationsOf(outcome),
     ...(isPassWithoutResults(outcome, judgement) && mergeDoubts(outcome, { doubts: [NO_RESULTS] })),
     ...truncateRunLog(outcome, violatedMs),

@@ -29,7 +29,9 @@ function maskHistory(history: RunOutcome['history'], scenario: unknown): RunOutc
 
 /** Masks a run record, a campaign's summary, a checkpoint or any other result that is plain data. */
 export function withoutSecrets<T extends object>(result: T): T {
-  const run: { readonly [Key in 'format' | 'scenario' | 'history' | 'trace' | 'nodeFiles']?: unknown } = result;
+  const run: {
+    readonly [Key in 'format' | 'scenario' | 'history' | 'trace' | 'nodeFiles']?: unknown;
+  } = result;
   return mapStrings(result, createMasker(), (key, value) => {
     if (typeof value === 'string' && OWN_FIELDS.has(key)) return value;
     if (key === 'scenario' || INPUT_FIELDS.has(key)) return withPlaceholders(value);
@@ -57,5 +59,9 @@ export function maskNodeFile(file: NodeFile): NodeFile {
   const log = bytes.toString();
   const masked = maskSecrets(log);
   if (masked === log) return file;
-  return { ...file, size: Buffer.byteLength(masked), base64: Buffer.from(masked).toString('base64') };
+  return {
+    ...file,
+    size: Buffer.byteLength(masked),
+    base64: Buffer.from(masked).toString('base64'),
+  };
 }

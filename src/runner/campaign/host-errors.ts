@@ -26,7 +26,13 @@ export function groupHostErrors({ broken }: Pick<CampaignResult, 'broken'>): Hos
   for (const { code, case: firstCase, message, detail, scenario } of broken) {
     const existing = groups.get(code);
     if (existing === undefined) {
-      groups.set(code, { code, firstCase, cases: 1, ...withoutSecrets({ message, detail }), scenario });
+      groups.set(code, {
+        code,
+        firstCase,
+        cases: 1,
+        ...withoutSecrets({ message, detail }),
+        scenario,
+      });
     } else groups.set(code, { ...existing, cases: existing.cases + 1 });
   }
   return [...groups.values()];

@@ -57,7 +57,8 @@ export class StartError extends HostError {
 function saveLogs(error: StartError): void {
   try {
     const folder = mkdtempSync(join(tmpdir(), 'linlab-start-'));
-    for (const [name, text] of error.logs) writeFileSync(join(folder, `${name}.log`), maskSecrets(text));
+    for (const [name, text] of error.logs)
+      writeFileSync(join(folder, `${name}.log`), maskSecrets(text));
     error.message += `\nlogs of all nodes: ${folder}`;
   } catch {
     // Missing logs must not hide the failure.

@@ -45,7 +45,8 @@ export const toStringLiteral = (text: string): string =>
 /** Returns null if the arguments cannot be serialized or contain a secret that a replay could not restore. */
 function replayOf({ run: { plan }, fault }: Finding, { services }: ReportContext): string | null {
   const calls = serializePlan({ calls: plan.calls, last: plan.last, order: [] }) ?? '';
-  if (maskKnownSecrets(calls) !== calls || (services.length > 0 && hasUrlPassword(calls))) return null;
+  if (maskKnownSecrets(calls) !== calls || (services.length > 0 && hasUrlPassword(calls)))
+    return null;
   return serializePlan(fault.kind === 'data' ? withMode(plan, 'data') : plan);
 }
 

@@ -181,9 +181,7 @@ export const formatSignature = ({ harm, methods, trigger }: Omit<Signature, 'dam
 export const listRaces = (findings: readonly Finding[]): string =>
   abridge([...new Set(findings.map(({ methods }) => methods.join(' + ')))]);
 
-export function formatSummary(
-  [finding, ...variants]: Group<Finding>,
-): string {
+export function formatSummary([finding, ...variants]: Group<Finding>): string {
   const abbreviate = createAbbreviator();
   const symptom = shorten(
     toOneLine(abbreviate(maskSecrets(describeSymptom(finding)))),

@@ -22,10 +22,7 @@ type Mask = (text: string) => string;
 
 export const eventMessages = new WeakMap<PendingEvent, Message>();
 
-function messageText(
-  { kind, origin, content, label, describe }: Message,
-  mask: Mask,
-): EventText {
+function messageText({ kind, origin, content, label, describe }: Message, mask: Mask): EventText {
   const [line = '', ...notes] = describe().map((each) => toOneLine(mask(each)));
   const hasFilter =
     content !== undefined && 'collections' in content && !label.startsWith('insert');

@@ -38,8 +38,7 @@ export interface Trace extends PlannedCall {
 /** The search does not distinguish larger responses. */
 const SIZE_MAX = 3;
 
-const messageOf = (turn?: PendingEvent): Message | undefined =>
-  turn && eventMessages.get(turn);
+const messageOf = (turn?: PendingEvent): Message | undefined => turn && eventMessages.get(turn);
 
 export function usesOf(turns: readonly PendingEvent[]): Use[] {
   const byName = new Map(turns.map((turn) => [turn.name, turn]));

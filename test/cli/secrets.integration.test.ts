@@ -1,0 +1,103 @@
+// Plants made-up secrets in systems that fail, and searches every output for them.
+// @module-tag own-process
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { testSystem, ViolationError } from '../../src/index.ts';
+import { maskNodeFile } from '../../src/lab/run/secrets.ts';
+import type { CliHarness } from './cli-harness.ts';
+import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
+import { system as vault, vaultThat } from './fixtures/leaky-vault.ts';
+
+const fixture = (name: string): string =>
+  fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
+
+const TOKEN = 'planted-Env7/Hq2+Lx';
+/** Every secret starts with the same word, which the Basic header has in Base64. */
+const PLANTED = new RegExp(`planted|Hq2|${btoa('app:planted-')}`);
+
+let cli: CliHarness;
+
+beforeEach(() => {
+  cli = createCliHarness();
+  vi.stubEnv('STORE_TOKEN', TOKEN);
+  vi.stubEnv('OTHER_TOKEN', 'planted-Oth5Jd8Wq');
+});
+afterEach(() => {
+  cli.clear();
+  vi.unstubAllEnvs();
+});
+
+const savedFiles = (): string[] =>
+  readdirSync(cli.folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name));
+
+const filesWithSecrets = (): string[] =>
+  savedFiles().filter((file) => PLANTED.test(readFileSync(file, 'utf8')));
+
+const fileIn = (folder: string): string =>
+  savedFiles().find((file) => file.startsWith(join(cli.folder, 'out', folder))) ?? '';
+
+it('keeps the secrets of servers out of every output of a campaign and of its replay', async () => {
+  const system = ['--system', fixture('leaky-system.ts')];
+  const limits = '--host sim --seed 1 --cases 20 --findings 1 --no-shrink'.split(' ');
+  // Only the worker starts nodes, so this process has to learn their secrets from it.
+  const run = await cli.run('run', ...system, ...limits, '--workers', '2', '--out', 'out');
+  expect(run.code, run.stderr).toBe(1);
+  expect(filesWithSecrets()).toEqual([]);
+  const record = readFileSync(fileIn('runs'), 'utf8');
+  expect(record).toContain('connecting to postgres://app:***@db.invalid/shop as ***');
+  expect(record).toContain('?t=*** Basic ***');
+  expect(fileIn('nodes')).not.toBe('');
+
+  const outputs = ['--json', '--report', 'replay.html', '--emit-test', 'replay.test.ts'];
+  const replay = await cli.run('replay', fileIn('findings'), ...system, ...outputs);
+  expect(parseJsonOutput(replay)).toMatchObject({ verdict: 'violation' });
+  expect(inspect([run, replay], { maxStringLength: null })).not.toMatch(PLANTED);
+  expect(filesWithSecrets()).toEqual([]);
+});
+
+it('saves secrets in operations as placeholders, which a replay and a recheck understand', async () => {
+  // These values are also words of the saved formats.
+  vi.stubEnv('FIRST_PASSWORD', 'linearizable');
+  vi.stubEnv('SECOND_PASSWORD', 'phantom-read');
+  const options = { seed: 1, cases: 20, out: join(cli.folder, 'out') };
+  const error = await testSystem(vault, options).catch((each: unknown) => each);
+  expect(error).toBeInstanceOf(ViolationError);
+  expect(inspect(error)).not.toMatch(PLANTED);
+  const replay = fileIn('findings');
+  expect(readFileSync(replay, 'utf8')).toContain('***STORE_TOKEN***');
+  await expect(testSystem(vault, { replay })).rejects.toThrow(ViolationError);
+  const system = ['--system', fixture('leaky-vault.ts')];
+  const printed = await cli.run('replay', replay, ...system, '--emit-test', 'vault.test.ts');
+  expect(printed.stdout).toContain('***');
+  expect(printed.stdout).not.toMatch(PLANTED);
+  expect(cli.read('vault.test.ts')).toContain('set these environment variables');
+  expect(filesWithSecrets()).toEqual([]);
+
+  // One mask for both tokens would make the wrong result look right.
+  vi.unstubAllEnvs();
+  const recheck = await cli.run('recheck', fileIn('runs'), '--json');
+  expect(parseJsonOutput(recheck)).toMatchObject({ verdict: 'violation' });
+  await expect(testSystem(vault, { replay })).rejects.toThrow(/no verdict.*Set STORE_TOKEN/);
+});
+
+it('masks the error of a system that cannot start', async () => {
+  const broken = vaultThat(() => {
+    throw new Error(`cannot log in with ${TOKEN}`);
+  });
+  const options = { cases: 1, out: join(cli.folder, 'out') };
+  const error = await testSystem(broken, options).catch((each: unknown) => each);
+  expect(inspect(error)).toContain('cannot log in with ***');
+  expect(inspect(error)).not.toMatch(PLANTED);
+  expect(filesWithSecrets()).toEqual([]);
+});
+
+it('keeps the bytes of a binary data file, which may have a checksum', () => {
+  const file = { path: 'n0/wal', size: 64, base64: btoa(`\0${TOKEN}`) };
+  expect(maskNodeFile(file)).toEqual(file);
+});
