@@ -30,7 +30,8 @@ export const ENCODINGS: Readonly<Record<string, (value: string) => string>> = {
 export function base64FormsOf(value: string): string[] {
   return [0, 1, 2].map((offset) => {
     const bytes = Buffer.concat([Buffer.alloc(offset), Buffer.from(value)]);
-    const [start, end] = [Math.ceil((4 * offset) / 3), Math.floor((4 * bytes.length) / 3)];
+    const start = Math.ceil((4 * offset) / 3);
+    const end = Math.floor((4 * bytes.length) / 3);
     return bytes.toString('base64').slice(start, end);
   });
 }

@@ -29,7 +29,8 @@ const hashAt = (text: string, at: number): number =>
 /** Decides about a longest common piece of `text` and `form`, which starts at `offset` in `form`. */
 function isTelling(text: string, [start, end]: Span, form: string, offset: number): boolean {
   const piece = text.slice(start, end);
-  const [before, after] = [text.slice(Math.max(0, start - 3), start), text.slice(end, end + 3)];
+  const before = text.slice(Math.max(0, start - 3), start);
+  const after = text.slice(end, end + 3);
   if (piece === form)
     return form.length >= PIECE_LENGTH_MIN || !(/\w$/.test(before) || /^\w/.test(after));
   if (piece.length >= PIECE_LENGTH_MIN && isMixed(piece)) return true;

@@ -70,7 +70,8 @@ function stringsIn(data: unknown): string[] {
  * Values that come from the run's `input` are test data, which stays as it is there.
  */
 export function withNumberedPlaceholders<T>(results: T, input: unknown): T {
-  const [strings, given] = [stringsIn(results), stringsIn(input).join('\n')];
+  const strings = stringsIn(results);
+  const given = stringsIn(input).join('\n');
   const givenValues = valuesInContext(given);
   // A value that clients have appended to must not look unrelated to its start.
   const isTestData = (value: string): boolean =>

@@ -5,6 +5,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
 import type { Coverage } from '../../lab/campaign/statistics/coverage.ts';
 import { EMPTY_SUM, EMPTY_GUARANTEE_COUNTS } from '../../lab/campaign/execution/batch.ts';
@@ -41,7 +42,6 @@ import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { EXAMPLE_FILE, runPathOf, stagePathOf } from './run-path.ts';
-import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 export interface CampaignFolder extends UnshrunkFiles {
   /** The directory path as the user typed it. */

@@ -7,6 +7,7 @@ import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { processExists } from '../../platform/host.ts';
 import type { Progress } from '../../lab/campaign/campaign.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 import { secondsLeft } from '../../lab/campaign/progress.ts';
 import type { LiveOutput } from '../../schemas/live.ts';
 import { CliError } from '../errors.ts';
@@ -15,7 +16,6 @@ import type { CampaignFolder } from './folder.ts';
 import { findingOutputs } from './folder.ts';
 import { writeText } from '../files.ts';
 import { unknownOutputs } from './unknown-cases.ts';
-import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 export const LIVE_FILE = 'live.json';
 

@@ -4,6 +4,7 @@
 import { rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { CampaignRequest, CampaignState } from '../../lab/campaign/campaign.ts';
+import { withoutSecrets } from '../../lab/run/secrets.ts';
 import type { Finding } from '../../lab/campaign/findings/finding.ts';
 import { parseScenario, parseProgress, parseRun } from '../../builtin/formats.ts';
 import type { FindingOutput } from '../../schemas/output.ts';
@@ -16,7 +17,6 @@ import { findingOutputs, PROGRESS_FILE } from './folder.ts';
 import { readText, writeText } from '../files.ts';
 import { loadUnknownCase, unknownOutputs } from './unknown-cases.ts';
 import { runPathOf } from './run-path.ts';
-import { withoutSecrets } from '../../lab/run/secrets.ts';
 
 /** Interval between checkpoints, which limits how much work a crash can lose. */
 const SAVE_EVERY_MS = 2000;
