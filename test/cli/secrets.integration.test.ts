@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { testSystem, ViolationError } from '../../src/index.ts';
-import { maskNodeFile } from '../../src/lab/run/secrets.ts';
+import { maskNodeFile, withoutSecrets } from '../../src/lab/run/secrets.ts';
 import type { CliHarness } from './cli-harness.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 import { system as vault, vaultThat } from './fixtures/leaky-vault.ts';
@@ -62,9 +62,6 @@ it('keeps the secrets of servers out of every output of a campaign and of its re
 });
 
 it('saves secrets in operations as placeholders, which a replay and a recheck understand', async () => {
-  // These values are also words of the saved formats.
-  vi.stubEnv('FIRST_PASSWORD', 'linearizable');
-  vi.stubEnv('SECOND_PASSWORD', 'phantom-read');
   const options = { seed: 1, cases: 20, out: join(cli.folder, 'out') };
   const error = await testSystem(vault, options).catch((each: unknown) => each);
   expect(error).toBeInstanceOf(ViolationError);
@@ -100,4 +97,11 @@ it('masks the error of a system that cannot start', async () => {
 it('keeps the bytes of a binary data file, which may have a checksum', () => {
   const file = { path: 'n0/wal', size: 64, base64: btoa(`\0${TOKEN}`) };
   expect(maskNodeFile(file)).toEqual(file);
+});
+
+it('keeps a verdict or a kind of fault that equals a secret', () => {
+  vi.stubEnv('FIRST_PASSWORD', 'linearizable');
+  vi.stubEnv('SECOND_PASSWORD', 'power-loss');
+  const tags = { verdict: 'linearizable', scenario: { faults: [{ kind: 'power-loss' }] } };
+  expect(withoutSecrets({ ...tags, log: 'power-loss' })).toEqual({ ...tags, log: '***' });
 });
