@@ -72,7 +72,7 @@ it.each([
   const { finding } = await reduceFailure({
     system: {
       name: 'slow',
-      capabilities: {},
+      capabilities: { sim: { isExpensive: true } },
       shrinkRunsMax: 100,
       operations: { simpler: () => [] },
     },
@@ -104,7 +104,7 @@ it('a failure that shrinks to a related signature is reported once', async () =>
     examineFailure({
       system: {
         name: 'slow',
-        capabilities: {},
+        capabilities: { sim: { isExpensive: true } },
         hosts: [],
         shrinkRunsMax: 100,
         operations: { simpler: () => [] },
