@@ -3,10 +3,12 @@
 // The replica uses lease reads while LEASE_FILE exists, and restarts when that changes.
 
 import { existsSync, watch, watchFile } from 'node:fs';
-import { dirname } from 'node:path';
+import { rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatReplica } from '../../kvpaxos/runtime/bootstrap.ts';
 import { FilesError } from '../../kvpaxos/runtime/files/error.ts';
+import { MANIFEST, storeFilesIn } from '../../kvpaxos/runtime/files/names.ts';
 import type { ReplicaConfig, RunningReplica } from '../../kvpaxos/runtime/start-replica.ts';
 import { startReplica } from '../../kvpaxos/runtime/start-replica.ts';
 
@@ -19,13 +21,23 @@ const LEASE_SETTINGS = { reads: 'lease', leaseMs: 900 } as const;
 const POLL_MS = 50;
 const BIND_ATTEMPTS = 100;
 
-/** Does the work of `kvpaxos init`, unless a start that crashed has already finished it. */
+/**
+ * Creates the directory of a cluster that has grown until all its replicas vote, unless a start that
+ * crashed has already finished it.
+ */
 async function initialize(config: ReplicaConfig): Promise<void> {
+  const voters = config.replicas.map(({ id }) => id);
   try {
-    await formatReplica(config, { segmentBytes: FIRST_SEGMENT_BYTES });
+    await formatReplica({ ...config, voters }, { segmentBytes: FIRST_SEGMENT_BYTES });
   } catch (error) {
     if (!(error instanceof FilesError) || error.code !== 'formatted') throw error;
   }
+}
+
+/** Does what `startReplica` advises after a crash has interrupted the formatting of a new disk. */
+async function discardUnfinishedFiles({ dir }: ReplicaConfig): Promise<void> {
+  const names = storeFilesIn(dir);
+  if (!names.includes(MANIFEST)) for (const name of names) await rm(join(dir, name));
 }
 
 function start(config: ReplicaConfig, usesLeases: boolean): Promise<RunningReplica> {
@@ -66,6 +78,7 @@ function watchExistence(file: string, onChange: () => void): void {
 async function main([json = '', leaseFile = '', flag]: readonly string[]): Promise<void> {
   const config = JSON.parse(json) as ReplicaConfig;
   if (flag === '--init') await initialize(config);
+  if (flag === '--replacement') await discardUnfinishedFiles(config);
   let usesLeases = existsSync(leaseFile);
   let replica = await start(config, usesLeases);
   let isTerminating = false as boolean;

@@ -31,22 +31,47 @@ interface BackupFlags extends ViewFlags {
   readonly replace?: boolean;
 }
 
-/** Throws CliError unless `dir` is unused, or contains a backup and `replace` is set. */
-async function checkDestination(dir: string, displayDir: string, replace: boolean): Promise<void> {
+/** The origin of a backup's data. */
+interface Source {
+  readonly cluster: string;
+  readonly slot: number;
+}
+
+/**
+ * Throws CliError unless `dir` is unused, or contains a backup and `replace` is set. Returns the source
+ * of that backup.
+ */
+async function checkDestination(
+  dir: string,
+  displayDir: string,
+  replace: boolean,
+): Promise<Source | null> {
   const names = storeFilesIn(dir);
-  if (names.length === 0) return;
+  if (names.length === 0) return null;
   const { recoverFiles } = await import('../../kvpaxos/runtime/files/files.ts');
   const { BACKUP_REPLICA_ID } = await import('../../kvpaxos/runtime/files/owner.ts');
-  const owner = await recoverFiles(dir).then(
-    (recovery) => recovery.owner?.replica,
-    () => null,
-  );
-  if (owner === BACKUP_REPLICA_ID && replace) return;
-  const advice =
-    owner === BACKUP_REPLICA_ID
-      ? 'use --replace to overwrite the existing backup'
-      : 'choose another directory';
+  const existing = await recoverFiles(dir).catch(() => null);
+  const isBackup = existing?.owner?.replica === BACKUP_REPLICA_ID;
+  if (existing?.owner && isBackup && replace)
+    return { cluster: existing.owner.cluster, slot: existing.contents.snapshot?.header.slot ?? 0 };
+  const advice = isBackup
+    ? 'use --replace to overwrite the existing backup'
+    : 'choose another directory';
   const text = `${displayDir} already has kvpaxos files (${describeNames(names)}): ${advice}`;
+  throw new CliError('arguments', text, displayDir);
+}
+
+/**
+ * Throws CliError unless the new backup continues the old one. An earlier slot comes from a lagging
+ * replica, or from a cluster that has lost its data and started again.
+ */
+function requireSuccessor(old: Source | null, { cluster, slot }: Source, displayDir: string): void {
+  if (old === null || (old.cluster === cluster && old.slot <= slot)) return;
+  const problem =
+    old.cluster === cluster
+      ? `is newer (slot ${String(old.slot)}) than the data that would replace it (slot ${String(slot)})`
+      : `is a backup of cluster ${old.cluster}, but the endpoints belong to cluster ${cluster}`;
+  const text = `${displayDir} ${problem}. Check the endpoints, or choose another directory`;
   throw new CliError('arguments', text, displayDir);
 }
 
@@ -74,7 +99,9 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
   const { io } = context;
   const dir = resolve(io.cwd, dirArg);
   const displayDir = displayPath(io, dir);
-  await checkDestination(dir, displayDir, flags.replace === true);
+  const readDestination = (): Promise<Source | null> =>
+    checkDestination(dir, displayDir, flags.replace === true);
+  const old = await readDestination();
   const { openView } = await import('../../kvpaxos/runtime/client/view.ts');
   const { writeBackup } = await import('../../kvpaxos/runtime/backup.ts');
   // Write to a temporary directory on the same file system, so that `dir` is never a partial backup.
@@ -87,9 +114,11 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
       const text = `the data of replica ${String(view.replica)} differs from that of other replicas; back up another replica, or save this data with kvpaxos export --read stale`;
       throw new CliError('arguments', text, displayDir);
     }
+    const { cluster } = connection.hello;
+    const source = { cluster, slot: view.slot };
+    requireSuccessor(old, source, displayDir);
     const progress = await createProgressLine(io);
     makePrivateDirectory(io, partialDir);
-    const { cluster } = connection.hello;
     const onPage = ({ done }: { readonly done: number }): void =>
       progress.update(() => `${formatPercent(done)} read`);
     const options = { cluster, fileId: unusedFileId(dir), onPage };
@@ -100,7 +129,7 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
       throw new CliError('disk', text, displayDir, EXIT.internal);
     }
     // A backup can take long, and the destination may have received data in the meantime.
-    await checkDestination(dir, displayDir, flags.replace === true);
+    requireSuccessor(await readDestination(), source, displayDir);
     await publish(partialDir, dir);
     if (flags.json === true) {
       const { slot, replica } = view;
@@ -128,7 +157,10 @@ export function addBackup(program: Command, context: StoreContext): void {
   program
     .command('backup <dir>')
     .description('back up a running cluster, for use with kvpaxos restore')
-    .option('--replace', 'replace an existing backup after the new backup is verified')
+    .option(
+      '--replace',
+      'replace an earlier backup of the same cluster after the new backup is verified',
+    )
     .addOption(viewFlag())
     .addOption(endpointsFlag())
     .addOption(keyFlag())

@@ -2,13 +2,10 @@
 
 import { isSeq, parseDocument } from 'yaml';
 import type { ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
-import { PRIVATE_FILE } from '../../kvpaxos/runtime/files/modes.ts';
 import type { KeyPair } from '../../kvpaxos/runtime/keys.ts';
 import { newKeyPair, formatKeyedEndpoint } from '../../kvpaxos/runtime/keys.ts';
 import type { ClientRole } from '../../kvpaxos/runtime/roles.ts';
 import { KEY_LISTS } from '../../kvpaxos/runtime/roles.ts';
-import { writeText } from '../../runner/files.ts';
-import type { Io } from '../io/io.ts';
 
 export interface Member {
   readonly file: string;
@@ -16,20 +13,26 @@ export interface Member {
   readonly config: ReplicaConfig;
 }
 
+export interface KeyedConfigs {
+  /** The new text of each file. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** The client endpoints with their public keys. */
+  readonly endpoints: readonly string[];
+}
+
 /**
  * Authorizes `client` with `role`, and generates a key pair for each replica if the cluster has no
- * keys yet. Preserves the comments and field order of each file. Returns the client endpoints with
- * their public keys.
+ * keys yet. Preserves the comments and field order of each file.
  */
 export function addKeysToConfigs(
-  io: Io,
   members: readonly Member[],
   client: KeyPair,
   role: ClientRole,
-): string[] {
+): KeyedConfigs {
   const keyless = members.filter(({ config }) => config.keys === undefined);
   const pairs = new Map(keyless.map(({ config }) => [config.replica, newKeyPair()]));
   const list = KEY_LISTS[role];
+  const texts = new Map<string, string>();
   for (const { file, text, config } of members) {
     const document = parseDocument(text);
     if (config.keys === undefined) {
@@ -41,10 +44,11 @@ export function addKeysToConfigs(
     }
     if (isSeq(document.getIn(['keys', list]))) document.addIn(['keys', list], client.public);
     else document.setIn(['keys', list], [...(config.keys?.[list] ?? []), client.public]);
-    writeText(io, file, document.toString({ lineWidth: 0 }), PRIVATE_FILE);
+    texts.set(file, document.toString({ lineWidth: 0 }));
   }
   const replicas = members[0]?.config.replicas ?? [];
-  return replicas.map(({ id, client: endpoint, key }) =>
+  const endpoints = replicas.map(({ id, client: endpoint, key }) =>
     formatKeyedEndpoint(endpoint, key ?? pairs.get(id)?.public),
   );
+  return { texts, endpoints };
 }

@@ -4,13 +4,13 @@
 import { Option } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import type { ClusterConnection } from '../../kvpaxos/runtime/client/cluster.ts';
+import { checkSecretKey } from '../../kvpaxos/runtime/client/endpoints.ts';
 import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { readText } from '../../runner/files.ts';
 import { parseSeconds } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
-import { warnNoEffect } from '../io/io.ts';
 
 export interface StoreContext {
   readonly io: Io;
@@ -46,12 +46,10 @@ export const keyFlag = (): Option =>
   );
 
 interface ClientKey {
-  readonly file: string;
-  readonly secret: string;
-  /**
-   * The replicas' endpoints with their public keys, comma-separated. Empty if the key file lists no
-   * endpoints.
-   */
+  /** The file, or the flag or variable that names none. */
+  readonly source: string;
+  readonly secret?: string;
+  /** The replicas' endpoints with their public keys, comma-separated. Empty if there are none. */
   readonly endpoints: string;
 }
 
@@ -60,8 +58,9 @@ interface ClientKey {
  * CliError if the file has no secret key.
  */
 async function loadClientKey(io: Io, { key }: ConnectionFlags): Promise<ClientKey | null> {
-  const file = key ?? io.env['KVPAXOS_KEY'] ?? '';
-  if (file === '') return null;
+  const file = key ?? io.env['KVPAXOS_KEY'];
+  if (file === undefined) return null;
+  if (file === '') return { source: key === undefined ? 'KVPAXOS_KEY' : '--key', endpoints: '' };
   const text = await readText(io, file);
   const [, secret] = /^\s*secret:\s*([0-9a-f]{64})\s*$/m.exec(text) ?? [];
   if (secret === undefined) {
@@ -71,7 +70,7 @@ async function loadClientKey(io: Io, { key }: ConnectionFlags): Promise<ClientKe
       file,
     );
   }
-  return { file, secret, endpoints: /^\s*endpoints:\s*(\S+)\s*$/m.exec(text)?.[1] ?? '' };
+  return { source: file, secret, endpoints: /^\s*endpoints:\s*(\S+)\s*$/m.exec(text)?.[1] ?? '' };
 }
 
 export const timeoutFlag = (): Option =>
@@ -79,6 +78,7 @@ export const timeoutFlag = (): Option =>
     .argParser(parseSeconds)
     .default(10);
 
+/** Only a command that names no cluster at all goes to `kvpaxos dev`. An empty setting is an error. */
 function resolveEndpoints(
   io: Io,
   { endpoints }: ConnectionFlags,
@@ -87,9 +87,10 @@ function resolveEndpoints(
   const sources = [
     ['--endpoints', endpoints],
     ['KVPAXOS_ENDPOINTS', io.env['KVPAXOS_ENDPOINTS']],
-    [key?.file, key?.endpoints],
+    [key?.source, key?.endpoints],
   ];
-  const [source = '', setting = ''] = sources.find(([, value]) => value !== undefined) ?? [];
+  const [source = '', setting] = sources.find(([, value]) => value !== undefined) ?? [];
+  if (setting === undefined) return DEV_ENDPOINTS;
   const list = setting.split(',').map((text) => text.trim());
   const nonEmpty = list.filter((text) => text !== '');
   for (const text of nonEmpty) {
@@ -100,7 +101,16 @@ function resolveEndpoints(
       source,
     );
   }
-  return nonEmpty.length === 0 ? DEV_ENDPOINTS : nonEmpty;
+  if (nonEmpty.length === 0) {
+    const text = `${source} gives no endpoint, so it is unclear which cluster to use. Set it, omit it or pass --endpoints tcp://HOST:PORT`;
+    throw new CliError('arguments', text, source);
+  }
+  try {
+    checkSecretKey(key?.secret, nonEmpty);
+  } catch (error) {
+    throw error instanceof KvError ? new CliError('arguments', error.message, source) : error;
+  }
+  return nonEmpty;
 }
 
 /** Connects to the cluster that the flags specify, calls `work`, and closes the connection. */
@@ -112,10 +122,6 @@ export async function withCluster<T>(
   const timeoutMs = flags.timeout * 1000;
   const key = await loadClientKey(io, flags);
   const endpoints = resolveEndpoints(io, flags, key);
-  if (key !== null && !endpoints.some((endpoint) => endpoint.includes('#'))) {
-    const reason = 'no endpoint ends in #PUBLIC_KEY, so the connection is not encrypted';
-    warnNoEffect(io, flags.key === undefined ? 'KVPAXOS_KEY' : '--key', reason);
-  }
   // Imported on demand, because help and usage errors do not need the socket library.
   const { findCluster } = await import('../../kvpaxos/runtime/client/cluster.ts');
   const connection = await findCluster(endpoints, timeoutMs, key?.secret, flags.isOperator).catch(

@@ -1,14 +1,15 @@
 // `kvpaxos dev` runs a local cluster, with one process and one data directory per replica. The data
 // persists across restarts.
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import type { ReplicaAddress, ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
-import { PRIVATE_FILE } from '../../kvpaxos/runtime/files/modes.ts';
+import { storeFilesIn } from '../../kvpaxos/runtime/files/names.ts';
 import type { Level } from '../../kvpaxos/runtime/logger.ts';
+import { REPLICAS_MAX } from '../../lab/scenario/cluster-size.ts';
 import { claimPorts } from '../../platform/ports.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { readText, displayPath } from '../../runner/files.ts';
@@ -19,7 +20,7 @@ import { print, printJson, printStderr } from '../io/io.ts';
 import type { StoreContext } from './context.ts';
 import { DEV_PORT, devEndpoint, PEER_PORT_OFFSET } from './context.ts';
 import { logLevelFlag } from './log.ts';
-import { makePrivateDirectory } from './private-files.ts';
+import { createPrivateFile, makePrivateDirectory } from './private-files.ts';
 import { ReplicaProcess } from './replica-process.ts';
 
 interface DevFlags {
@@ -46,10 +47,22 @@ async function newAddresses(count: number, port: number): Promise<ReplicaAddress
   }));
 }
 
+/** Throws CliError if `dir` has a part of a cluster, which a new one would overwrite or split. */
+function requireNoReplicas(io: Io, dir: string): void {
+  for (let id = 0; id < REPLICAS_MAX; id++) {
+    const dataDir = join(dir, `r${String(id)}`);
+    const remains = storeFilesIn(dataDir).length > 0 ? dataDir : configFile(dir, id);
+    if (!existsSync(remains)) continue;
+    const text = `${displayPath(io, remains)} belongs to a cluster whose r0.yaml is missing. Put that file back, or use another --dir`;
+    throw new CliError('arguments', text, '--dir');
+  }
+}
+
 /** Creates the configuration files and data directories of a new cluster. */
 async function createCluster(io: Io, dir: string, count: number, port: number): Promise<void> {
   const { formatConfig } = await import('../../kvpaxos/schemas/config.ts');
   const { formatReplica } = await import('../../kvpaxos/runtime/bootstrap.ts');
+  requireNoReplicas(io, dir);
   const replicas = await newAddresses(count, port);
   const cluster = randomBytes(8).toString('hex');
   const voters = replicas.map(({ id }) => id);
@@ -59,7 +72,7 @@ async function createCluster(io: Io, dir: string, count: number, port: number): 
     await formatReplica({ ...config, dir: join(dir, config.dir) });
     // Write the configuration last, so that an interrupted setup is not mistaken for a complete
     // cluster.
-    writeFileSync(configFile(dir, id), formatConfig(config), { mode: PRIVATE_FILE });
+    createPrivateFile(io, configFile(dir, id), formatConfig(config));
   }
 }
 

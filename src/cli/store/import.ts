@@ -1,5 +1,5 @@
-// `kvpaxos import` writes the keys and values of a JSON Lines file. It validates every line before
-// the first write.
+// `kvpaxos import` writes the keys, values and expiry times of a JSON Lines file. It validates every
+// line before the first write.
 
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
@@ -18,6 +18,8 @@ interface Put {
   readonly line: number;
   readonly key: string;
   readonly value: string;
+  /** Milliseconds since 1970, or undefined if the key never expires. */
+  readonly expiresAtMs?: number;
 }
 
 /**
@@ -28,6 +30,9 @@ const CONCURRENCY = 128;
 
 const EXPECTED = 'expected {"key": "…", "value": "…"}';
 
+/** The time zone is required, because the file may come from a machine in another one. */
+const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
+
 /** Parses one line. Returns an error message if the line is invalid. */
 function parsePut(text: string, line: number): Put | string {
   let json: unknown;
@@ -37,13 +42,18 @@ function parsePut(text: string, line: number): Put | string {
     return `invalid JSON: ${error instanceof Error ? error.message : String(error)}; ${EXPECTED}`;
   }
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return EXPECTED;
-  const { key, value, ...extraFields } = json as Partial<Record<string, unknown>>;
+  const { key, value, expiresAt, ...extraFields } = json as Partial<Record<string, unknown>>;
   const [unknownField] = Object.keys(extraFields);
   if (unknownField !== undefined)
     return `unknown field ${JSON.stringify(unknownField)}; ${EXPECTED}`;
   if (typeof key !== 'string') return `"key" must be a string; ${EXPECTED}`;
   if (typeof value !== 'string') return `"value" must be a string; ${EXPECTED}`;
-  return { line, key, value };
+  if (expiresAt === undefined) return { line, key, value };
+  const expiresAtMs =
+    typeof expiresAt === 'string' && TIME.test(expiresAt) ? Date.parse(expiresAt) : NaN;
+  return Number.isNaN(expiresAtMs)
+    ? `"expiresAt" must be a time such as "2030-01-31T12:00:00Z", but is ${JSON.stringify(expiresAt)}`
+    : { line, key, value, expiresAtMs };
 }
 
 /** Parses all non-empty lines. Throws a CliError that names the first invalid line. */
@@ -67,18 +77,28 @@ function parsePuts(text: string, file: string): Put[] {
   return puts;
 }
 
-/** Applies the puts in order, so the last line wins if a key appears more than once. */
+/**
+ * Applies the puts in order, so the last line wins if a key appears more than once. A key that has
+ * expired is not written. Returns the number of such lines.
+ */
 async function putAll(
   client: KvClient,
   puts: readonly Put[],
   file: string,
   onDone: (count: number) => void,
-): Promise<void> {
+): Promise<number> {
+  const expiring = puts.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
+  // An earlier line must not take the place of one that has expired.
+  const lastExpiringLines = new Map(expiring.map(({ key, line }) => [key, line]));
+  let expiredCount = 0;
   let nextIndex = 0;
   let doneCount = 0;
-  const putOne = async ({ line, key, value }: Put): Promise<void> => {
+  const putOne = async ({ line, key, value, expiresAtMs }: Put): Promise<void> => {
     try {
-      await client.put(key, value);
+      const ttlMs = (expiresAtMs ?? Infinity) - Date.now();
+      const isSuperseded = line < (lastExpiringLines.get(key) ?? 0);
+      if (ttlMs <= 0) expiredCount++;
+      else if (!isSuperseded) await client.put(key, value, ttlMs === Infinity ? {} : { ttlMs });
       onDone(++doneCount);
     } catch (error) {
       if (!(error instanceof KvError)) throw error;
@@ -91,6 +111,7 @@ async function putAll(
     for (let put = puts[nextIndex++]; put !== undefined; put = puts[nextIndex++]) await putOne(put);
   };
   await Promise.all(Array.from({ length: CONCURRENCY }, putNext));
+  return expiredCount;
 }
 
 async function importAll(
@@ -102,10 +123,10 @@ async function importAll(
   const puts = parsePuts(await readText(io, file), file);
   const { createClient } = await import('../../kvpaxos/runtime/client/methods.ts');
   const progress = await createProgressLine(io);
-  await withCluster(context, flags, async (connection, timeoutMs) => {
+  const expired = await withCluster(context, flags, async (connection, timeoutMs) => {
     const client = createClient(connection, timeoutMs);
     try {
-      await putAll(client, puts, file, (count) =>
+      return await putAll(client, puts, file, (count) =>
         progress.update(() => `${formatPercent(count / puts.length)}, ${pluralize(count, 'key')}`),
       );
     } finally {
@@ -113,10 +134,12 @@ async function importAll(
       progress.end();
     }
   });
+  const lines = puts.length - expired;
   if (flags.json === true) {
-    printJson(io, { format: 'kvpaxos/result@1', outcome: 'ok', lines: puts.length });
+    printJson(io, { format: 'kvpaxos/result@1', outcome: 'ok', lines, expired });
   } else {
-    print(io, `${pluralize(puts.length, 'line')} imported`);
+    const skipped = expired === 0 ? '' : `; skipped ${pluralize(expired, 'expired line')}`;
+    print(io, `${pluralize(lines, 'line')} imported${skipped}`);
   }
 }
 
@@ -124,7 +147,7 @@ export function addImport(program: Command, context: StoreContext): void {
   program
     .command('import <file>')
     .description(
-      'import keys and values from a JSON Lines file, as written by export; - reads standard input',
+      'import keys, values and expiry times from a JSON Lines file, as written by export; - reads standard input',
     )
     .addOption(endpointsFlag())
     .addOption(keyFlag())

@@ -5,17 +5,17 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { PRIVATE_FILE } from '../../kvpaxos/runtime/files/modes.ts';
 import { newKeyPair } from '../../kvpaxos/runtime/keys.ts';
 import type { ClientRole } from '../../kvpaxos/runtime/roles.ts';
 import { CLIENT_ROLES } from '../../kvpaxos/runtime/roles.ts';
-import { readText, writeText } from '../../runner/files.ts';
+import { readText } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';
 import { print, printJson } from '../io/io.ts';
 import type { StoreContext } from './context.ts';
 import type { Member } from './config-keys.ts';
+import { createPrivateFile, protectOutputFile, replacePrivateFiles } from './private-files.ts';
 
 interface KeygenFlags {
   readonly out?: string;
@@ -71,15 +71,18 @@ async function keygen({ io }: StoreContext, files: readonly string[], flags: Key
   }
   const pair = newKeyPair();
   const { addKeysToConfigs } = await import('./config-keys.ts');
-  const endpoints =
-    members.length === 0 ? [] : addKeysToConfigs(io, members, pair, role ?? 'admin');
+  const { texts, endpoints } = addKeysToConfigs(members, pair, role ?? 'admin');
   const lines = [
     `public: ${pair.public}`,
     `secret: ${pair.secret}`,
     ...(endpoints.length === 0 ? [] : [`endpoints: ${endpoints.join(',')}`]),
   ];
   const { out } = flags;
-  if (out !== undefined) writeText(io, out, `${lines.join('\n')}\n`, PRIVATE_FILE);
+  // The configurations must not authorize a key that cannot be saved.
+  replacePrivateFiles(io, texts, () => {
+    if (out === undefined) protectOutputFile(io);
+    else createPrivateFile(io, out, `${lines.join('\n')}\n`);
+  });
   if (flags.json === true) {
     const secret = out === undefined ? { secret: pair.secret } : {};
     printJson(io, { format: 'kvpaxos/key-pair@1', public: pair.public, ...secret, endpoints });
@@ -95,7 +98,7 @@ export function addKeygen(program: Command, context: StoreContext): void {
     )
     .option(
       '--out <file>',
-      'write the key pair to this file, for use with --key, and print only the public key',
+      'write the key pair to this new file, for use with --key, and print only the public key',
     )
     .addOption(
       new Option(

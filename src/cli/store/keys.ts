@@ -4,8 +4,10 @@
 import { once } from 'node:events';
 import type { Command } from 'commander';
 import { Option } from 'commander';
-import type { StateView } from '../../kvpaxos/runtime/client/view.ts';
+import type { Page, StateView } from '../../kvpaxos/runtime/client/view.ts';
+import { LIVE_SETTINGS } from '../../kvpaxos/runtime/config.ts';
 import type { KeyRange, PageRequest, ViewMode } from '../../kvpaxos/protocol/queries.ts';
+import { clockSkewMsOf } from '../../kvpaxos/protocol/settings.ts';
 import { jsonFlag, wholeNumber } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';
@@ -13,7 +15,7 @@ import { sanitizeOutput, printJson, printStderr } from '../io/io.ts';
 import { pluralize, formatPercent } from '../../base/numbers.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import { endpointsFlag, keyFlag, timeoutFlag, withCluster } from './context.ts';
-import { protectNewOutputFile } from './private-files.ts';
+import { protectOutputFile } from './private-files.ts';
 import { createProgressLine } from './progress.ts';
 
 export interface ViewFlags extends ConnectionFlags {
@@ -99,23 +101,40 @@ async function listKeys(
   });
 }
 
+/**
+ * Returns how far this machine's clock is ahead of the log time, by which keys expire. After an outage
+ * or a restore, log time stays behind for as long as keys have a TTL. A small difference only shows
+ * how long ago the last command was stamped.
+ */
+function clockOffsetMs({ timeMs }: StateView): number {
+  const offsetMs = Date.now() - timeMs;
+  return Math.abs(offsetMs) <= clockSkewMsOf(LIVE_SETTINGS) ? 0 : offsetMs;
+}
+
+function formatPage({ entries, ends }: Page, offsetMs: number): string {
+  const expiries = new Map(ends.map(([key, atMs]) => [key, new Date(atMs + offsetMs)]));
+  return entries
+    .map(([key, value]) => `${JSON.stringify({ key, value, expiresAt: expiries.get(key) })}\n`)
+    .join('');
+}
+
 async function exportAll(
   context: StoreContext,
   prefix: string | undefined,
   flags: RangeFlags,
 ): Promise<void> {
   const { io } = context;
-  protectNewOutputFile(io);
+  protectOutputFile(io);
   const request = { range: rangeOf(prefix, flags), withValues: true };
   await withView(context, flags, request, async (view) => {
+    const offsetMs = clockOffsetMs(view);
     const progress = await createProgressLine(io);
     let count = 0;
     try {
-      for await (const { entries, done } of view.pages) {
-        count += entries.length;
-        const lines = entries.map(([key, value]) => `${JSON.stringify({ key, value })}\n`);
-        await write(io, lines.join(''));
-        progress.update(() => `${formatPercent(done)}, ${pluralize(count, 'key')}`);
+      for await (const page of view.pages) {
+        count += page.entries.length;
+        await write(io, formatPage(page, offsetMs));
+        progress.update(() => `${formatPercent(page.done)}, ${pluralize(count, 'key')}`);
       }
     } finally {
       progress.end();
@@ -147,7 +166,7 @@ export function addKeys(program: Command, context: StoreContext): void {
     .addHelpText('after', examples('kvpaxos keys', 'kvpaxos keys user/ --limit 100'))
     .action((prefix: string | undefined, flags: KeysFlags) => listKeys(context, prefix, flags));
   addRangeOptions(program.command('export'))
-    .description('print keys and values as JSON Lines, from a consistent snapshot')
+    .description('print keys, values and expiry times as JSON Lines, from a consistent snapshot')
     .addHelpText('after', examples('kvpaxos export > all.jsonl', 'kvpaxos export user/'))
     .action((prefix: string | undefined, flags: RangeFlags) => exportAll(context, prefix, flags));
 }

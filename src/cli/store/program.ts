@@ -96,9 +96,22 @@ function reportFailure(io: Io, error: unknown, json: boolean): ExitCode {
   );
 }
 
+/**
+ * Node.js replaces bytes that are not UTF-8 with U+FFFD, and a launcher such as npx passes the result
+ * on. That character is therefore the only trace of them.
+ */
+function requireUtf8(argv: readonly string[]): void {
+  const index = argv.findIndex((argument) => argument.includes('\uFFFD'));
+  if (index === -1) return;
+  const text = `argument ${String(index + 1)} is not valid UTF-8, or contains the replacement character U+FFFD. Convert it to UTF-8. To store U+FFFD itself, use standard input, kvpaxos import or the client library`;
+  throw new CliError('arguments', text);
+}
+
 /** Runs a command line (without the program name) and returns its exit code. Never rejects. */
 export async function runStoreProgram(argv: readonly string[], io: Io): Promise<ExitCode> {
-  return runCommandLine(argv, io, newStoreProgram, (error, json) => reportFailure(io, error, json));
+  const build = (context: StoreContext): Command =>
+    newStoreProgram(context).hook('preAction', () => requireUtf8(argv));
+  return runCommandLine(argv, io, build, (error, json) => reportFailure(io, error, json));
 }
 
 /** A wrong data directory is a usage error, and a disk failure is an internal error. */

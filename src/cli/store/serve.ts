@@ -84,6 +84,9 @@ async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Prom
   io.ignoreOutputErrors?.();
   io.ignoreHangup?.();
   const config = await loadConfig(io, flags.config);
+  const { checkExposure } = await import('../../kvpaxos/runtime/keys.ts');
+  const problem = checkExposure(config);
+  if (problem !== null) throw new CliError('input', `${flags.config}: ${problem}`, flags.config);
   const live = await import('../../kvpaxos/runtime/serve.ts');
   const { CORRECT_RULES } = await import('../../kvpaxos/paxos/rules.ts');
   const log = createLogger(io, flags, config.replica);

@@ -33,7 +33,7 @@ export interface Verification {
   /** The explanation and remedy, phrased to follow the directory's name. */
   readonly text: string;
   readonly owner: Owner | null;
-  /** The number of keys that `kvpaxos restore` would recover, or null if no state is readable. */
+  /** The number of keys that `kvpaxos restore --salvage` recovers, or null if no state is readable. */
   readonly keys: number | null;
   readonly findings: readonly string[];
 }

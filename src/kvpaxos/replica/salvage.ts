@@ -32,6 +32,11 @@ export interface SalvageResult {
   readonly keys: number;
   /** The number of accepted commands that were dropped because they follow a gap in the log. */
   readonly leftOut: number;
+  /**
+   * The assumed settings that made the replay skip a write. Only a log before format 4 needs
+   * assumptions, and a client may have seen such a write succeed.
+   */
+  readonly suspectSettings: readonly string[];
 }
 
 /**
@@ -76,6 +81,8 @@ export function salvage(
     return null;
   const step: Step = { replica, nowMs: 0, effects: [], toSelf: [] };
   adoptConfiguration(step, baseSnapshot.header.configuration);
+  // A later command can raise the format, which removes the guard.
+  const { replayGuard } = replica;
   const leftOut = executeAccepted(step, contents, baseSnapshot.header.slot);
   advanceLogTo(replica.log, firstSlot);
   // Client sessions of the old cluster do not carry over.
@@ -91,5 +98,7 @@ export function salvage(
   const snapshot = replica.unsavedSnapshot;
   if (snapshot === null) return null;
   const identity = { kind: 'identity', replica: id, life: 0, base: snapshot.header.slot } as const;
-  return { records: [identity], snapshot, keys: replica.store.values.size, leftOut };
+  const keys = replica.store.values.size;
+  const suspectSettings = [...(replayGuard?.suspects ?? [])];
+  return { records: [identity], snapshot, keys, leftOut, suspectSettings };
 }

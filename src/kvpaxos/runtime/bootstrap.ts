@@ -17,6 +17,11 @@ export function isVoterIn({ snapshot }: DiskContents, replica: number): boolean 
   );
 }
 
+/** Whether the directory has never received data of a cluster. A damaged one may have. */
+export function isBlank({ snapshot, records, isDoubtful }: DiskContents): boolean {
+  return snapshot === null && !isDoubtful && records.every(({ kind }) => kind === 'identity');
+}
+
 /**
  * Whether the directory is unused and lists this replica as the only voter, as it does after
  * `kvpaxos restore`.

@@ -53,10 +53,15 @@ export interface ReplicaConfig {
   /** Endpoints to bind. Default: this replica's endpoints in `replicas`. */
   readonly listen?: { readonly peer: string; readonly client: string };
   /**
-   * Enables encryption and authentication. By default, traffic is unencrypted and anyone who can
-   * reach a port can connect.
+   * Enables encryption and authentication. By default, traffic is unencrypted, and the replica may
+   * listen only on loopback.
    */
   readonly keys?: ReplicaKeys;
+  /**
+   * Lets a replica without `keys` listen beyond loopback. Anyone who can reach its ports can then
+   * read and write all data. Default: `false`.
+   */
+  readonly trustedNetwork?: boolean;
   /**
    * Overrides for protocol settings. The defaults include `electionMs: 300`,
    * `electionJitterMs: 300`, `heartbeatMs: 60`, `leaseMs: 240` and `snapshotEverySlots: 20000`.

@@ -85,16 +85,19 @@ export function checkKeyPair(config: ReplicaConfig): string | null {
   return `keys.secret does not match the public key in replicas.${id}.key; set both from the key pair of replica ${id}`;
 }
 
-const LOOPBACK = /^tcp:\/\/(127\.|localhost:|\[::1\])/;
+const LOOPBACK = /^tcp:\/\/(127(\.\d+){3}|localhost|\[::1\]):(\d+|\*)$/;
 
-export const NO_KEYS_WARNING =
-  'this cluster has no encryption keys, so anyone who can reach its ports can read and write all data; run kvpaxos keygen to create keys';
-
-/** Whether the cluster uses a non-loopback endpoint without encryption or authentication. */
-export function isExposed({ keys, replicas, listen }: ReplicaConfig): boolean {
-  const endpoints = replicas.flatMap(({ peer, client }) => [peer, client]);
-  const all = [...endpoints, ...(listen === undefined ? [] : [listen.peer, listen.client])];
-  return keys === undefined && all.some((endpoint) => !LOOPBACK.test(endpoint));
+/**
+ * Returns an error message if other machines could use the replica without a key, and its
+ * configuration does not allow that. Otherwise returns null.
+ */
+export function checkExposure(config: ReplicaConfig): string | null {
+  if (config.keys !== undefined || config.trustedNetwork === true) return null;
+  const own = addressOf(config, config.replica);
+  const endpoints = [config.listen?.client ?? own?.client, config.listen?.peer ?? own?.peer];
+  const exposed = endpoints.find((endpoint) => endpoint !== undefined && !LOOPBACK.test(endpoint));
+  if (exposed === undefined) return null;
+  return `the replica has no keys, so anyone who can reach ${exposed} could read and write all data; run kvpaxos keygen to create keys, listen on 127.0.0.1, or set trustedNetwork: true`;
 }
 
 /**

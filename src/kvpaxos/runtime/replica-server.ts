@@ -17,13 +17,21 @@ import { newReplica } from '../replica/replica.ts';
 import { isServiceQuery, ReplicaService } from '../server/service.ts';
 import type { DiskEvent, Recovery } from '../storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../storage/finding.ts';
+import { FilesError } from './files/error.ts';
 import type { FilesOptions, OpenFiles } from './files/files.ts';
 import { openFiles } from './files/files.ts';
 import { NODE_LAYER } from './files/node-layer.ts';
 import { DiskWatchdog } from './disk-watchdog.ts';
 import { CapacityMonitor } from './capacity.ts';
 import { ClientSocket } from './client-socket.ts';
-import { isNewSoleVoter, isVoterIn, withOwner } from './bootstrap.ts';
+import {
+  formatLearner,
+  formatReplica,
+  isBlank,
+  isNewSoleVoter,
+  isVoterIn,
+  withOwner,
+} from './bootstrap.ts';
 import { nowMs } from './clock.ts';
 import type { ReplicaConfig } from './config.ts';
 import { LIVE_SETTINGS } from './config.ts';
@@ -32,7 +40,6 @@ import { newCounters } from './counters.ts';
 import { nextAcceptorGeneration, randomRequestIdBase } from './startup-ids.ts';
 import type { ReplicaStopReason } from './stop-reason.ts';
 import { Authenticator } from './authenticator.ts';
-import { NO_KEYS_WARNING, isExposed } from './keys.ts';
 import { useDenseMaps } from './dense-layout.ts';
 import { ClusterLogger } from './cluster-logger.ts';
 import { Checkpointer } from './checkpointer.ts';
@@ -54,6 +61,11 @@ export interface ServerOptions {
    */
   readonly onLead?: (ballot: Ballot | null) => void;
   readonly files?: FilesOptions;
+  /**
+   * States that the directory is unused, and that this replica founds the cluster if no peer has
+   * data. Otherwise it joins as a non-voting member. It writes nothing until it knows which.
+   */
+  readonly mayFound?: boolean;
 }
 
 export interface BoundEndpoints {
@@ -104,7 +116,10 @@ export class ReplicaServer {
   readonly #timers = new Timers<TimerName>((timer) => this.#handleInput({ kind: 'timer', timer }));
   readonly #startedMs = nowMs();
   #files: Files | null = null;
+  /** Settles when a directory that is created after the start is open, or will never be. */
+  #creation: Promise<unknown> | null = null;
   #isInitialVoter = false;
+  #wasBlank = true;
   #isFlushScheduled = false;
   #hasStarted = false;
   #hasEnded = false;
@@ -169,12 +184,50 @@ export class ReplicaServer {
   }
 
   async #open(): Promise<BoundEndpoints> {
+    await this.#capacity.start();
+    const recovery = this.#options.mayFound === true ? null : await this.#openDirectory();
+    await this.#authenticator.open();
+    const inEffect = recovery?.contents.snapshot?.header.configuration.settings;
+    const listening = {
+      peer: await this.#peers.listen(),
+      client: await this.#clients.listen(inEffect),
+    };
+    const receiveLoops = [this.#peers.receive(), this.#clients.receive()];
+    const startup = recovery === null ? this.#foundOrJoin() : this.#startProtocol(recovery);
+    for (const task of [...receiveLoops, startup]) {
+      task.catch((error: unknown) => this.#end({ kind: 'crashed', error }));
+    }
+    return listening;
+  }
+
+  async #foundOrJoin(): Promise<void> {
+    const isNew = await this.#startupProbe.isClusterNew(() =>
+      this.#log(
+        `${this.#config.dir} has no data, and the cluster may already exist; waiting for the other replicas. To create a new cluster without them, pass \`bootstrap: true\` once`,
+        'warn',
+      ),
+    );
+    if (isNew === null) return;
+    const format = isNew ? formatReplica : formatLearner;
+    const creation = format(this.#config, this.#options.files).then(() => this.#openDirectory());
+    this.#creation = creation.then(
+      () => null,
+      () => null,
+    );
+    const recovery = await creation.catch((error: unknown) => {
+      if (!(error instanceof FilesError)) throw error;
+      this.#end({ kind: 'halted', reason: error.message });
+      return null;
+    });
+    if (recovery !== null && !this.#hasEnded) await this.#startProtocol(recovery);
+  }
+
+  async #openDirectory(): Promise<Recovery> {
     const report = (event: DiskEvent): void => {
       this.#handleInput(event);
       if (event.kind === 'durable') this.#onDurable();
     };
     const { dir, cluster, replica } = this.#config;
-    await this.#capacity.start();
     const { segmentBytes } = this.#capacity;
     const layer = this.#diskWatchdog.watch(this.#options.files?.layer ?? NODE_LAYER);
     const options = { segmentBytes, ...this.#options.files, layer, rules: this.#options.rules };
@@ -190,25 +243,17 @@ export class ReplicaServer {
     }
     for (const [id, change] of files.peerRevisions) this.#peers.peerChangeCounts.set(id, change);
     this.#isInitialVoter = isVoterIn(recovery.contents, replica);
-    if (isExposed(this.#config)) this.#log(NO_KEYS_WARNING, 'warn');
-    await this.#authenticator.open();
-    const inEffect = recovery.contents.snapshot?.header.configuration.settings;
-    const listening = {
-      peer: await this.#peers.listen(),
-      client: await this.#clients.listen(inEffect),
-    };
-    const receiveLoops = [this.#peers.receive(), this.#clients.receive()];
-    for (const task of [...receiveLoops, this.#startProtocol(files, recovery)]) {
-      task.catch((error: unknown) => this.#end({ kind: 'crashed', error }));
-    }
-    return listening;
+    this.#wasBlank = isBlank(recovery.contents);
+    return recovery;
   }
 
   /**
    * Starts the protocol. If the data directory is an outdated copy, the replica rejoins as a new
    * acceptor.
    */
-  async #startProtocol(files: Files, recovery: Recovery): Promise<void> {
+  async #startProtocol(recovery: Recovery): Promise<void> {
+    const files = this.#files;
+    assert(files !== null, 'the disk must be open before the protocol starts');
     const { contents } = recovery;
     if (isNewSoleVoter(contents, this.#config.replica)) {
       const voter = await this.#startupProbe.findVoter((lateVoter) => this.#onVoter(lateVoter));
@@ -286,6 +331,7 @@ export class ReplicaServer {
       peerChangeCounts: this.#peers.peerChangeCounts,
       replica: this.#replica,
       isInitialVoter: this.#isInitialVoter,
+      wasBlank: this.#wasBlank,
       counters: this.#counters,
       dropped: { peers: this.#peers.dropped(), clients: this.#clients.dropped },
       marks: this.#coverageCounts,
@@ -415,6 +461,7 @@ export class ReplicaServer {
     this.#timers.cancelAll();
     this.#startupProbe.close();
     this.#capacity.close();
+    if (this.#creation !== null) await this.#creation;
     await this.#checkpointer.end();
     // The log has refuted the saved settings, so the next start takes those of the corrected file.
     if (reason?.kind === 'settings') await this.#files?.saveMetadata({ settings: undefined });

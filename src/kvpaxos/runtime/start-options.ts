@@ -1,5 +1,7 @@
-// The options of `startReplica`, and the check that its arguments have no unknown fields.
+// The options of `startReplica`, and the checks of its arguments.
 
+import { firstConfiguration, validateConfiguration } from '../protocol/configuration.ts';
+import { replicaId } from '../protocol/ids.ts';
 import { DEFAULT_SETTINGS, withFixedShape } from '../protocol/settings.ts';
 import type { ReplicaAddress, ReplicaConfig, ReplicaKeys } from './config.ts';
 import type { Logger } from './logger.ts';
@@ -10,8 +12,8 @@ export interface StartOptions {
   /**
    * Initializes the data directory for an initial voter of a new cluster. The directory must have no
    * kvpaxos files. Set this only on the first start: a replica that has lost its data must not resume
-   * voting as if it still had it. A cluster with a single voter bootstraps automatically. Default:
-   * `false`.
+   * voting as if it still had it. A sole initial voter needs no `bootstrap`: it creates the cluster
+   * once all other `replicas` have reported that they have no data. Default: `false`.
    */
   readonly bootstrap?: boolean;
   /** Receives the replica's log messages. By default, they are discarded. */
@@ -33,6 +35,7 @@ const CONFIG_FIELDS = namesOf<ReplicaConfig & { readonly format: string }>({
   quorums: true,
   listen: true,
   keys: true,
+  trustedNetwork: true,
   settings: true,
 });
 const ADDRESS_FIELDS = namesOf<ReplicaAddress>({ id: true, peer: true, client: true, key: true });
@@ -44,8 +47,8 @@ const KEY_FIELDS = namesOf<ReplicaKeys>({
 });
 const SETTINGS = Object.keys(withFixedShape(DEFAULT_SETTINGS));
 
-/** Throws a `TypeError` if an argument of `startReplica` has an unknown field. */
-export function checkNames(config: ReplicaConfig, options: StartOptions): void {
+/** Throws a `TypeError` if an argument of `startReplica` has an unknown field or an unsafe value. */
+export function checkArguments(config: ReplicaConfig, options: StartOptions): void {
   const check = (name: string, fields: object | undefined, known: readonly string[]): void =>
     assertKnownOptions(name, fields ?? {}, known);
   check('startReplica', options, OPTIONS);
@@ -55,4 +58,13 @@ export function checkNames(config: ReplicaConfig, options: StartOptions): void {
   check('listen', config.listen, ['peer', 'client']);
   check('keys', config.keys, KEY_FIELDS);
   check('settings', config.settings, SETTINGS);
+  // A string from the environment, such as 'false', must not count as true.
+  const flags = { bootstrap: options.bootstrap, trustedNetwork: config.trustedNetwork };
+  for (const [name, value] of Object.entries(flags)) {
+    if (value === undefined || typeof value === 'boolean') continue;
+    throw new TypeError(`${name} must be true or false, but received ${JSON.stringify(value)}`);
+  }
+  const voters = config.voters.map(replicaId);
+  const problem = validateConfiguration(firstConfiguration(voters, config.quorums));
+  if (problem !== null) throw new TypeError(`${problem}; correct \`voters\` or \`quorums\``);
 }

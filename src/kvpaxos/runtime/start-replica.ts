@@ -6,11 +6,12 @@ import { CORRECT_RULES } from '../paxos/rules.ts';
 import { formatLearner, formatReplica } from './bootstrap.ts';
 import type { ReplicaConfig } from './config.ts';
 import { describeNames, storeFilesIn } from './files/names.ts';
+import { NODE_LAYER } from './files/node-layer.ts';
 import { ReplicaServer } from './replica-server.ts';
-import { checkKeyPair } from './keys.ts';
+import { checkExposure, checkKeyPair } from './keys.ts';
 import { describeStopReason } from './serve.ts';
 import type { ReplicaStatus } from './status.ts';
-import { checkNames } from './start-options.ts';
+import { checkArguments } from './start-options.ts';
 import type { StartOptions } from './start-options.ts';
 
 export type { ReplicaAddress, ReplicaConfig, ReplicaKeys } from './config.ts';
@@ -36,21 +37,26 @@ export interface RunningReplica {
   stop(): Promise<void>;
 }
 
-async function prepareDirectory(config: ReplicaConfig, shouldBootstrap: boolean): Promise<void> {
-  const { dir, replica, voters } = config;
-  const isSoleVoter = voters.length === 1 && voters[0] === replica;
+/** Returns true if it leaves the directory unused, because only the peers know whether the cluster exists. */
+async function prepareDirectory(config: ReplicaConfig, shouldBootstrap: boolean): Promise<boolean> {
+  const { dir, replica, replicas, voters } = config;
   const names = storeFilesIn(dir);
-  if (names.length === 0) {
-    await (shouldBootstrap || isSoleVoter ? formatReplica(config) : formatLearner(config));
-  } else if (shouldBootstrap) {
+  if (names.length > 0) {
+    if (!shouldBootstrap) return false;
     throw new Error(
       `${dir} already has kvpaxos files (${describeNames(names)}), and bootstrapping again would discard the replica's Paxos promises; omit \`bootstrap\` to start from the existing data`,
     );
   }
+  const isSoleVoter = voters.length === 1 && voters[0] === replica;
+  if (shouldBootstrap || (isSoleVoter && replicas.length === 1)) await formatReplica(config);
+  else if (isSoleVoter) await NODE_LAYER.makeDirectory(dir);
+  else await formatLearner(config);
+  return storeFilesIn(dir).length === 0;
 }
 
 /**
- * Starts a kvpaxos replica in this process. Rejects if the data directory or a port is unavailable.
+ * Starts a kvpaxos replica in this process. Rejects if the data directory or a port is unavailable,
+ * or if the replica would listen beyond loopback with neither `keys` nor `trustedNetwork`.
  *
  * @example
  * ```ts
@@ -72,14 +78,15 @@ export async function startReplica(
   options: StartOptions = {},
 ): Promise<RunningReplica> {
   assertZeromqWorks();
-  checkNames(config, options);
+  checkArguments(config, options);
   const { logger = () => undefined } = options;
-  const problem = checkKeyPair(config);
+  const problem = checkKeyPair(config) ?? checkExposure(config);
   if (problem !== null) throw new Error(problem);
-  await prepareDirectory(config, options.bootstrap ?? false);
+  const mayFound = await prepareDirectory(config, options.bootstrap ?? false);
   const { server, listening } = await ReplicaServer.start(config, {
     rules: CORRECT_RULES,
     logger,
+    mayFound,
   });
   return {
     ...listening,

@@ -1,7 +1,7 @@
 // Queries the peers before a replica starts, to detect two unsafe situations. If a peer has seen a
 // higher change counter than the data directory contains, the directory is an outdated copy that
 // may lack promises. If the directory is about to bootstrap a cluster alone and a peer is already a
-// voter, the cluster would be bootstrapped twice.
+// voter, the cluster would be bootstrapped twice. The peers also tell whether a cluster exists.
 
 import { setTimeout } from 'node:timers/promises';
 import { Connection } from './client/connection.ts';
@@ -49,6 +49,25 @@ export class StartupProbe {
       if ((response as VoterResponse).votes) onLate(id);
     });
     return responses.find(([, response]) => (response as VoterResponse).votes)?.[0] ?? null;
+  }
+
+  /**
+   * Returns false as soon as a peer has data, and true once every peer has reported that it has none.
+   * A silent peer may hold the cluster's data, so only closing the probe ends the wait, with null.
+   * `onSlow` is called if the peers do not respond in time.
+   */
+  async isClusterNew(onSlow: () => void): Promise<boolean | null> {
+    const { replica, replicas } = this.#config;
+    const timer = globalThis.setTimeout(onSlow, STARTUP_WAIT_MS);
+    const peers = replicas.filter(({ id }) => id !== replica);
+    const isNew = await new Promise<boolean>((resolve, reject) => {
+      const requests = peers.map(async ({ client, key }) => {
+        const response = await this.#queryPeer(formatKeyedEndpoint(client, key), 'votes');
+        if ((response as VoterResponse | null)?.isEmpty !== true) resolve(false);
+      });
+      Promise.all(requests).then(() => resolve(true), reject);
+    }).finally(() => clearTimeout(timer));
+    return this.#abortController.signal.aborted ? null : isNew;
   }
 
   /**

@@ -105,11 +105,12 @@ export interface ReplicaStatus {
  */
 export type PeerChangeCounts = Readonly<Record<string, number>>;
 
-/**
- * The response to a `votes` query: whether the replica is a voter, or will be once it has started.
- */
+/** The response to a `votes` query. */
 export interface VoterResponse {
+  /** Whether the replica is a voter, or will be once it has started. */
   readonly votes: boolean;
+  /** Set if the replica has no data of the cluster, on disk or in memory. */
+  readonly isEmpty?: true;
 }
 
 export interface StatusContext {
@@ -118,6 +119,8 @@ export interface StatusContext {
   readonly replica: Replica;
   /** Whether the replica is a voter in the configuration found on disk at startup. */
   readonly isInitialVoter: boolean;
+  /** Whether the disk had no data of the cluster at startup. */
+  readonly wasBlank: boolean;
   readonly counters: Counters;
   readonly dropped: { readonly peers: ReadonlyMap<number, number>; readonly clients: number };
   readonly marks: ReadonlyMap<CoveragePoint, number>;
@@ -222,10 +225,12 @@ export function handleStatusQuery(question: string, context: StatusContext): str
         answer: Object.fromEntries(context.peerChangeCounts) satisfies PeerChangeCounts,
       });
     case 'votes': {
-      const { replica, isInitialVoter } = context;
+      const { replica, isInitialVoter, wasBlank } = context;
       const votes =
         replica.configuration === null ? isInitialVoter : votesIn(replica.configuration, replica);
-      return JSON.stringify({ question, answer: { votes } satisfies VoterResponse });
+      const isEmpty = wasBlank && replica.configuration === null;
+      const answer: VoterResponse = { votes, ...(isEmpty && { isEmpty }) };
+      return JSON.stringify({ question, answer });
     }
   }
   return JSON.stringify({ question, answer: null });

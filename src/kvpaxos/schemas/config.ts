@@ -1,6 +1,8 @@
 // Reads and writes the configuration file of a kvpaxos replica, in YAML or JSON.
 
 import * as z from 'zod';
+import type { InputProblem } from '../../base/input-error.ts';
+import { InputError } from '../../base/input-error.ts';
 import type { ReplicaConfig } from '../runtime/config.ts';
 import { parseWithSchema, VERBATIM_MESSAGE } from '../../lab/scenario/read.ts';
 import { REPLICAS_MAX } from '../../lab/scenario/cluster-size.ts';
@@ -162,6 +164,11 @@ const configFieldsSchema = z.strictObject({
     .describe(
       'Enables encryption and accepts connections only from known keys. Set this on all replicas or on none.',
     ),
+  trustedNetwork: z
+    .exactOptional(z.boolean())
+    .describe(
+      'Lets a replica without keys listen beyond loopback. Anyone who can reach its ports can then read and write all data. Default: false.',
+    ),
   settings: z.exactOptional(settings),
 });
 
@@ -247,10 +254,21 @@ type ConfigFile = z.output<typeof configFieldsSchema>;
 
 assertSameType<Omit<ConfigFile, 'format'>, ReplicaConfig>(true);
 
+/** A mistyped secret key is still nearly the key, and errors end up in logs. */
+function withoutKeys(problem: InputProblem): InputProblem {
+  return { ...problem, text: problem.text.replace(/\w*[0-9a-f]{20}[^\s";]*/gi, 'KEY') };
+}
+
 /** Parses a replica's configuration file. Throws `InputError` if it is invalid. */
 export function parseConfig(text: string, fileName: string): ReplicaConfig {
-  const { format: _, ...config } = parseWithSchema(kvpaxosConfigSchema, text, fileName);
-  return config;
+  try {
+    const { format: _, ...config } = parseWithSchema(kvpaxosConfigSchema, text, fileName);
+    return config;
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    const [first, ...others] = error.problems.map(withoutKeys);
+    throw first === undefined ? error : new InputError(error.file, [first, ...others]);
+  }
 }
 
 /** Serializes a replica's configuration as YAML. */

@@ -76,7 +76,14 @@ export class Machine {
     }
     const replicas = replicasOf(count);
     const voters = replicas.map((replica) => replica.id);
-    const config: ReplicaConfig = { cluster: CLUSTER, replica: id, dir: 'data', replicas, voters };
+    const config: ReplicaConfig = {
+      cluster: CLUSTER,
+      replica: id,
+      dir: 'data',
+      replicas,
+      voters,
+      trustedNetwork: true,
+    };
     writeFileSync(join(this.#directory, 'config.yaml'), formatConfig(config));
   }
 

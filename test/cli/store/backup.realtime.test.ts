@@ -2,7 +2,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { RunningReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
 import { startReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
 import { freePort } from '../queue/redis.ts';
@@ -13,14 +13,18 @@ let replica: RunningReplica;
 
 const allocateEndpoint = async (): Promise<string> => `tcp://127.0.0.1:${String(await freePort())}`;
 
-beforeAll(async () => {
-  replica = await startReplica({
-    cluster: '00000000000000ab',
+async function start(name: string, cluster = '00000000000000ab'): Promise<RunningReplica> {
+  return startReplica({
+    cluster,
     replica: 0,
-    dir: join(cli.directory, 'r0'),
+    dir: join(cli.directory, name),
     voters: [0],
     replicas: [{ id: 0, peer: await allocateEndpoint(), client: await allocateEndpoint() }],
   });
+}
+
+beforeAll(async () => {
+  replica = await start('r0');
   cli.env['KVPAXOS_ENDPOINTS'] = replica.client;
 });
 afterAll(async () => {
@@ -61,6 +65,21 @@ it("backup --replace refuses a replica's data directory", async () => {
   const { code, stderr } = await cli.run('backup', 'r0', '--replace');
   expect(code).toBe(254);
   expect(stderr).toContain('choose another directory');
+});
+
+it.each([
+  ['another cluster', '00000000000000cd', 'is a backup of cluster 00000000000000ab'],
+  ['an emptied cluster', '00000000000000ab', 'is newer'],
+])('backup --replace does not replace a backup with the data of %s', async (name, id, message) => {
+  await cli.run('put', 'balance', '100');
+  await cli.run('backup', `before ${name}`);
+  const before = await cli.run('verify', `before ${name}`);
+  const other = await start(name, id);
+  onTestFinished(() => other.stop());
+  const flags = ['--replace', '--endpoints', other.client];
+  const { code, stderr } = await cli.run('backup', `before ${name}`, ...flags);
+  expect([code, stderr]).toEqual([254, expect.stringContaining(message)]);
+  expect(await cli.run('verify', `before ${name}`)).toEqual(before);
 });
 
 it('a failed backup removes its temporary directory', async () => {

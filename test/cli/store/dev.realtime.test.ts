@@ -213,10 +213,35 @@ describe('kvpaxos multi-key commands', () => {
     expect(stderr).toMatch(/^7 keys, as of slot \d+ of replica \d\n$/);
   });
 
+  it('export and import keep expiry times, and an expired key does not come back', async () => {
+    const exportLease = async (): Promise<[string, number]> => {
+      const { stdout } = await cli.run('export', 'lease/');
+      return [stdout, Date.parse((JSON.parse(stdout) as { expiresAt: string }).expiresAt)];
+    };
+    const MINUTE = 60_000;
+    const dueMs = Date.now() + 600 * MINUTE;
+    await cli.run('put', 'lease/held', 'me', '--ttl', '36000');
+    const [exported, exportedMs] = await exportLease();
+    expect(Math.abs(exportedMs - dueMs)).toBeLessThan(10 * MINUTE);
+    await cli.run('delete', 'lease/held');
+    const over = { key: 'lease/over', value: 'me' };
+    const others = [over, { ...over, expiresAt: '2020-01-01T00:00:00+01:00' }];
+    const text = exported + others.map((line) => JSON.stringify(line)).join('\n');
+    writeFileSync(join(cli.directory, 'leases.jsonl'), text);
+    expect((await cli.run('import', 'leases.jsonl')).stdout).toContain('skipped 1 expired line');
+    const [imported, importedMs] = await exportLease();
+    expect(JSON.parse(imported)).toMatchObject({ key: 'lease/held', value: 'me' });
+    expect(Math.abs(importedMs - dueMs)).toBeLessThan(10 * MINUTE);
+  });
+
   it.each([
     ['{"key": "any/x"', 'invalid JSON'],
     ['{"key": "any/x"}', '"value" must be a string; expected {"key": "…", "value": "…"}'],
     ['{"key": "any/x", "value": "1", "ttl": 5}', 'unknown field "ttl"'],
+    [
+      '{"key": "any/x", "value": "1", "expiresAt": "2030-01-31T12:00:00"}',
+      '"expiresAt" must be a time',
+    ],
   ])('import writes nothing when line 3 is invalid: %s', async (invalidLine, message) => {
     const input = Buffer.from(`{"key": "any/new", "value": "1"}\n\n${invalidLine}\n`);
     const io = { readStdin: () => Promise.resolve(input) };

@@ -15,8 +15,6 @@ const modeOf = (name: string): string => (statSync(pathOf(name)).mode & 0o777).t
 let dev: DevCluster;
 
 beforeAll(async () => {
-  writeFileSync(pathOf('shared.jsonl'), '');
-  chmodSync(pathOf('shared.jsonl'), 0o640);
   // The child inherits the umask when it is spawned, which happens before the first `await`.
   const umask = process.umask(0);
   const starting = startDevCluster(cli, '--dir', 'new/data', '--replicas', '1', '--port', '0');
@@ -71,8 +69,13 @@ it('an export makes a new file private', async () => {
   expect(modeOf('all.jsonl')).toBe('600');
 });
 
-it.each(['>', '>>'])('an export with %s keeps the mode of an existing file', async (operator) => {
-  await runInShell(`export ${operator} shared.jsonl`);
-  expect(readFileSync(pathOf('shared.jsonl'), 'utf8')).toContain('secret');
-  expect(modeOf('shared.jsonl')).toBe('640');
-});
+it.each(['export >', 'export >>', 'keygen >'])(
+  '`%s` makes an existing file private',
+  async (command) => {
+    writeFileSync(pathOf('shared'), 'earlier');
+    chmodSync(pathOf('shared'), 0o644);
+    await runInShell(`${command} shared`);
+    expect(readFileSync(pathOf('shared'), 'utf8')).toContain('secret');
+    expect(modeOf('shared')).toBe('600');
+  },
+);

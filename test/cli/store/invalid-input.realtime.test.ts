@@ -1,7 +1,7 @@
 // Tests that the kvpaxos CLI rejects invalid input with an error that gives the problem, its
 // location and a remedy.
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { formatConfig, parseConfig } from '../../../src/kvpaxos/schemas/config.ts';
@@ -48,6 +48,11 @@ describe('replica configuration files', () => {
       'an invalid listen endpoint',
       'listen: { peer: here, client: "tcp://*:1" }',
       /listen\.peer: expected an endpoint to listen on, such as tcp:\/\/\*:7400; got "here"/,
+    ],
+    [
+      'a mistyped secret key, which it does not print',
+      `keys: { secret: ${'ab'.repeat(31)}, clients: [] }`,
+      /keys\.secret: expected a key .*; got "KEY\n/,
     ],
     [
       'a quorum larger than the cluster',
@@ -156,7 +161,52 @@ describe('data directories', () => {
   }, 120_000);
 });
 
+describe('files that belong to someone else', () => {
+  it('dev creates no cluster beside the configuration of another one', async () => {
+    mkdirSync(join(cli.directory, 'partial'));
+    writeTestFile('partial/r1.yaml', 'ours');
+    const { code, stderr } = await cli.run('dev', '--dir', 'partial', '--port', '0');
+    expect([code, stderr]).toEqual([254, expect.stringContaining('r0.yaml is missing')]);
+    expect(readdirSync(join(cli.directory, 'partial'))).toEqual(['r1.yaml']);
+  });
+});
+
+it('serve refuses to listen beyond loopback without keys, before it writes anything', async () => {
+  const listen = { peer: 'tcp://127.0.0.1:*', client: 'tcp://*:7490' };
+  // A file in place of the directory stops the replica even if the check is missing.
+  const dir = writeTestFile('not-a-directory', '');
+  const file = writeTestFile('open.yaml', formatConfig({ ...CONFIG, dir, listen }));
+  const { code, stderr } = await cli.run('serve', '--config', file);
+  expect([code, stderr]).toEqual([254, expect.stringMatching(/no keys.*trustedNetwork: true/)]);
+});
+
 describe('command-line arguments', () => {
+  it.each([
+    ['B\uFFFDr', 'bear'],
+    ['drink', 'caf\uFFFD'],
+  ])('put %s %s is not valid UTF-8', async (...entry) => {
+    const flags = [
+      '--endpoints',
+      `tcp://127.0.0.1:${String(await freePort())}`,
+      '--timeout',
+      '0.1',
+    ];
+    const { code, stderr } = await cli.run('put', ...entry, ...flags);
+    expect([code, stderr]).toEqual([254, expect.stringContaining('is not valid UTF-8')]);
+  });
+
+  it.each([
+    ['KVPAXOS_ENDPOINTS', { KVPAXOS_ENDPOINTS: '' }, []],
+    ['KVPAXOS_KEY', { KVPAXOS_KEY: '' }, []],
+    ['--endpoints', {}, ['--endpoints', ' , ']],
+    ['bare.key', {}, ['--key', 'bare.key']],
+  ])('does not fall back to the default port if %s has no endpoint', async (where, env, flags) => {
+    writeTestFile('bare.key', `secret: ${'1'.repeat(64)}\n`);
+    const result = await cli.runWith({ env }, 'get', 'x', '--json', ...flags);
+    expect(parseJsonOutput(result)).toMatchObject({ code: 'arguments', where });
+    expect(parseJsonOutput(result)['message']).toContain('gives no endpoint');
+  });
+
   it.each([
     [['gte', 'x'], "unknown command 'gte'"],
     [['get'], "missing required argument 'key'"],
@@ -226,11 +276,11 @@ describe('options that have no effect', () => {
     expect(stderr).toContain('settings.leaseMs has no effect');
   });
 
-  it('warns about --ttl without --set, and about --key without replica public keys', async () => {
+  it('warns about --ttl without --set, and rejects --key without replica public keys', async () => {
     const key = writeTestFile('client.key', `secret: ${'1'.repeat(64)}\n`);
     const endpoint = `tcp://127.0.0.1:${String(await freePort())}`;
     const flags = `--delete x --ttl 5 --key ${key} --endpoints ${endpoint} --timeout 0.1`;
     const { stderr } = await cli.run('commit', ...flags.split(' '));
-    expect(stderr).toMatch(/--ttl has no effect.*\n.*--key has no effect/);
+    expect(stderr).toMatch(/--ttl has no effect.*\n.*would not be encrypted/);
   });
 });

@@ -1,6 +1,13 @@
 // Tests `kvpaxos keygen` and the commands that use the generated encryption keys.
 
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { formatConfig, parseConfig } from '../../../src/kvpaxos/schemas/config.ts';
@@ -71,6 +78,29 @@ it('keygen fails without changing any file if the configuration of a replica is 
     expect.stringContaining('the configuration of replica 1 is missing'),
   ]);
   expect(readFileSync(join(cli.directory, 'one.yaml'), 'utf8')).toBe(before);
+});
+
+it('keygen changes only the configurations, and nothing if its key file exists', async () => {
+  const cwd = join(cli.directory, 'taken');
+  mkdirSync(cwd);
+  const replicas = [await allocateAddress(0)];
+  const config = { cluster: '00000000000000ab', replica: 0, dir: 'r0', voters: [0], replicas };
+  const files = { 'real.yaml': formatConfig(config), 'ops.key': 'admin', 'r0.yaml.part': 'draft' };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  symlinkSync('real.yaml', join(cwd, 'r0.yaml'));
+  const read = (): Record<string, string> =>
+    Object.fromEntries(
+      readdirSync(cwd).map((name) => [name, readFileSync(join(cwd, name), 'utf8')]),
+    );
+  const before = read();
+  for (const out of ['ops.key', 'r0.yaml']) {
+    const { code, stderr } = await cli.runWith({ cwd }, 'keygen', 'r0.yaml', '--out', out);
+    expect([code, stderr]).toEqual([254, expect.stringContaining(`${out} already exists`)]);
+    expect(read()).toEqual(before);
+  }
+  await cli.runWith({ cwd }, 'keygen', 'r0.yaml', '--out', 'new.key');
+  const secret = expect.stringContaining('secret') as string;
+  expect(read()).toEqual({ ...before, 'new.key': secret, 'r0.yaml': secret, 'real.yaml': secret });
 });
 
 it('keygen prints a new key pair when given no configuration files', async () => {

@@ -3,13 +3,23 @@
 
 // @module-tag own-process
 
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from 'linlab/client';
+import { startReplica } from 'linlab/replica';
+import { liveRecords } from '../../../src/kvpaxos/paxos/acceptor.ts';
+import { formatFiles } from '../../../src/kvpaxos/runtime/files/files.ts';
 import { formatConfig, parseConfig } from '../../../src/kvpaxos/schemas/config.ts';
+import {
+  fireTimer,
+  newWriter,
+  replicaOf,
+  smallCluster,
+} from '../../kvpaxos/replica/small-cluster.ts';
 import { waitUntil } from '../../kvpaxos/runtime/cluster-harness.ts';
 import { parseJsonOutput } from '../cli-harness.ts';
+import { freePort } from '../queue/redis.ts';
 import type { DevCluster } from './cli-harness.ts';
 import { createStoreCli, startDevCluster } from './cli-harness.ts';
 
@@ -76,7 +86,9 @@ it('a replica stops if two directories were restored into the same new cluster',
     const newConfig = { ...config, cluster: '00000000000000ce' };
     writeFileSync(join(cli.directory, 'twice', name), formatConfig(newConfig));
     if (id === 2) continue;
-    const restored = await cli.run('restore', `whole/r${String(id)}`, '--config', `twice/${name}`);
+    // The log of a follower may have a gap.
+    const flags = ['--config', `twice/${name}`, '--salvage'];
+    const restored = await cli.run('restore', `whole/r${String(id)}`, ...flags);
     expect(restored).toMatchObject({ code: 0 });
   }
   const stop = new AbortController();
@@ -93,6 +105,61 @@ it('a replica stops if two directories were restored into the same new cluster',
   );
   await Promise.all(serving);
 }, 180_000);
+
+it('restore takes a directory that is in use or damaged only with --salvage', async () => {
+  const endpoint = async (): Promise<string> => `tcp://127.0.0.1:${String(await freePort())}`;
+  const replicas = [{ id: 0, peer: await endpoint(), client: await endpoint() }];
+  const dir = join(cli.directory, 'damaged');
+  const config = { cluster: '00000000000000ab', replica: 0, dir, voters: [0], replicas };
+  const target = { ...config, cluster: '00000000000000cd', dir: 'salvaged' };
+  writeFileSync(join(cli.directory, 'salvaged.yaml'), formatConfig(target));
+  const restore = (...flags: string[]) =>
+    cli.run('restore', 'damaged', '--config', 'salvaged.yaml', ...flags);
+  const replica = await startReplica(config);
+  onTestFinished(() => replica.stop());
+  const client = await connect({ endpoints: replica.client, timeoutMs: 60_000 });
+  for (const key of ['a', 'b', 'c', 'd']) await client.put(key, `value of ${key}`);
+  await client.close();
+  expect(await restore()).toMatchObject({ code: 1, stderr: expect.stringContaining('in use') });
+  await replica.stop();
+
+  const segment = join(dir, 'segment-00000001');
+  const bytes = readFileSync(segment);
+  bytes.write('V', bytes.indexOf('value of c'));
+  writeFileSync(segment, bytes);
+  expect((await cli.run('verify', 'damaged')).code).toBe(1);
+  const losses = /record \d+ damaged.*\n.* later commands? cannot be restored/;
+  const refusal = await restore();
+  expect(refusal).toMatchObject({ code: 1, stderr: expect.stringMatching(losses) });
+  expect(refusal.stderr).toMatch(/the 2 keys that can be read.*--salvage/);
+  expect(existsSync(join(cli.directory, 'salvaged'))).toBe(false);
+  const salvage = await restore('--salvage');
+  expect(salvage).toMatchObject({ code: 0, stdout: expect.stringMatching(losses) });
+  expect(salvage.stdout).toContain('salvaged has 2 keys');
+}, 180_000);
+
+it('restore refuses settings that skip the last write of a log before format 4', async () => {
+  const cluster = smallCluster(3, { format: 3 });
+  fireTimer(cluster, 0, 'election');
+  const { write } = newWriter(cluster, 0, true);
+  newWriter(cluster, 0, true, 2);
+  write({ kind: 'put', key: 'a', value: '1' });
+  const { acceptor, snapshot } = replicaOf(cluster, 0);
+  const contents = { records: liveRecords(acceptor), snapshot };
+  await formatFiles(join(cli.directory, 'format-3'), contents, { format: 3 });
+  const restore = (sessionsMax: number) => {
+    const replicas = [{ id: 0, peer: 'tcp://127.0.0.1:1', client: 'tcp://127.0.0.1:2' }];
+    const config = { cluster: '00000000000000cd', replica: 0, dir: 'format-4', voters: [0] };
+    const text = formatConfig({ ...config, replicas, settings: { sessionsMax } });
+    writeFileSync(join(cli.directory, 'format-4.yaml'), text);
+    return cli.run('restore', 'format-3', '--config', 'format-4.yaml');
+  };
+  const stderr = expect.stringContaining(
+    'settings.sessionsMax of --config skips a write',
+  ) as string;
+  expect(await restore(1)).toMatchObject({ code: 1, stderr });
+  expect((await restore(2)).stdout).toContain('format-4 has 1 key');
+});
 
 /** Restores the backup `saved` into a cluster like the one in `source`, and returns its warnings. */
 async function restoreSaved(dir: string, cluster: string): Promise<string> {
@@ -140,7 +207,7 @@ it('a watch that resumes on a restored cluster starts with the restored state', 
     await dev.stop('SIGTERM');
     expect(await restoreSaved(dir, cluster)).toBe('');
     dev = await start(dir);
-    seen = await writeAndWatch(dir, 8, seen);
+    seen = await writeAndWatch(dir, 8, { after: seen.after });
     expect(seen.keys).toBe(9);
   }
 
@@ -158,11 +225,12 @@ it('a watch that resumes on a restored cluster starts with the restored state', 
   await waitUntil('the replica votes again', async () =>
     /^2 +(follower|leader)/m.test((await cli.run('status')).stdout),
   );
-  expect(await cli.run('backup', 'saved', '--replace')).toMatchObject({ code: 0 });
+  rmSync(join(cli.directory, 'saved'), { recursive: true });
+  expect(await cli.run('backup', 'saved')).toMatchObject({ code: 0 });
   await dev.stop('SIGTERM');
   expect(await restoreSaved('third', '00000000000000d3')).toBe('');
   await start('third');
-  expect(await writeAndWatch('third', 1, seen)).toMatchObject({ keys: 60 });
+  expect(await writeAndWatch('third', 1, { after: seen.after })).toMatchObject({ keys: 60 });
 
   const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2021, 0));
   onTestFinished(() => clock.mockRestore());

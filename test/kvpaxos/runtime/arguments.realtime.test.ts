@@ -1,11 +1,9 @@
 // Tests that the client library rejects a call with an invalid argument and serves other calls.
 
-// @module-tag own-process
-
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import { connect } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import type { RunningReplica } from '../../../src/kvpaxos/runtime/start-replica.ts';
@@ -47,14 +45,19 @@ it.each<[keyof KvClient, unknown[], string]>([
   ['get', ['a', { read: 'local' }], "read must be 'leader', 'here' or 'stale'"],
   ['delete', [['a']], 'the key must be a string'],
   ['cas', ['a', undefined, 'b'], 'the expected value must be a string or null'],
-  ['put', ['a', 'b', { ttl: 5 }], 'cannot have the field ttl; use ttlMs'],
-  ['commit', [{ If: { a: 'c' }, set: { a: 'b' } }], 'cannot have the field If; use if'],
+  ['put', ['a', 'b', { ttl: 5 }], 'put: unknown option `ttl`. Did you mean `ttlMs`?'],
+  ['put', ['a', 'b', { expiresIn: 5 }], 'unknown option `expiresIn`. Valid options: ttlMs, signal'],
+  ['commit', [{ when: { a: null }, set: { a: 'b' } }], 'commit: unknown option `when`'],
+  ['delete', ['a', { ifValue: 'b' }], 'delete: unknown option `ifValue`'],
+  ['get', ['a', { timeoutMs: 5 }], 'get: unknown option `timeoutMs`'],
+  ['entries', [{ prefix: 'a', limit: 1 }], 'entries: unknown option `limit`'],
+  ['commit', [{ If: { a: 'c' }, set: { a: 'b' } }], 'unknown option `If`'],
   ['commit', [{ set: { a: 'b' } }, { ttlMs: 5 }], 'ttlMs must be a field of the commit'],
   ['commit', [{ set: { a: 'b' }, ttlMs: 9 }, { ttlMs: 5 }], 'ttlMs must be a field of the commit'],
-  ['append', ['a', 'b', { ttlMs: 5 }], 'append does not support ttlMs'],
-  ['put', ['a', 'b', { if: { a: 'c' } }], 'options cannot have the field if'],
+  ['append', ['a', 'b', { ttlMs: 5 }], 'append: unknown option `ttlMs`'],
+  ['put', ['a', 'b', { if: { a: 'c' } }], 'put: unknown option `if`'],
   ['commit', [], 'the commit must be an object'],
-  ['commit', [{ a: 'b' }], 'an object with the fields if, set, ttlMs'],
+  ['commit', [{ a: 'b' }], 'commit: unknown option `a`'],
   ['commit', [{ set: new Map([['a', 'b']]) }], 'set must be an object'],
   ['commit', [{ if: { a: undefined }, set: { a: 'b' } }], 'if["a"] must be a string or null'],
   ['entries', ['a'], 'the range must be an object like { prefix }'],
@@ -109,21 +112,6 @@ it('a cas with a TTL makes the key expire only if the comparison holds', async (
   expect(await client.cas('free', null, 'me', { ttlMs: 1 })).toBe(true);
   await expect.poll(() => client.get('free'), { timeout: 20_000 }).toBeNull();
   expect(await client.get('held')).toBe('you');
-});
-
-it('an option that has no effect causes one warning', async () => {
-  const emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  onTestFinished(() => emitWarning.mockRestore());
-  const [options, range] = [{ read: 'here', timeoutMs: 5 } as const, { prefix: 'none', limit: 1 }];
-  await Promise.all([
-    client.get('a', options),
-    client.get('b', options),
-    client.entries(range).next(),
-  ]);
-  expect(emitWarning.mock.calls).toEqual([
-    [expect.stringContaining('ignores timeoutMs in the options of get')],
-    [expect.stringContaining('ignores limit in the range')],
-  ]);
 });
 
 it("a value above the cluster's limit fails only its own write", async () => {

@@ -136,6 +136,12 @@ describe('findCluster', () => {
     ['a truncated public key', endpoint.slice(0, -1), undefined, /^endpoints .* got 'tcp:/],
     ['a secret key as an endpoint', pair.secret, undefined, /^endpoints .* got 'KEY'$/],
     ['a truncated secret key', endpoint, pair.secret.slice(1), /^secretKey .* length 63;/],
+    [
+      'a secret key that would not be used',
+      endpoint.split('#')[0],
+      pair.secret,
+      /not be encrypted/,
+    ],
     ['a key pair as the secret key', endpoint, pair, /^secretKey .* type object;/],
   ])('rejects %s', async (_, endpoints, secretKey, message) => {
     await expect(findCluster(endpoints as string, 100, secretKey as string)).rejects.toMatchObject({

@@ -10,7 +10,7 @@ import { connect } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import type { KeyPair } from '../../../src/kvpaxos/runtime/keys.ts';
 import {
   curveClientOptions,
-  isExposed,
+  checkExposure,
   newKeyPair,
   encodeZ85,
 } from '../../../src/kvpaxos/runtime/keys.ts';
@@ -151,18 +151,21 @@ describe('a cluster with encryption keys', () => {
   });
 });
 
-it('isExposed is true only for a non-loopback address without encryption keys', () => {
+it('a replica may listen beyond loopback only with keys or on a trusted network', () => {
   const [address] = replicas;
-  const config = (host: string, keys: boolean): ReplicaConfig => ({
-    ...createConfig(0, keys ? pairs[0] : undefined),
+  const config = (host: string, keys?: KeyPair): ReplicaConfig => ({
+    ...createConfig(0, keys),
     replicas: [{ ...(address as ReplicaAddress), peer: `tcp://${host}:7500` }],
   });
-  for (const host of ['127.0.0.1', 'localhost', '[::1]']) {
-    expect(isExposed(config(host, false))).toBe(false);
+  for (const host of ['127.0.0.1', '127.1.2.3', 'localhost', '[::1]']) {
+    expect(checkExposure(config(host))).toBeNull();
   }
-  for (const host of ['10.0.0.1', 'localhost.example', '[::]']) {
-    expect(isExposed(config(host, false))).toBe(true);
-    expect(isExposed(config(host, true))).toBe(false);
+  for (const host of ['10.0.0.1', 'localhost.example', '127.example', '[::]', '*']) {
+    expect(checkExposure(config(host))).toContain(`can reach tcp://${host}:7500`);
+    expect(checkExposure(config(host, pairs[0]))).toBeNull();
+    expect(checkExposure({ ...config(host), trustedNetwork: true })).toBeNull();
+    const listen = { peer: 'tcp://127.0.0.1:*', client: 'tcp://127.0.0.1:*' };
+    expect(checkExposure({ ...config(host), listen })).toBeNull();
   }
 });
 

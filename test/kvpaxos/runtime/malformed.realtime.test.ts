@@ -124,7 +124,7 @@ async function start(name: string, pairs: readonly KeyPair[]): Promise<RunningRe
     replicas,
     voters: [0],
   };
-  const replica = await startReplica({ ...config, ...(keys && { keys }) });
+  const replica = await startReplica({ ...config, ...(keys && { keys }) }, { bootstrap: true });
   running.push(replica);
   return replica;
 }
@@ -150,7 +150,11 @@ describe.each([
       curveClientOptions(ownKeys && pair ? { server: ownKeys.public, secret: pair.secret } : null);
     const endpoint = ownKeys ? `${replica.client}#${ownKeys.public}` : replica.client;
     const open = (): Promise<KvClient> =>
-      connect({ endpoints: [endpoint], secretKey: clientKeys.secret, timeoutMs: 60_000 });
+      connect({
+        endpoints: [endpoint],
+        ...(ownKeys && { secretKey: clientKeys.secret }),
+        timeoutMs: 60_000,
+      });
     const store = await open();
     await store.put('x', 'before');
     await store.close();

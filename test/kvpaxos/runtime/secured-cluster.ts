@@ -85,7 +85,11 @@ export class SecuredCluster {
 
   /** Opens a connection that closes at the end of the test. Replica 0 describes the cluster. */
   async connect({ secret }: KeyPair): Promise<ClusterConnection> {
-    const connection = await findCluster(this.endpoints.slice(0, 1), 10_000, secret);
+    const connection = await findCluster(
+      this.endpoints.slice(0, 1),
+      10_000,
+      this.clientKeys ? secret : undefined,
+    );
     onTestFinished(() => connection.close());
     return connection;
   }

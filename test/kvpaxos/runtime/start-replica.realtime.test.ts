@@ -1,13 +1,16 @@
 // Tests `startReplica`, which embeds a replica in the calling process.
 
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { WatchEvent } from 'linlab/client';
 import { connect } from 'linlab/client';
 import type { ReplicaConfig, RunningReplica } from 'linlab/replica';
 import { formatMetrics, startReplica } from 'linlab/replica';
+import { replicaId } from '../../../src/kvpaxos/protocol/ids.ts';
+import { changeCluster } from '../../../src/kvpaxos/runtime/client/admin.ts';
+import { findCluster } from '../../../src/kvpaxos/runtime/client/cluster.ts';
 import { freePort } from '../../cli/queue/redis.ts';
 import { bytesUsed } from './bytes-used.ts';
 import { waitUntil } from './cluster-harness.ts';
@@ -140,6 +143,46 @@ it('a replica with an empty directory starts as a learner if the cluster has oth
   expect(replica.status()).toMatchObject({ role: 'learner', leader: null });
 });
 
+it('a sole initial voter founds a cluster only if every other replica is known to be empty', async () => {
+  const endpoint = async (): Promise<string> => `tcp://127.0.0.1:${String(await freePort())}`;
+  const replicas = [...config.replicas];
+  for (const id of [1, 2]) replicas.push({ id, peer: await endpoint(), client: await endpoint() });
+  const lines: string[] = [];
+  const startOne = (replica: number): Promise<RunningReplica> =>
+    start(
+      { ...config, replica, replicas, dir: join(directory, `r${String(replica)}`) },
+      { logger: (line) => lines.push(line) },
+    );
+  const first = [await startOne(0), await startOne(1), await startOne(2)];
+  const endpoints = first.map(({ client }) => client);
+  const store = await connect({ endpoints, timeoutMs: 60_000 });
+  onTestFinished(() => store.close());
+  await store.put('balance', '100');
+  const admin = await findCluster(endpoints, 60_000);
+  onTestFinished(() => admin.close());
+  await changeCluster(admin, { kind: 'set', voters: [replicaId(1)] }, 60_000);
+  for (const replica of first) await replica.stop();
+  for (const name of ['r0', 'r2']) rmSync(join(directory, name), { recursive: true });
+
+  // Two of three replicas are empty, and the one with the data is down.
+  lines.length = 0;
+  await startOne(2);
+  const emptied = await startOne(0);
+  await waitUntil('it waits', () => lines.some((line) => line.includes('may already exist')));
+  expect(readdirSync(config.dir)).toEqual([]);
+  await startOne(1);
+  await waitUntil('it has copied the data', () => emptied.status().keys === 1);
+  expect(emptied.status().role).toBe('learner');
+  expect(await store.get('balance')).toBe('100');
+}, 120_000);
+
+it('startReplica keeps a file named manifest that it did not write', async () => {
+  mkdirSync(config.dir);
+  writeFileSync(join(config.dir, 'manifest'), 'cargo');
+  await expect(start(config)).rejects.toThrow('move it away');
+  expect(readFileSync(join(config.dir, 'manifest'), 'utf8')).toBe('cargo');
+});
+
 it('startReplica rejects bootstrap on a directory that already has data', async () => {
   await (await start(config, { bootstrap: true })).stop();
   await expect(start(config, { bootstrap: true })).rejects.toThrow(
@@ -162,7 +205,15 @@ it.each<[object, object, string]>([
   [{ key: {} }, {}, 'configuration: unknown option `key`. Did you mean `keys`?'],
   [{ settings: { quota: 1 } }, {}, 'settings: unknown option `quota`. Did you mean `quotaBytes`?'],
   [{ keys: { readonly: [] } }, {}, 'keys: unknown option `readonly`. Did you mean `readOnly`?'],
-])('startReplica rejects the unknown field in %j or %j', async (fields, options, message) => {
+  [{}, { bootstrap: 'false' }, 'bootstrap must be true or false'],
+  [{ voters: [0, 1], quorums: { phase1: 1, phase2: 1 } }, {}, 'need not intersect'],
+  // The port is invalid, so that nothing listens even if the check is missing.
+  [
+    { listen: { peer: 'tcp://127.0.0.1:*', client: 'tcp://*:none' } },
+    {},
+    'the replica has no keys',
+  ],
+])('startReplica rejects the field in %j or %j', async (fields, options, message) => {
   await expect(start({ ...config, ...fields }, options)).rejects.toThrow(message);
   expect(readdirSync(directory)).toEqual([]);
 });

@@ -60,6 +60,17 @@ it.each([0, 1])('a replacement of node %i removes a voter and adds it again', as
   expect(voterCountsOf(outcome, 2)).toEqual([3, 2, 3]);
 });
 
+it('the first replica founds no second cluster when it is replaced and cannot reach its peers', async () => {
+  // The client is idle during the removal, so it still sends its first read to node 0.
+  const reads = Array.from({ length: 2 }, () => ({ ...READ, afterMs: 4000 }));
+  const outcome = await pass(
+    [{ ...custom('replace', 0), forMs: 1500 }, isolate(0, 1500, 4000)],
+    [WRITE, ...reads],
+  );
+  expect(linesOf(outcome, 0).join('\n')).toContain('the cluster may already exist');
+  expect(voterCountsOf(outcome, 2).at(-1)).toBe(3);
+});
+
 it('a replaced follower starts without its old configuration', async () => {
   const { log = [] } = await pass([custom('replace', 1)]);
   const lines = log.filter(({ replica, text }) => replica === 1 && text.startsWith('voters'));

@@ -24,8 +24,8 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly endpoints: readonly string[] | string;
   /**
-   * This client's secret key, from `kvpaxos keygen`. Required if the cluster uses encryption.
-   * Default: none.
+   * This client's secret key, from `kvpaxos keygen`. Required if the cluster uses encryption,
+   * and rejected if an endpoint has no public key. Default: none.
    */
   readonly secretKey?: string;
   /**

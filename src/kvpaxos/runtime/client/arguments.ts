@@ -31,39 +31,16 @@ function checkObject(name: string, value: unknown): Fields {
   throw invalid(name, 'an object', value);
 }
 
-/** Rejects a field such as `If` or `ttl`. Ignoring it would drop a condition or a TTL. */
-function checkSpelling(name: string, fields: Fields, known: readonly string[]): void {
-  for (const field in fields) {
-    if (known.includes(field)) continue;
-    const lower = field === 'ttl' ? 'ttlms' : field.toLowerCase();
-    const meant = known.find((each) => each.toLowerCase() === lower);
-    if (meant !== undefined)
-      throw new KvError('fail', `${name} cannot have the field ${field}; use ${meant}`);
-  }
-}
-
-const warnings = new Set<string>();
-
-/**
- * Warns once about each field that has no effect. It is not an error, because the types allow extra
- * fields and a program may pass one object to several methods.
- */
-function warnOfIgnored(name: string, fields: Fields, known: readonly string[]): void {
-  for (const field in fields) {
-    if (known.includes(field) || fields[field] === undefined) continue;
-    const warning = `kvpaxos ignores ${field} in ${name}; the supported fields are ${known.join(', ')}`;
-    if (!warnings.has(warning)) process.emitWarning(warning);
-    warnings.add(warning);
-  }
-}
-
-/** Rejects an object that has only unknown fields, such as `commit({ key: 'value' })`. */
-function checkFields(name: string, value: unknown, known: readonly string[]): Fields {
+/** Rejects any unknown field. Ignoring one could drop a condition or a TTL. */
+function checkFields(
+  method: Method,
+  name: string,
+  value: unknown,
+  known: readonly string[],
+): Fields {
   const fields = checkObject(name, value);
-  checkSpelling(name, fields, known);
-  if (Object.keys(fields).length > 0 && !known.some((field) => field in fields))
-    throw invalid(name, `an object with the fields ${known.join(', ')}`, value);
-  warnOfIgnored(name, fields, known);
+  const problem = describeUnknownOption(fields, known);
+  if (problem !== null) throw new KvError('fail', `${method}: ${problem}`);
   return fields;
 }
 
@@ -75,7 +52,6 @@ export interface CheckedOptions {
 }
 
 const READ_MODES: readonly unknown[] = ['leader', 'here', 'stale'] satisfies ReadMode[];
-const OPTIONS = ['signal', 'read', 'ttlMs', 'after'];
 const NO_OPTIONS: CheckedOptions = {};
 
 const METHOD_OPTIONS = {
@@ -101,11 +77,9 @@ export function checkOptions(method: Method, options: unknown): CheckedOptions {
   if (options === undefined || options === null) return NO_OPTIONS;
   if (options instanceof AbortSignal)
     throw invalid('options', 'an object like { signal }', options);
-  const fields = checkObject('options', options);
-  const problem =
-    method === 'connect' ? describeUnknownOption(fields, METHOD_OPTIONS.connect) : null;
-  if (problem !== null) throw new KvError('fail', `connect: ${problem}`);
-  checkSpelling('options', fields, OPTIONS);
+  if (method === 'commit' && checkObject('options', options)['ttlMs'] !== undefined)
+    throw new KvError('fail', 'ttlMs must be a field of the commit, not of its options');
+  const fields = checkFields(method, 'options', options, METHOD_OPTIONS[method]);
   const { signal, read, ttlMs, after } = fields;
   if (signal !== undefined && typeof (Object(signal) as Fields)['addEventListener'] !== 'function')
     throw invalid('signal', 'an AbortSignal', signal);
@@ -115,11 +89,6 @@ export function checkOptions(method: Method, options: unknown): CheckedOptions {
   const revision = after ?? 0;
   if (!Number.isSafeInteger(revision) || (revision as number) < 0)
     throw invalid('after', 'the revision of an event, which is a non-negative integer', after);
-  if (method === 'append' && ttlMs !== undefined)
-    throw new KvError('fail', 'append does not support ttlMs; use put, cas or commit');
-  if (fields['if'] !== undefined)
-    throw new KvError('fail', 'options cannot have the field if; use commit({ if, set })');
-  warnOfIgnored(`the options of ${method}`, fields, METHOD_OPTIONS[method]);
   return fields;
 }
 
@@ -133,10 +102,8 @@ function checkValues(name: string, values: unknown = {}): Values {
   );
 }
 
-export function checkCommit(commit: unknown, options: CheckedOptions): Commit {
-  const fields = checkFields('the commit', commit, ['if', 'set', 'ttlMs']);
-  if (options.ttlMs !== undefined && fields['ttlMs'] !== options.ttlMs)
-    throw new KvError('fail', 'ttlMs must be a field of the commit, not of its options');
+export function checkCommit(commit: unknown): Commit {
+  const fields = checkFields('commit', 'the commit', commit, ['if', 'set', 'ttlMs']);
   const ttlMs = checkTtl(fields['ttlMs']);
   return {
     kind: 'commit',
@@ -150,7 +117,7 @@ const BOUNDS = ['prefix', 'from', 'to'];
 
 export function checkRange(range: unknown = {}): KeyRange {
   if (typeof range === 'string') throw invalid('the range', 'an object like { prefix }', range);
-  const fields = checkFields('the range', range, BOUNDS);
+  const fields = checkFields('entries', 'the range', range, BOUNDS);
   const given = BOUNDS.filter((bound) => fields[bound] !== undefined);
   return Object.fromEntries(given.map((bound) => [bound, checkString(bound, fields[bound])]));
 }

@@ -167,7 +167,7 @@ export async function findCluster(
   assertZeromqWorks();
   const endpoints = parseEndpoints(endpointList);
   const hasKeys = endpoints.some((endpoint) => parseKeyedEndpoint(endpoint).key !== null);
-  checkSecretKey(secretKey, hasKeys);
+  checkSecretKey(secretKey, endpoints);
   const discoveryOptions = {
     cluster: ANY_CLUSTER,
     onReply: () => undefined,

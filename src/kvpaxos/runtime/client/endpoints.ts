@@ -24,10 +24,21 @@ export function parseEndpoints(list: unknown): readonly string[] {
   return endpoints;
 }
 
-/** Throws if a secret key is malformed. An empty key is allowed if no endpoint uses encryption. */
-export function checkSecretKey(key: unknown, isEncrypted: boolean): void {
+/**
+ * Throws if a secret key is malformed, or if an endpoint would not use it. An empty key is allowed if
+ * no endpoint uses encryption.
+ */
+export function checkSecretKey(key: unknown, endpoints: readonly string[]): void {
+  const plain = endpoints.filter((endpoint) => !endpoint.includes('#'));
+  const isEncrypted = plain.length < endpoints.length;
   if (key === undefined || (!isEncrypted && (key === '' || key === null))) return;
-  if (typeof key === 'string' && SECRET_KEY.test(key)) return;
+  if (typeof key === 'string' && SECRET_KEY.test(key)) {
+    if (plain.length === 0) return;
+    throw new KvError(
+      'fail',
+      `a secret key is given, but the connection to ${plain.join(', ')} would not be encrypted; end each endpoint in #PUBLIC_KEY, or omit the key`,
+    );
+  }
   const received =
     typeof key === 'string'
       ? `another string, of length ${String(key.length)}`

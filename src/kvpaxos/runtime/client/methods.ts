@@ -146,12 +146,7 @@ export function createClient(
       return invoke('cas', build, isTrue, options);
     },
     commit: (commit, options) =>
-      invoke(
-        'commit',
-        (checked) => checkCommit(commit, checked),
-        toCommitResult,
-        ignoringIndex(options),
-      ),
+      invoke('commit', () => checkCommit(commit), toCommitResult, ignoringIndex(options)),
     entries: (range, options) => listEntries(client, range, options),
     watch: (prefix = '', options) => watchPrefix(client, prefix, options),
     close: () => {

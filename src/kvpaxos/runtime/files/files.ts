@@ -373,6 +373,11 @@ export async function openFiles(
     const names = await listDataFiles(directory);
     const image = await readImage(directory, names);
     const recovery = dropCompactedRecords(recoverImage(image));
+    // Recovery replaces an unreadable manifest. Without other data files, it may be anyone's file.
+    if (recovery.manifest === null && names.filter(isDataFile).length === 1 && image.manifest) {
+      const text = `has a file named ${MANIFEST} that kvpaxos cannot read, and no replica data; move it away, or choose another directory`;
+      throw new FilesError('not-formatted', path, text);
+    }
     const { owner, rules } = options;
     if (owner !== undefined)
       checkDirectoryOwner(path, recovery, owner, resolveDirectoryRules(rules));
