@@ -70,9 +70,9 @@ export const findingSchema = z.strictObject({
       live: z.boolean().nullable().optional(),
       liveError: z.string().optional(),
       liveSkipped: z
-        .enum(['too-slow', 'no-settle-time', 'outside-server'])
+        .enum(['too-slow', 'no-settle-time', 'outside-server', 'outside-files'])
         .optional()
-        .describe('Present if linlab chose not to start real processes.'),
+        .describe('Present if linlab chose not to start real processes, or has stopped them.'),
     })
     .describe(
       'Whether the shrunk scenario gave the same result over real sockets (`zeromq`) or on real processes (`live`), or null if that host failed. `liveError` gives the reason.',

@@ -1,5 +1,6 @@
 // Starts the instances of a system that run, shrink and confirm cases.
 
+import type { StartRequest } from '../../run/confinement.ts';
 import type { RunOutcome } from '../../run/outcome.ts';
 import type { RunningSystem, SystemUnderTest, HostName } from '../../run/system.ts';
 import { capabilitiesOf } from '../../run/system.ts';
@@ -12,7 +13,7 @@ export interface StartedHosts {
   readonly running: RunningSystem;
   /** The instance for shrinking: the simulator if it can stand in for the host, otherwise `running`. */
   readonly sim: RunningSystem;
-  /** Starts a further instance, which the caller must stop. */
+  /** Starts a further instance, which the caller must stop. `live` is confined unless it runs the cases. */
   readonly start: (host: HostName) => Promise<RunningSystem>;
   /** Runs a scenario over ZeroMQ. */
   readonly confirm: (scenario: Scenario) => Promise<RunOutcome>;
@@ -26,8 +27,10 @@ export async function startHosts(
   attention: Attention = {},
   wrap = (running: RunningSystem): RunningSystem => running,
 ): Promise<StartedHosts> {
-  const start = async (name: HostName): Promise<RunningSystem> =>
-    withRunOptions(await system.start(name, attention), attention);
+  const start = async (name: HostName): Promise<RunningSystem> => {
+    const request: StartRequest = { ...attention, isConfined: name === 'live' && host !== 'live' };
+    return withRunOptions(await system.start(name, request), attention);
+  };
   const running = wrap(await start(host));
   const needsSimulator =
     host !== 'sim' && system.hosts.includes('sim') && !capabilitiesOf(system, host).followsOrder;

@@ -1,6 +1,7 @@
 // Repeats a failure from the simulator on real processes.
 
 import { checkVerdict, mayBeSameFailure } from '../../run/check-run.ts';
+import { OUTSIDE_FILES } from '../../run/confinement.ts';
 import { sessionMapping } from '../../run/guarantees.ts';
 import type { RunningSystem } from '../../run/system.ts';
 import { HostError } from '../../run/system.ts';
@@ -112,6 +113,8 @@ export async function confirmLive(
     }
     return { live: false };
   } catch (error) {
+    if (error instanceof HostError && error.code === OUTSIDE_FILES)
+      return { live: null, liveError: error.message, liveSkipped: 'outside-files' };
     if (error instanceof HostError && signal.aborted) return stopped(signal);
     if (error instanceof HostError) return { live: null, liveError: error.message };
     throw error;

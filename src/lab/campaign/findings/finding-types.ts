@@ -37,8 +37,8 @@ export interface Finding {
     readonly zeromq: boolean | null;
     readonly live?: boolean | null | undefined;
     readonly liveError?: string | undefined;
-    /** Present if linlab chose not to start real processes. */
-    readonly liveSkipped?: 'too-slow' | 'no-settle-time' | 'outside-server' | undefined;
+    /** Present if linlab chose not to start real processes, or has stopped them. */
+    readonly liveSkipped?: 'too-slow' | 'no-settle-time' | 'outside-server' | 'outside-files' | undefined;
   };
   /** The failure rate of a flaky finding. Null if the scenario is deterministic. */
   readonly rate: Rate | null;

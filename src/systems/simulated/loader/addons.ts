@@ -4,11 +4,17 @@ import { basename } from 'node:path';
 import { inspect } from 'node:util';
 import { refusingExports } from './builtins.ts';
 import { toRealPath } from '../fs/host-paths.ts';
+import type { Learned } from '../learned.ts';
 import type { Environment, SimulatedProcess } from '../process.ts';
 import { describeReplacements, isListed, packageOf, replacementOf } from './replaced-addons.ts';
 
 /** For each addon that failed to load, whether a program has crashed because of that. */
 const failedAddons = (): Map<string, boolean> => new Map();
+
+export const optionalAddonsIn = (learned: Learned): string[] =>
+  [...learned.get(failedAddons)].flatMap(([file, isEssential]) =>
+    isEssential ? [] : toRealPath(file),
+  );
 
 const failureOf = (file: string): string =>
   `linlab's simulator cannot load the native addon ${file}`;

@@ -3,6 +3,7 @@
 // would use the wrong clock, disk and sockets, so a violation ends the run without a verdict.
 
 import { createHook, executionAsyncResource } from 'node:async_hooks';
+import { isPromise } from 'node:util/types';
 import { promiseHooks } from 'node:v8';
 import type { SimulatedProcess } from '../process.ts';
 import { currentProcess, nameOf } from '../process.ts';
@@ -17,9 +18,22 @@ class Existing {
   }
 }
 
+/** The owner of the running promise callback, if that callback has outlived its run. */
+let leftOverOwner: SimulatedProcess | null = null;
+
+/** Whether the running callback belongs to linlab's caller, and a process has only resolved its promise. */
+let isGuest = false;
+
+/** Ends the watch for left-over callbacks between two runs. */
+let stopIdleHook: (() => void) | null = null;
+
+/** Whether the running code continues a finished run, for example after it has awaited real I/O. */
+export const isLeftOver = (): boolean => leftOverOwner !== null;
+
 /** A private field is faster than a `WeakMap`. Unlike a symbol, it is invisible to the program. */
 class Owned extends Existing {
   #owner: SimulatedProcess;
+  readonly #isGuest = isGuest;
 
   constructor(work: object, owner: SimulatedProcess) {
     super(work);
@@ -27,7 +41,7 @@ class Owned extends Existing {
   }
 
   static assign(work: object): void {
-    const owner = currentProcess();
+    const owner = currentProcess() ?? leftOverOwner;
     if (owner === null) return;
     if (#owner in work) work.#owner = owner;
     else void new Owned(work, owner);
@@ -35,6 +49,11 @@ class Owned extends Existing {
 
   static ownerOf(work: object): SimulatedProcess | null {
     return #owner in work ? work.#owner : null;
+  }
+
+  /** Returns null also for the work of a guest, which may change real files after the run. */
+  static authorOf(work: object): SimulatedProcess | null {
+    return #owner in work && !work.#isGuest ? work.#owner : null;
   }
 }
 
@@ -48,8 +67,17 @@ function describeViolation(
   return `internal error: a callback of ${nameOf(owner)} (${work.constructor.name}) ran ${place}. This is a bug in linlab, so please report it. --host live is not affected`;
 }
 
+function watchLeftOvers(): () => void {
+  return promiseHooks.createHook({
+    init: Owned.assign,
+    before: (promise) => void (leftOverOwner = Owned.authorOf(promise)),
+    after: () => void (leftOverOwner = null),
+  }) as () => void;
+}
+
 /** Returns a function that ends the enforcement. */
 export function enforceOwnership(world: World): () => void {
+  stopIdleHook?.();
   let hasAdopted = false;
   const check = (work: object): void => {
     const owner = Owned.ownerOf(work);
@@ -58,6 +86,9 @@ export function enforceOwnership(world: World): () => void {
       world.release();
     }
     const current = currentProcess();
+    const author = Owned.authorOf(work);
+    isGuest = author === null && (owner !== null || isPromise(work));
+    leftOverOwner = author?.world === world || current !== null ? null : author;
     if (owner === current || owner?.world !== world) return;
     if (current === null) {
       // Even a callback that violates the rule must not reach real files or sockets.
@@ -78,5 +109,8 @@ export function enforceOwnership(world: World): () => void {
   return () => {
     hook.disable();
     stopPromiseHook();
+    leftOverOwner = null;
+    isGuest = false;
+    stopIdleHook = watchLeftOvers();
   };
 }

@@ -3,6 +3,7 @@
 import { createRequire } from 'node:module';
 import { unescape } from 'node:querystring';
 import { pathToFileURL } from 'node:url';
+import { writeGuard } from '../../server/write-guard.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
 import type { Handler, Method, NativeClass } from './classes.ts';
@@ -102,7 +103,9 @@ let library: Library | null = null;
 
 /** Throws the error of Node.js if it has no such module. */
 export function simulatedNodeSqlite(process: SimulatedProcess): object {
-  const real = outside(() => createRequire(import.meta.url)('node:sqlite') as NodeSqlite);
+  const real = outside(
+    () => (writeGuard().originalSqlite ?? createRequire(import.meta.url)('node:sqlite')) as NodeSqlite,
+  );
   class StatementSync extends real.StatementSync {}
   class DatabaseSync extends real.DatabaseSync {
     constructor(...[location, ...rest]: unknown[]) {
