@@ -1,8 +1,8 @@
 // Keeps the real nodes that confirm a simulated finding, and the callbacks of their definition, within
-// the directory of their cluster. They may take paths that no simulated run took, so each call is checked.
+// their cluster's directory and ports. They may take paths that no simulated run took, so each call is checked.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { existsSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OUTSIDE_FILES } from '../../lab/run/confinement.ts';
 import type { RunningSystem } from '../../lab/run/system.ts';
@@ -34,6 +34,7 @@ export class Confinement {
   readonly #refused = new AbortController();
   /** The directory of the latest cluster. */
   #directory = '';
+  #hasNamespaces = false;
   #refusal: string | null = null;
 
   /** `optionalAddons` lists the native addons that the program ran without in the simulator. */
@@ -49,10 +50,16 @@ export class Confinement {
     return join(this.#directory, 'refused');
   }
 
-  /** Moves the boundary to the directory of a new cluster. */
-  enter(directory: string): void {
+  get #ports(): string {
+    return join(this.#directory, 'ports');
+  }
+
+  /** Moves the boundary to a new cluster. Nodes in network namespaces cannot reach other servers anyway. */
+  enter(directory: string, ports: readonly number[], hasNamespaces: boolean): void {
     this.#directory = realpathSync(directory);
-    mkdirSync(this.#temp);
+    this.#hasNamespaces = hasNamespaces;
+    for (const path of [this.#temp, this.#ports]) mkdirSync(path);
+    for (const port of ports) writeFileSync(join(this.#ports, String(port)), '');
   }
 
   /** Returns the variables of a node with the given name, in addition to those in `own`. */
@@ -64,6 +71,7 @@ export class Confinement {
       LINLAB_BOUNDARY: JSON.stringify({
         name,
         directories: [this.#directory],
+        ...(!this.#hasNamespaces && { ports: this.#ports }),
         refusalFile: this.#refusalFile,
         optionalAddons: this.#optionalAddons,
       }),
@@ -101,6 +109,7 @@ export class Confinement {
       const boundary: Boundary = {
         directories: [this.#directory],
         temp: this.#temp,
+        ports: this.#ports,
         onRefusal: (action) => this.#refuse(`the adapter would ${action}`),
       };
       const given = key === 'apply' || key === 'undo' ? args.map(this.#freeTools) : args;

@@ -9,6 +9,8 @@ export interface Boundary {
   readonly directories: readonly string[];
   /** Replaces the result of `os.tmpdir()`. */
   readonly temp?: string;
+  /** A directory with a file for each port of the cluster. Default: any connection is allowed. */
+  readonly ports?: string;
   /** Receives a phrase such as `change /srv/db.json`, before the call fails. */
   onRefusal(action: string): void;
 }

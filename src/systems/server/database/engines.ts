@@ -16,8 +16,8 @@ export interface Engine {
   readonly keepAlive: { readonly idleMs: number; readonly probesMs: number };
   /** Returns whether a request may read the server's real clock, on a machine without faketime. */
   usesClock(text: string): boolean;
-  /** Matches the requests after which the server sends data in real time, and names their feature. */
-  readonly unpaced: readonly [RegExp, string];
+  /** Matches and names the requests that make the server send data in real time, or write to any path. */
+  readonly refused: readonly (readonly [RegExp, string])[];
   /** Returns the command that fills a new data directory. */
   initialize?(data: string): readonly string[];
   /** Prepares the directory for a start, and returns the server's command. */
@@ -67,6 +67,10 @@ const POSTGRES_SETTINGS = [
 const SQL_CLOCK =
   /\b(?:(?:real_)?now|today|tomorrow|yesterday|timeofday|uuidv7)\b|\bage\s*\(|current_(?:date|time)|localtime|(?:clock|statement|transaction)_timestamp|pg_sleep|_timeout/i;
 
+/** A statement starts a query, or follows the name of a prepared statement or a semicolon. */
+const COPY_TO_FILE =
+  /(?:Q.{4}|P.{4}\w*\0|;)\s*copy\s*(?:\([^;\0]*\)|[\w."]+(?:\s*\([^()]*\))?)\s*(?:to\s*e?'|(?:to|from)\s+program\b)/is;
+
 const usesSqlClock = (sql: string): boolean => SQL_CLOCK.test(withoutReplacedCalls(sql));
 
 const STORED_SQL = `select pg_get_expr(adbin, adrelid) from pg_attrdef
@@ -93,7 +97,10 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
     protocol: postgres,
     keepAlive: { idleMs: 2000, probesMs: 30_000 },
     usesClock: usesSqlClock,
-    unpaced: [/^Q.{4}\s*start_replication/is, 'streaming replication'],
+    refused: [
+      [/^Q.{4}\s*start_replication/is, 'streaming replication'],
+      [COPY_TO_FILE, 'COPY to a file or with a program'],
+    ],
     initialize(data) {
       const file = join(dirname(data), 'password');
       writeFileSync(file, PASSWORD);
@@ -123,9 +130,12 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
       /expire|[sg]etex|[\n'"](?:[ep]x(?:at)?|h?p?ttl|time|restore|idletime|fcall\w*|x(?:add|pending|\w*claim))[\r'"]/i.test(
         text,
       ),
-    unpaced: [
+    refused: [
+[
       /subscribe\r.*__key(?:space@|event@\S*(?:expired|\*)\r|\*)/is,
       'notifications of expired keys',
+],
+[/^\*\d+\r\n\$6\r\nconfig\r\n\$3\r\nset\r\n\$3\r\ndir\r/im, 'CONFIG SET dir'],
     ],
     command(data, port) {
       const file = join(data, 'redis.conf');

@@ -11,6 +11,7 @@ const { dirname, isAbsolute, join, parse, sep } = require('node:path');
  * @typedef {object} Boundary
  * @property {readonly string[]} directories Changes below these paths, which have no links, are allowed.
  * @property {string} [temp] Replaces the result of `os.tmpdir()`.
+ * @property {string} [ports] A directory with a file for each port of the cluster. Default: any connection is allowed.
  * @property {(action: string) => void} onRefusal Receives a phrase such as `change /srv/db.json`.
  */
 
@@ -78,6 +79,13 @@ function resolveLinks(path, followsLast) {
 const withoutNamespace = (path) =>
   IS_WINDOWS ? path.replace(/^\\\\\?\\(?=\w:)/, '') : path.replace(OTHER_ROOT, '');
 
+/** @type {(resolved: string) => boolean} */
+const contains = (resolved) =>
+  currentBoundary().directories.some((own) => withoutNamespace(resolved).startsWith(own + sep));
+
+/** @type {(path: string) => boolean} */
+const isWithin = (path) => contains(resolveLinks(path, true));
+
 /**
  * Throws unless the path is within the boundary, or the call cannot change anything. `needs` is the state
  * that the call requires of the entry, and `follows` is false if it acts on a link itself.
@@ -88,10 +96,9 @@ function checkChange(path, { needs, follows = true } = {}) {
   const text = path instanceof Uint8Array ? Buffer.from(path).toString() : String(path);
   if (needs === undefined && (text === devNull || STREAM.test(text))) return;
   const resolved = resolveLinks(IS_WINDOWS ? withoutNamespace(text) : text, follows);
-  const place = withoutNamespace(resolved);
-  if (currentBoundary().directories.some((own) => place.startsWith(own + sep))) return;
+  if (contains(resolved)) return;
   if (needs !== undefined && (needs === 'present') !== (entryAt(resolved) !== undefined)) return;
-  refuse(`change ${place}`);
+  refuse(`change ${withoutNamespace(resolved)}`);
 }
 
 /**
@@ -153,7 +160,12 @@ function withoutWarnings(action) {
   }
 }
 
+/** @type {(name: string) => any} */
+const bindingOf = (name) => withoutWarnings(() => process.binding(name));
+
 module.exports = {
+  bindingOf,
+  isWithin,
   checkChange,
   currentBoundary,
   guardCalls,

@@ -8,19 +8,16 @@ const os = require('node:os');
 const { basename } = require('node:path');
 const { fileURLToPath } = require('node:url');
 const {
+  bindingOf,
   checkChange,
   currentBoundary,
   guardCalls,
   guardClass,
   refuse,
   replaceFunction,
-  withoutWarnings,
 } = require('./boundary.cjs');
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
-
-/** @type {(name: string) => any} */
-const bindingOf = (name) => withoutWarnings(() => process.binding(name));
 
 /** These only read, or use a descriptor that `open` has allowed. */
 const HARMLESS =

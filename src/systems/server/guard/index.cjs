@@ -6,6 +6,7 @@ const { syncBuiltinESMExports } = require('node:module');
 const { guardAddon, originalSqlite } = require('./addons.cjs');
 const { currentBoundary, replaceFunction, sources } = require('./boundary.cjs');
 require('./builtins.cjs');
+require('./connections.cjs');
 
 replaceFunction(process, 'dlopen', {
   apply(load, self, args) {

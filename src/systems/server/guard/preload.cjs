@@ -16,11 +16,12 @@ const VARIABLE = 'LINLAB_BOUNDARY';
 // A worker thread may have its own environment variables.
 const settings = threads.getEnvironmentData(VARIABLE) ?? JSON.parse(process.env[VARIABLE]);
 threads.setEnvironmentData(VARIABLE, settings);
-const { name, directories, refusalFile, optionalAddons } = settings;
+const { name, directories, ports, refusalFile, optionalAddons } = settings;
 
 /** @type {import('./boundary.cjs').Boundary} */
 const boundary = {
   directories,
+  ports,
   onRefusal(action) {
     appendFileSync(refusalFile, `${name} would ${action}\n`);
     process.kill(process.pid, 'SIGKILL');
