@@ -116,7 +116,8 @@ export function describeConfirmed(finding: Confirmation): string {
     return `${describeReplay(finding)}; not tried with --host live, where ${String(liveError)}`;
   const note =
     live === null ? 'could not be tried on' : live ? 'confirmed on' : 'not reproduced on';
-  const advice = liveSkipped === 'outside-server' ? '' : '; try --host live';
+  const isUnsafe = liveSkipped === 'outside-server' || liveSkipped === 'outside-files';
+  const advice = isUnsafe ? '' : '; try --host live';
   return `${describeReplay(finding)}; ${note} real processes${liveError === undefined ? '' : ` (${liveError.split('\n')[0] ?? ''}${advice})`}`;
 }
 

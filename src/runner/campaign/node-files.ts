@@ -13,19 +13,23 @@ const relativeFolderOf = (scenarioPath: string): string =>
 export const nodeFolderOf = (scenarioPath: string): string =>
   join(dirname(dirname(scenarioPath)), relativeFolderOf(scenarioPath));
 
-/** Throws CliError. */
+/**
+ * Only the owner can read the copies, because the originals were in a private directory. Throws
+ * CliError.
+ */
 export function saveNodeFiles(io: Workspace, scenarioPath: string, { nodeFiles }: RunRecord): void {
   if (nodeFiles === undefined) return;
   const folder = resolve(io.cwd, nodeFolderOf(scenarioPath));
   try {
     rmSync(folder, { recursive: true, force: true });
+    mkdirSync(dirname(folder), { recursive: true });
     for (const { path, size, base64 } of nodeFiles) {
       const file = resolve(folder, path);
       // The files may come from a remote worker.
       if (!file.startsWith(join(folder, '/'))) continue;
-      mkdirSync(path.endsWith('/') ? file : dirname(file), { recursive: true });
+      mkdirSync(path.endsWith('/') ? file : dirname(file), { recursive: true, mode: 0o700 });
       if (path.endsWith('/')) continue;
-      writeFileSync(file, base64, 'base64');
+      writeFileSync(file, base64, { encoding: 'base64', mode: 0o600 });
       truncateSync(file, size);
     }
   } catch (error) {

@@ -32,6 +32,8 @@ export class Confinement {
   readonly #optionalAddons: readonly string[];
   readonly #adapter = new AsyncLocalStorage<Boundary | undefined>();
   readonly #refused = new AbortController();
+  /** The promises that the callbacks have returned, until they settle. */
+  readonly #pending = new Set<Promise<unknown>>();
   /** The directory of the latest cluster. */
   #directory = '';
   #hasNamespaces = false;
@@ -114,6 +116,11 @@ export class Confinement {
       };
       const given = key === 'apply' || key === 'undo' ? args.map(this.#freeTools) : args;
       const result = this.#adapter.run(boundary, () => callback.apply(owner, given));
+      if (result instanceof Promise) {
+        const forget = (): boolean => this.#pending.delete(result);
+        this.#pending.add(result);
+        result.then(forget, forget);
+      }
       return key === 'env' ? keepingGuard(result) : result;
     };
     return Object.assign(confined, { toString: () => String(callback) });
@@ -148,9 +155,11 @@ export class Confinement {
     let running: RunningSystem | undefined;
     const stop = async (): Promise<void> => {
       await running?.stop();
-      release();
-      // Tracking the context makes every promise slower.
-      this.#adapter.disable();
+      // A callback may outlast its cluster. Tracking its context any longer would slow every promise.
+      void Promise.allSettled(this.#pending).then(() => {
+        release();
+        this.#adapter.disable();
+      });
     };
     const started = await this.#attend(
       attention.signal,

@@ -1,6 +1,6 @@
 // Copies the logs and the data directories of a cluster, as the evidence of a failure.
 
-import { readlinkSync, statSync } from 'node:fs';
+import { readlinkSync } from 'node:fs';
 import type { NodeFile } from '../../lab/run/outcome.ts';
 import { listFiles, readUsedBytes } from './data-directory.ts';
 import type { RunningNode } from './platform.ts';
@@ -8,32 +8,17 @@ import type { RunningNode } from './platform.ts';
 /** Trailing zeros do not count, because servers preallocate large files. */
 const DATA_BYTES_MAX = 2 ** 24;
 
-/** A copy of a node's file or directory. */
-export interface CopiedFile extends NodeFile {
-  /** The permissions of the original. Absent for a log. */
-  readonly mode?: number;
-}
-
-const directoryCopy = (path: string, { mode }: { mode: number }): CopiedFile => ({
-  path: `${path}/`,
-  size: 0,
-  base64: '',
-  mode: mode & 0o777,
-});
-
 function textFile(path: string, text: string): NodeFile {
   const bytes = Buffer.from(text);
   return { path, size: bytes.length, base64: bytes.toString('base64') };
 }
 
 /** Small files come first, so that one large file cannot displace the others. */
-function dataOf({ name, dir }: RunningNode): CopiedFile[] {
-  const listed = listFiles(dir);
-  if (listed.length === 0) return [];
-  const files = [directoryCopy(name, statSync(dir))];
+function dataOf({ name, dir }: RunningNode): NodeFile[] {
+  const files: NodeFile[] = [];
   const omitted: string[] = [];
   let leftBytes = DATA_BYTES_MAX;
-  for (const { path, stats } of listed.sort((a, b) => a.stats.size - b.stats.size)) {
+  for (const { path, stats } of listFiles(dir).sort((a, b) => a.stats.size - b.stats.size)) {
     const copy = { path: `${name}/${path}`, size: stats.size };
     if (stats.isDirectory()) files.push({ path: `${copy.path}/`, size: 0, base64: '' });
     if (stats.isSymbolicLink())

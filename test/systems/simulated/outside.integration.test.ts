@@ -85,5 +85,5 @@ it('a finding is not confirmed if background work would contact the server', asy
   const text = findings.map(describeConfirmed).join();
   expect(text).toContain(`outside the cluster at 127.0.0.1:${port}`);
   expect(text).not.toContain('--host live');
-  expect(start).not.toHaveBeenCalledWith('live');
+  expect(start.mock.calls.map(([host]) => host)).not.toContain('live');
 });

@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import { durable } from './systems.ts';
 
 /** `source` may define `handle(key, value)`, which answers the operations of `durable`. */
-export function programWith(source: string, env = {}) {
+export function programWith(source: string, env = {}, options = {}) {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'linlab-')));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const write = (name: string, text: string): void => {
@@ -26,6 +26,6 @@ export function programWith(source: string, env = {}) {
   return {
     cwd,
     write,
-    system: durable('none', ['crash'], { cwd, node: { entry: 'server.cjs', args, env } }),
+    system: durable('none', ['crash'], { cwd, node: { entry: 'server.cjs', args, env }, ...options }),
   };
 }

@@ -1,0 +1,25 @@
+// Tests the copies of a node's files in `nodes/` of a campaign's directory.
+
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import type { RunRecord } from '../../src/lab/run/record.ts';
+import { saveNodeFiles } from '../../src/runner/campaign/node-files.ts';
+import type { Workspace } from '../../src/runner/workspace.ts';
+import { createCliHarness } from './cli-harness.ts';
+
+it("only the owner can read the copies of a node's log and data", () => {
+  const { folder, clear, read } = createCliHarness();
+  onTestFinished(clear);
+  const nodeFiles = ['n0.log', 'n0/keys/node.key'].map((path) => ({
+    path,
+    size: 3,
+    base64: btoa('key'),
+  }));
+  saveNodeFiles({ cwd: folder } as Workspace, 'findings/a.json', { nodeFiles } as unknown as RunRecord);
+  const modes = ['', 'n0', 'n0/keys', 'n0.log', 'n0/keys/node.key'].map(
+    (path) => statSync(join(folder, 'nodes/a', path)).mode & 0o777,
+  );
+  expect(modes).toEqual([0o700, 0o700, 0o700, 0o600, 0o600]);
+  expect(read('nodes/a/n0/keys/node.key')).toBe('key');
+});
