@@ -16,7 +16,9 @@ it("only the owner can read the copies of a node's log and data", () => {
     size: 3,
     base64: btoa('key'),
   }));
-  saveNodeFiles({ cwd: folder } as Workspace, 'findings/a.json', { nodeFiles } as unknown as RunRecord);
+  saveNodeFiles({ cwd: folder } as Workspace, 'findings/a.json', {
+    nodeFiles,
+  } as unknown as RunRecord);
   const modes = ['', 'n0', 'n0/keys', 'n0.log', 'n0/keys/node.key'].map(
     (path) => statSync(join(folder, 'nodes/a', path)).mode & 0o777,
   );

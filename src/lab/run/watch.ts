@@ -89,4 +89,6 @@ export const asSearches = (
 
 /** Applies `attention` to every start and every run of a system. */
 export const withAttention = (system: SystemUnderTest, attention: Attention): SystemUnderTest =>
-  withStart(system, async (host, request) => withRunOptions(await system.start(host, { ...request, ...attention }), attention));
+  withStart(system, async (host, request) =>
+    withRunOptions(await system.start(host, { ...request, ...attention }), attention),
+  );

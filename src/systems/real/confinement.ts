@@ -135,7 +135,10 @@ export class Confinement {
   };
 
   /** Ends `work` at a refusal, and rejects with it. Whatever else the nodes did then is no evidence. */
-  async #attend<T>(signal: Attention['signal'], work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async #attend<T>(
+    signal: Attention['signal'],
+    work: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     const result = work(AbortSignal.any([this.#refused.signal, ...(signal ? [signal] : [])]));
     await result.catch(() => undefined);
     this.readRefusal();

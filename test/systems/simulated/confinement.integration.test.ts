@@ -4,7 +4,7 @@
 
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, isBuiltin } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -26,7 +26,10 @@ const WRONG = "const handle = () => 'wrong'";
 
 const { resolve } = createRequire(import.meta.url);
 const load = (name: string): string => `require(${JSON.stringify(resolve(name))})`;
-const SQLITE = load('better-sqlite3');
+/** Both packages need Node.js 22. */
+const SQLITE = isBuiltin('node:sqlite')
+  ? [load('better-sqlite3'), "require('node:sqlite').DatabaseSync"]
+  : [];
 
 /** Returns a program among a user's files, and a check that they are all as they were. */
 function project(source: string, options = {}) {
@@ -85,7 +88,8 @@ describe('a finding', () => {
       fs.writeFileSync('/dev/null', 'a');
       fs.writeFileSync(fs.mkdtempSync(require('os').tmpdir() + '/a') + '/b', 'a');
       fs.promises.writeFile(dir + '/a', 'a').then(() => fs.promises.rename(dir + '/a', dir + '/b'));
-      new (${SQLITE})(dir + '/db').exec('create table if not exists t (a)')`);
+      for (const [index, Database] of [${SQLITE.join()}].entries())
+        new Database(dir + '/db' + index).exec('create table if not exists t (a)')`);
     expect((await findOne(system))[0]?.confirmed.live).toBe(true);
   });
 });
@@ -100,11 +104,13 @@ it.each([
   `new (require('worker_threads').Worker)("require('fs').unlinkSync('db.json')", { eval: true, env: {} })`,
   "require('net').createServer().listen('new.sock').unref()",
   "require('child_process').execFileSync(process.execPath, ['-e', 'fs.rmSync(`db.json`)'])",
-  "new (SQLITE)('new.db').exec('create table t (a)')",
-  "new (SQLITE)(':memory:').exec(`vacuum into '${process.cwd()}/' || 'new.db'`)",
-  "new (LEVEL.ClassicLevel)('uploads').open()",
-])('%s changes nothing in the simulator, and stops a confined process', async (call) => {
-  const source = call.replace('SQLITE', SQLITE).replace('LEVEL', load('classic-level-2'));
+  `new (${load('classic-level-2')}.ClassicLevel)('uploads').open()`,
+  `const socket = new (${load('zeromq')}.Pull)(); socket.bind('ipc://db.json').then(() => socket.close())`,
+  ...SQLITE.flatMap((name) => [
+    `new (${name})('new.db').exec('create table t (a)')`,
+    `new (${name})(':memory:').exec("vacuum into '" + process.cwd() + "/' || 'new.db'")`,
+  ]),
+])('%s changes nothing in the simulator, and stops a confined process', async (source) => {
   // Without a server, the process ends once the call has had its effect.
   const { system, expectIntact } = project(`${source}; return`);
   await expect(runOnce(system, 'sim')).rejects.toThrow(/exited|cannot simulate/);
@@ -148,32 +154,43 @@ describe('the adapter', () => {
     expectIntact();
   });
 
-  it('cannot use a native library to change a file during a simulated run', async () => {
-    const Database = createRequire(import.meta.url)('better-sqlite3') as new (path: string) => object;
-    new Database(':memory:');
-    const { cwd, system, expectIntact } = project('', {
-      setup: () => new Database(join(cwd, 'new.db')),
-    });
-    await expect(runOnce(system, 'sim')).rejects.toThrow(`would change ${cwd}/new.db`);
-    expectIntact();
-  });
+  it.skipIf(SQLITE.length === 0)(
+    'cannot use a native library to change a file during a simulated run',
+    async () => {
+      const Database = createRequire(import.meta.url)('better-sqlite3') as new (
+        path: string,
+      ) => object;
+      new Database(':memory:');
+      const { cwd, system, expectIntact } = project('', {
+        setup: () => new Database(join(cwd, 'new.db')),
+      });
+      await expect(runOnce(system, 'sim')).rejects.toThrow(`would change ${cwd}/new.db`);
+      expectIntact();
+    },
+  );
 
-  it.each(['sim', 'live'] as const)('changes no file after its run on %s has ended', async (host) => {
-    let resume = (): void => undefined;
-    const resumed = new Promise<void>((done) => (resume = done));
-    const attempts: Promise<void>[] = [];
-    const writeLater = async (): Promise<void> => {
-      await resumed;
-      writeFileSync(join(cwd, 'db.json'), '');
-    };
-    const { cwd, system, expectIntact } = project("const handle = () => ''", {
-      timeoutMs: 200,
-      state: () => attempts[attempts.push(writeLater()) - 1],
-      invariants: { holds: () => true },
-    });
-    await runOnce(system, host);
-    resume();
-    await expect(Promise.any(attempts)).rejects.toHaveProperty('errors.0.code', 'ERR_ACCESS_DENIED');
-    expectIntact();
-  });
+  it.each(['sim', 'live'] as const)(
+    'changes no file after its run on %s has ended',
+    async (host) => {
+      let resume = (): void => undefined;
+      const resumed = new Promise<void>((done) => (resume = done));
+      const attempts: Promise<void>[] = [];
+      const writeLater = async (): Promise<void> => {
+        await resumed;
+        writeFileSync(join(cwd, 'db.json'), '');
+      };
+      const { cwd, system, expectIntact } = project("const handle = () => ''", {
+        timeoutMs: 200,
+        state: () => attempts[attempts.push(writeLater()) - 1],
+        invariants: { holds: () => true },
+      });
+      await runOnce(system, host);
+      resume();
+      await expect(Promise.any(attempts)).rejects.toHaveProperty(
+        'errors.0.code',
+        'ERR_ACCESS_DENIED',
+      );
+      expectIntact();
+    },
+  );
 });

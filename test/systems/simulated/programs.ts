@@ -26,6 +26,10 @@ export function programWith(source: string, env = {}, options = {}) {
   return {
     cwd,
     write,
-    system: durable('none', ['crash'], { cwd, node: { entry: 'server.cjs', args, env }, ...options }),
+    system: durable('none', ['crash'], {
+      cwd,
+      node: { entry: 'server.cjs', args, env },
+      ...options,
+    }),
   };
 }

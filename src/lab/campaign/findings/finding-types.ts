@@ -38,7 +38,12 @@ export interface Finding {
     readonly live?: boolean | null | undefined;
     readonly liveError?: string | undefined;
     /** Present if linlab chose not to start real processes, or has stopped them. */
-    readonly liveSkipped?: 'too-slow' | 'no-settle-time' | 'outside-server' | 'outside-files' | undefined;
+    readonly liveSkipped?:
+      | 'too-slow'
+      | 'no-settle-time'
+      | 'outside-server'
+      | 'outside-files'
+      | undefined;
   };
   /** The failure rate of a flaky finding. Null if the scenario is deterministic. */
   readonly rate: Rate | null;

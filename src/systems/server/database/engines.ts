@@ -131,11 +131,11 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
         text,
       ),
     refused: [
-[
-      /subscribe\r.*__key(?:space@|event@\S*(?:expired|\*)\r|\*)/is,
-      'notifications of expired keys',
-],
-[/^\*\d+\r\n\$6\r\nconfig\r\n\$3\r\nset\r\n\$3\r\ndir\r/im, 'CONFIG SET dir'],
+      [
+        /subscribe\r.*__key(?:space@|event@\S*(?:expired|\*)\r|\*)/is,
+        'notifications of expired keys',
+      ],
+      [/^\*\d+\r\n\$6\r\nconfig\r\n\$3\r\nset\r\n\$3\r\ndir\r/im, 'CONFIG SET dir'],
     ],
     command(data, port) {
       const file = join(data, 'redis.conf');

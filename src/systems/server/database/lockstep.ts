@@ -78,7 +78,8 @@ export class Lockstep {
     const replacesClock = !this.#snapshot.hasVirtualClock && backend !== null;
     const bytes = replacesClock ? rewriteRequest(request.bytes) : request.bytes;
     const text = bytes.toString('latin1');
-    for (const [pattern, feature] of refused) if (pattern.test(text)) throw new UnsupportedError(feature);
+    for (const [pattern, feature] of refused)
+      if (pattern.test(text)) throw new UnsupportedError(feature);
     if (!this.#snapshot.hasVirtualClock && usesClock(text)) throw clockError(request.describe());
     this.#mayHaveKilled = text.includes('pg_terminate_backend');
     this.#server.setTime(clock.epochMs());

@@ -14,6 +14,8 @@ const VACUUM_INTO = /^vacuum\b[^]*?\binto\b/i;
 const ATTACHED_FILE = /^attach\b(?!\s*(?:database\s*)?'(?::memory:)?'\s*as\b)/i;
 const PATH_FUNCTION = 'linlab_checked_path';
 
+const guarded = new WeakSet();
+
 /** Even a read-only connection creates files beside a database that has a write-ahead log. */
 function hasWriteAheadLog(path) {
   const version = Buffer.alloc(1);
@@ -95,13 +97,15 @@ function guardZeromq(addon) {
     const [, path] = /^ipc:\/\/([^*@].*)/.exec(address) ?? [];
     if (path !== undefined) checkChange(path, { follows: false });
   };
+  const guardSocket = (socket) => {
+    // Version 6 seals its sockets, and its native methods cannot be replaced, so a subclass gets the guard.
+    const owner = Object.isExtensible(socket) ? socket : Object.getPrototypeOf(socket);
+    if (guarded.has(owner)) return;
+    guarded.add(owner);
+    for (const method of ['bind', 'bindSync']) guardCalls(owner, method, check);
+  };
   for (const name of ['Socket', 'SocketBinding'])
-    guardClass(
-      addon,
-      name,
-      () => undefined,
-      (socket) => ['bind', 'bindSync'].forEach((method) => guardCalls(socket, method, check)),
-    );
+    guardClass(addon, name, () => undefined, guardSocket);
 }
 
 /** Each guard follows the exports that identify its addon, whatever the name of the package. */
@@ -112,8 +116,6 @@ const GUARDS = [
   [['Socket', 'Context', 'curveKeyPair'], guardZeromq],
   [['SocketBinding', 'zmqVersion'], guardZeromq],
 ];
-
-const guarded = new WeakSet();
 
 /**
  * Returns false if the addon is unknown.

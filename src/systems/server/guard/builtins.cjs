@@ -26,7 +26,9 @@ const HARMLESS =
 /** @type {(file: unknown, flags: number | string) => void} */
 function checkOpen(file, flags = 'r') {
   const writes =
-    typeof flags === 'number' ? flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC) : /[wa+]/.test(flags);
+    typeof flags === 'number'
+      ? flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)
+      : /[wa+]/.test(flags);
   if (writes && typeof file !== 'number') checkChange(file);
 }
 
@@ -77,7 +79,12 @@ function guardFiles() {
   for (const name of Object.keys(binding).filter((key) => !HARMLESS.test(key)))
     guardCalls(binding, name, FILE_CHECKS[name] ?? (() => refuse(`call fs.${name}`)), stall);
   // Newer versions of Node.js read, write and copy whole files through these classes.
-  guardCalls(binding.WriteFileJob?.prototype, 'run', (path) => checkOpen(path, 'w'), () => undefined);
+  guardCalls(
+    binding.WriteFileJob?.prototype,
+    'run',
+    (path) => checkOpen(path, 'w'),
+    () => undefined,
+  );
   guardClass(binding, 'CpDirJob', checkCopy);
   const checkRead = (file, options) =>
     checkOpen(file instanceof URL ? fileURLToPath(file) : (file?.fd ?? file), options?.flag ?? 'r');

@@ -52,7 +52,10 @@ replaceFunction(process, 'dlopen', {
 // A worker inherits this script unless it has its own options.
 guardClass(threads, 'Worker', (file, options) =>
   options?.env || options?.execArgv
-    ? [file, { ...options, execArgv: ['-r', __filename, ...(options.execArgv ?? process.execArgv)] }]
+    ? [
+        file,
+        { ...options, execArgv: ['-r', __filename, ...(options.execArgv ?? process.execArgv)] },
+      ]
     : undefined,
 );
 

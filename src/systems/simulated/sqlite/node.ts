@@ -104,7 +104,8 @@ let library: Library | null = null;
 /** Throws the error of Node.js if it has no such module. */
 export function simulatedNodeSqlite(process: SimulatedProcess): object {
   const real = outside(
-    () => (writeGuard().originalSqlite ?? createRequire(import.meta.url)('node:sqlite')) as NodeSqlite,
+    () =>
+      (writeGuard().originalSqlite ?? createRequire(import.meta.url)('node:sqlite')) as NodeSqlite,
   );
   class StatementSync extends real.StatementSync {}
   class DatabaseSync extends real.DatabaseSync {
