@@ -45,6 +45,12 @@ const stopped = ({ reason }: AbortSignal): Omit<Finding['confirmed'], 'zeromq'> 
   liveError: `the campaign ${reason === AT_DEADLINE ? 'reached its deadline' : 'was interrupted'}`,
 });
 
+function failedWith(error: HostError, signal: AbortSignal): Omit<Finding['confirmed'], 'zeromq'> {
+  const untried = { live: null, liveError: error.message };
+  if (error.code === OUTSIDE_FILES) return { ...untried, liveSkipped: 'outside-files' };
+  return signal.aborted ? stopped(signal) : untried;
+}
+
 /** Finds out whether a run on the `live` host fails in the same way. */
 export async function confirmLive(
   { scenario, record, signature }: Finding,
@@ -113,11 +119,8 @@ export async function confirmLive(
     }
     return { live: false };
   } catch (error) {
-    if (error instanceof HostError && error.code === OUTSIDE_FILES)
-      return { live: null, liveError: error.message, liveSkipped: 'outside-files' };
-    if (error instanceof HostError && signal.aborted) return stopped(signal);
-    if (error instanceof HostError) return { live: null, liveError: error.message };
-    throw error;
+    if (!(error instanceof HostError)) throw error;
+    return failedWith(error, signal);
   } finally {
     await running?.stop();
   }
