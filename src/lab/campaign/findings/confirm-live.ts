@@ -1,6 +1,7 @@
 // Repeats a failure from the simulator on real processes.
 
 import { checkVerdict, mayBeSameFailure } from '../../run/check-run.ts';
+import { OUTSIDE_FILES } from '../../run/confinement.ts';
 import { sessionMapping } from '../../run/guarantees.ts';
 import type { RunningSystem } from '../../run/system.ts';
 import { HostError } from '../../run/system.ts';
@@ -43,6 +44,12 @@ const stopped = ({ reason }: AbortSignal): Omit<Finding['confirmed'], 'zeromq'> 
   live: null,
   liveError: `the campaign ${reason === AT_DEADLINE ? 'reached its deadline' : 'was interrupted'}`,
 });
+
+function failedWith(error: HostError, signal: AbortSignal): Omit<Finding['confirmed'], 'zeromq'> {
+  const untried = { live: null, liveError: error.message };
+  if (error.code === OUTSIDE_FILES) return { ...untried, liveSkipped: 'outside-files' };
+  return signal.aborted ? stopped(signal) : untried;
+}
 
 /** Finds out whether a run on the `live` host fails in the same way. */
 export async function confirmLive(
@@ -112,9 +119,8 @@ export async function confirmLive(
     }
     return { live: false };
   } catch (error) {
-    if (error instanceof HostError && signal.aborted) return stopped(signal);
-    if (error instanceof HostError) return { live: null, liveError: error.message };
-    throw error;
+    if (!(error instanceof HostError)) throw error;
+    return failedWith(error, signal);
   } finally {
     await running?.stop();
   }
