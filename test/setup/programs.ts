@@ -14,6 +14,20 @@ const SOURCES = join(ROOT, 'src/cli');
 // The bundles must be inside the project to resolve external packages.
 const CACHE = join(ROOT, 'node_modules/.cache');
 
+/** The systems that these programs load in tests may import only these modules of the sources. */
+const IMPORTED_BY_SYSTEMS = [
+  'checker/src/index',
+  'src/index',
+  'src/kvpaxos/testing/generate/generator',
+  'src/kvpaxos/testing/generate/interpret',
+  'src/kvpaxos/testing/registry',
+  'src/kvpaxos/testing/shrink/shrinking',
+  'src/kvpaxos/testing/system',
+  'src/lab/generate/generate',
+  'src/lab/run/system',
+  'src/lab/shrink/parts',
+];
+
 const standInsPlugin: Plugin = {
   name: 'stand-in',
   setup(builder) {
@@ -43,9 +57,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
       kvpaxos: join(SOURCES, 'kvpaxos.ts'),
       'check-main': join(SOURCES, 'check-main.ts'),
       'workers/worker-main': join(ROOT, 'src/runner/workers/worker-main.ts'),
-      // The entry points that systems under test import.
-      'src/index': join(ROOT, 'src/index.ts'),
-      'checker/src/index': join(ROOT, 'checker/src/index.ts'),
+      ...Object.fromEntries(IMPORTED_BY_SYSTEMS.map((name) => [name, join(ROOT, `${name}.ts`)])),
     },
     outdir: directory,
     bundle: true,

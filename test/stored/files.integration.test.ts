@@ -98,11 +98,16 @@ describe.each(RELEASES)('files written by release %s', (release) => {
     }
   });
 
-  it('replays a shrunk scenario with its expected result', async () => {
+  it('replays a shrunk scenario to its failure', async () => {
     const file = releasePath(release, 'files/shrunk.json');
-    const result = await run('replay', file, '--host', 'sim', '--expected', '--json');
-    expect(result.code, result.stderr).toBe(0);
-    expect(JSON.parse(result.stdout)).toMatchObject({ verdict: 'violation' });
+    const result = await run('replay', file, '--host', 'sim', '--json');
+    // The first two releases saved no expected result.
+    const hasExpected = 'expected' in JSON.parse(readFileSync(file, 'utf8'));
+    expect(result.code, result.stderr).toBe(1);
+    expect(JSON.parse(result.stdout)).toMatchObject({
+      verdict: 'violation',
+      matchesExpected: hasExpected ? true : null,
+    });
   });
 
   it('reads the status of a corpus', async () => {

@@ -2,7 +2,7 @@
 
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '../../checker/test/cli/run.ts';
 import { TEMPLATES } from '../../src/cli/arguments/templates.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
@@ -127,17 +127,7 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
 
   for (const { page = 'examples', command, code, output, needs = [] } of RUNS) {
     it.skipIf(missing(...needs))(`${page}: ${command}`, async () => {
-      const [program, ...args] = command.split(' ');
-      if (program !== 'linlab') {
-        expect(await project.run(`cd ${page} && ${command}`, code)).toContain(output);
-        return;
-      }
-      // A new process for each campaign would take most of the CPU time.
-      process.chdir(project.path(page));
-      onTestFinished(() => process.chdir(CHECKOUT));
-      const result = await cli.runWith({ cwd: process.cwd(), env: process.env }, ...args);
-      expect(result.code, result.stderr + result.stdout).toBe(code);
-      expect(result.stdout).toContain(output);
+      expect(await project.run(`cd ${page} && ${command}`, code)).toContain(output);
     });
   }
 
