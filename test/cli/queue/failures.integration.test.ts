@@ -22,7 +22,7 @@ const cli = createCliHarness();
 const remoteCli = createCliHarness();
 const RUN = ['run', '--host', 'sim', '--seed', '4', '--cases', '40'];
 /** Modules in temporary directories import this path because they cannot resolve `linlab`. */
-const SOURCES = join(ROOT, 'src/kvpaxos/testing/registry.ts');
+const SOURCES = join(ROOT, 'src/index.ts');
 const CRASHING_SYSTEM = resolve(import.meta.dirname, '../fixtures/crashes-worker.ts');
 
 let redis: TestRedis;
@@ -214,7 +214,7 @@ describe.skipIf(missing('redis'))('incompatible workers', () => {
   });
 
   it('the campaign fails when three workers in a row cannot load the system', async () => {
-    cli.write('mine.ts', `export { CORRECT_STORE as system } from '${SOURCES}';`);
+    cli.write('mine.ts', `import { kvpaxos } from '${SOURCES}'; export const system = kvpaxos({ name: 'mine' });`);
     const argv = [...RUN, '--system', 'mine.ts', '--backend', redis.url, '--out', 'alone'];
     const running = cli.run(...argv);
     for (let index = 0; index < 3; index++) await remoteCli.run(...workerArgs('--idle', '20'));
