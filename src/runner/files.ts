@@ -97,19 +97,36 @@ function makeFolders(absolute: string): void {
   }
 }
 
-/**
- * Writes a file atomically and creates its parent directories. `mode` sets the file permissions.
- * Throws CliError.
- */
-export function writeText(io: Workspace, path: string, text: string, mode = 0o666): void {
-  const absolute = resolve(io.cwd, path);
-  const partial = `${absolute}.part`;
+/** Returns the temporary file through which `writeText` writes `path`. */
+export const partialPathOf = (path: string): string => `${path}.linlab-part`;
+
+function replaceFile(path: string, text: string, mode: number | undefined): void {
+  const partial = partialPathOf(path);
   try {
-    makeFolders(dirname(absolute));
-    writeFileSync(partial, text, { mode });
-    renameSync(partial, absolute);
+    // A file that a killed process left behind would keep its own mode.
+    discard(partial);
+    writeFileSync(partial, text, { mode, flag: 'wx' });
+    renameSync(partial, path);
   } catch (error) {
     discard(partial);
+    throw error;
+  }
+}
+
+/**
+ * Writes a file atomically and creates its parent directories. Without `mode`, an existing file
+ * gains no permissions. A symbolic link, a device or a pipe stays what it is. Throws CliError.
+ */
+export function writeText(io: Workspace, path: string, text: string, mode?: number): void {
+  const absolute = resolve(io.cwd, path);
+  try {
+    makeFolders(dirname(absolute));
+    const existing = statSync(absolute, { throwIfNoEntry: false });
+    if (existing === undefined) replaceFile(absolute, text, mode);
+    else if (existing.isFile())
+      replaceFile(realpathSync(absolute), text, mode ?? existing.mode & 0o777);
+    else writeFileSync(absolute, text);
+  } catch (error) {
     throw fileError('write', displayPath(io, absolute), error);
   }
 }
@@ -136,6 +153,14 @@ export function fileNameFor(text: string): string {
 /** Returns a file name with a 1-based sequence prefix, such as `01-stale-read`. */
 export function numberedName(text: string, index: number): string {
   return `${String(index + 1).padStart(2, '0')}-${fileNameFor(text)}`;
+}
+
+/** Returns the first of `STEM.json`, `STEM-2.json` and so on that `isFree` accepts. */
+export function firstFreePath(stem: string, isFree: (path: string) => boolean): string {
+  for (let number = 1; ; number++) {
+    const path = `${stem}${number === 1 ? '' : `-${String(number)}`}.json`;
+    if (isFree(path)) return path;
+  }
 }
 
 /** Whether two paths resolve to the same existing file, following symbolic links. */

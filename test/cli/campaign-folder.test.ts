@@ -104,12 +104,13 @@ describe('campaign directory', () => {
     expect(cli.read('out/runs/01-crash.run.json')).toContain('linlab/run@1');
   });
 
-  it('warns before replacing an interrupted campaign', async () => {
+  it('keeps an interrupted campaign, and says how to resume it', async () => {
     mkdirSync(join(cli.folder, 'cut'));
-    cli.write('cut/progress.json', '{}');
+    cli.write('cut/progress.json', '{"format":"linlab/progress@1"}');
     const stderr = new PassThrough();
     await openFolder({ ...io, stderr }, folderOptions('cut'));
-    expect(String(stderr.read())).toContain('replacing the interrupted campaign in cut');
+    expect(String(stderr.read())).toContain('run --resume cut/previous/1');
+    expect(cli.read('cut/previous/1/progress.json')).toContain('progress@1');
     expect(() => cli.read('cut/progress.json')).toThrow('ENOENT');
   });
 

@@ -224,7 +224,7 @@ describe('campaign interrupts and errors', () => {
   });
 
   it('prints the result and exits with code 255 when the report cannot be written', async () => {
-    mkdirSync(join(cli.folder, 'full/report.html.part'), { recursive: true });
+    mkdirSync(join(cli.folder, 'full/report.html.linlab-part'), { recursive: true });
     const argv = ['run', ...SIM, '--cases', '2', '--seed', '1', '--out', 'full'];
     const json = await cli.run(...argv, '--json');
     expect(json.code).toBe(255);

@@ -50,7 +50,7 @@ describe('run --findings 1', () => {
     const [other] = output.others ?? [];
     const path = join(cli.folder, other?.scenario ?? 'missing');
     expect(existsSync(path)).toBe(true);
-    const files = await listCampaignFiles({ path: join(cli.folder, 'one') });
+    const files = listCampaignFiles({ path: join(cli.folder, 'one') });
     expect(files.map(({ name }) => `one/${name}`)).toContain(other?.scenario);
     await cli.run('run', '--host', 'sim', '--cases', '1', '--seed', '1', '--out', 'one');
     expect(existsSync(path)).toBe(false);

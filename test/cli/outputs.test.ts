@@ -97,7 +97,7 @@ describe('linlab tables', () => {
       .split('\n')
       .map((line) => line.split(':')[0]);
     expect(readdirSync(join(cli.folder, 'tables')).sort()).toEqual(
-      names.map((name) => `${String(name)}.json`).sort(),
+      ['.linlab-tables', ...names.map((name) => `${String(name)}.json`)].sort(),
     );
     expect(writeResult.stdout.trim().split('\n').length).toBe(names.length);
     const marks = JSON.parse(cli.read('tables/marks.json')) as Record<string, unknown>[];

@@ -312,7 +312,7 @@ describe('report', () => {
     const before = cli.read('twice.json');
     const result = await cli.run('report', 'twice.json', '--out', './twice.json');
     expect(result.code).toBe(254);
-    expect(result.stderr).toContain('such as ./twice.html');
+    expect(result.stderr).toContain('./twice.json is not a report');
     expect(cli.read('twice.json')).toBe(before);
   });
 

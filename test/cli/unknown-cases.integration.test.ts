@@ -83,7 +83,7 @@ describe('a campaign with a small --check-budget', () => {
     expect(replayResult.code).toBe(0);
   });
 
-  it('deletes the undecided cases of a previous campaign in the same directory', async () => {
+  it('moves the undecided cases of a previous campaign in the same directory to previous/1', async () => {
     cpSync(absolutePath('whole'), absolutePath('reused'), { recursive: true });
     const result = await cli.run(
       'run',
@@ -97,7 +97,11 @@ describe('a campaign with a small --check-budget', () => {
       'reused',
     );
     expect(result.code).toBe(0);
-    expect(readdirSync(absolutePath('reused/unknown'))).toEqual([]);
+    for (const folder of ['unknown', 'runs'])
+      expect(readdirSync(absolutePath(`reused/previous/1/${folder}`))).toEqual(
+        readdirSync(absolutePath(`whole/${folder}`)),
+      );
+    expect(existsSync(absolutePath('reused/unknown'))).toBe(false);
     expect(readdirSync(absolutePath('reused/runs'))).toEqual([]);
   });
 });
@@ -106,8 +110,8 @@ describe('a campaign with a small --check-budget', () => {
 async function renderCampaignPage(name: string): Promise<string> {
   const campaign = await findCampaign(realpathSync(cli.folder), name);
   if (campaign === null) throw new Error(`no campaign ${name}`);
-  const files = await listCampaignFiles(campaign);
-  return campaignBody(campaign, { files, csrfToken: 'w', replayable: true, resume: null }).html;
+  const files = listCampaignFiles(campaign);
+  return campaignBody(campaign, { files, csrfToken: 'w', replayOf: () => ({}), resume: null }).html;
 }
 
 describe('linlab serve', () => {

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { campaignStatus } from '../../src/runner/campaign/status.ts';
-import { isAlive } from '../../src/runner/campaign/live-file.ts';
+import { isAlive } from '../../src/runner/campaign/status.ts';
 import type { LiveOutput, WatchOutput } from '../../src/schemas/live.ts';
 import { parseLive, parseWatch } from '../../src/schemas/live.ts';
 import { createCliHarness } from './cli-harness.ts';
@@ -188,7 +188,7 @@ describe('watch', () => {
   });
 
   it('prints the error that stopped a campaign', async () => {
-    mkdirSync(join(cli.folder, 'failed/junit.xml'), { recursive: true });
+    mkdirSync(join(cli.folder, 'failed/junit.xml.linlab-part'), { recursive: true });
     const failed = await cli.run('run', '--host', 'sim', '--cases', '1', '--out', 'failed');
     const textResult = await cli.run('watch', 'failed');
     expect([failed.code, textResult.code]).toEqual([255, 255]);

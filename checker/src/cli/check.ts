@@ -11,7 +11,7 @@ import type { CheckReport, CheckRequest } from './check-report.ts';
 import { resolveInputs } from './load.ts';
 import type { HistoryInput } from './load.ts';
 import { toErrorOutput, Refusal } from './errors.ts';
-import { saveFile } from './save.ts';
+import { checkPagePath, savePage } from './save.ts';
 import { startCheckWorker } from './check-worker.ts';
 import type { CheckOutcome, CheckWorker } from './check-worker.ts';
 import { createReporter } from './reporter.ts';
@@ -31,6 +31,7 @@ export async function checkCommand(io: Io, args: Arguments): Promise<ExitCode> {
       '--html',
     );
   }
+  if (html !== null) await checkPagePath(html);
   return mostSevereExitCode(await checkAll(io, args, entries));
 }
 
@@ -89,7 +90,7 @@ async function checkEntry(
     const outcome = await worker.check(request, await entry.open(), onVerdict);
     if (html === null || outcome.kind !== 'result') return outcome;
     const { page } = outcome.report;
-    if (page !== null) await saveFile(html, page);
+    if (page !== null) await savePage(html, page);
     return page === null ? { ...outcome, unwrittenPage: html } : outcome;
   } catch (error) {
     return { kind: 'error', error: toErrorOutput(error) };

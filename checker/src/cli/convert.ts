@@ -13,7 +13,7 @@ import { resolveInputs } from './load.ts';
 import { Refusal } from './errors.ts';
 import { formatNote } from './reporter.ts';
 import { runJob } from './run-job.ts';
-import { saveFile } from './save.ts';
+import { saveHistory } from './save.ts';
 
 /**
  * Throws `Refusal` for invalid arguments or file errors, and `FormatError` if the history cannot be
@@ -41,6 +41,6 @@ export async function convertCommand(io: Io, args: Arguments): Promise<ExitCode>
   warn(io, [...warnings, ...notes.map(formatNote)]);
   if (args.isJson) warn(io, ['--json has no effect on the output of convert, only on errors']);
   if (out === null) await printData(io, textChunks(content));
-  else await saveFile(out, textChunks(content));
+  else await saveHistory(out, content);
   return EXIT.linearizable;
 }

@@ -15,7 +15,7 @@ import type { IsolationReport } from './isolation-report.ts';
 import { resolveInputs } from './load.ts';
 import { formatNote, printError } from './reporter.ts';
 import { runJob } from './run-job.ts';
-import { saveFile } from './save.ts';
+import { checkPagePath, savePage } from './save.ts';
 import { MEMORY_HINT } from './subprocess.ts';
 
 const FORMAT = 'porcupine-ts/isolation@1';
@@ -59,6 +59,7 @@ export async function isolationCommand(
       `with --isolation, --initial must be one value for all registers, but received ${JSON.stringify(initial)}. For other data, record a first transaction that writes it.`,
       '--initial',
     );
+  if (args.html !== null) await checkPagePath(args.html);
   const codes: ExitCode[] = [];
   for (const entry of entries) {
     try {
@@ -69,7 +70,7 @@ export async function isolationCommand(
       });
       if (args.isJson) print(io, JSON.stringify({ format: FORMAT, file: entry.name, ...result }));
       else printResult(io, entries.length > 1 ? `${entry.name}: ` : '', result, args.shouldExplain);
-      if (args.html !== null) await saveFile(args.html, renderIsolationPage(entry.name, result));
+      if (args.html !== null) await savePage(args.html, renderIsolationPage(entry.name, result));
       const lacksEvidence = result.verdict !== 'violation' && result.counts.observedWrites === 0;
       if (lacksEvidence)
         warn(io, [

@@ -12,7 +12,7 @@ import { print } from './io.ts';
 import { resolveInputs } from './load.ts';
 import { Refusal } from './errors.ts';
 import { runJob } from './run-job.ts';
-import { saveFile } from './save.ts';
+import { savePage } from './save.ts';
 
 /** Writes the page and prints its path. Throws `Refusal` for invalid arguments or file errors. */
 export async function pageCommand(io: Io, { files, out, isJson }: Arguments): Promise<ExitCode> {
@@ -27,7 +27,7 @@ export async function pageCommand(io: Io, { files, out, isJson }: Arguments): Pr
   const { name } = entry;
   const content = await runJob(io, { job: 'page', history: await entry.open(), options: name });
   const page = out ?? (name === '-' ? 'race.html' : name.replace(/(\.json)?$/, '.html'));
-  await saveFile(page, textChunks(content));
+  await savePage(page, textChunks(content));
   print(io, isJson ? JSON.stringify({ format: 'porcupine-ts/page@1', page }) : page);
   return EXIT.linearizable;
 }

@@ -4,6 +4,7 @@
  */
 
 export { bytesOfFile, bytesOfStream } from '../text/read-bytes.ts';
+export { headOfFile } from '../text/file-head.ts';
 export { exactNumber, stringifyExactly, parseExactly } from '../text/json-token.ts';
 export { openContent, textChunks } from '../text/content.ts';
 export type { Content } from '../text/content.ts';

@@ -114,6 +114,40 @@ describe('other commands', () => {
     expect((await runCli(`convert ${from} --to linlab --out ${directory}`)).code).toBe(254);
   });
 
+  it('convert repeats its own output, but replaces neither its input nor another file', async () => {
+    const [from, to] = [join(directory, 'kept.edn'), join(directory, 'kept.jsonl')];
+    const edn = '{:process 0 :type :invoke :f :write :value 1} ; my notes';
+    writeFileSync(from, edn);
+    const convert = async (out: string): Promise<number> =>
+      (await runCli(`convert ${from} --to lin-hist --out ${out}`)).code;
+    expect([await convert(to), await convert(to), await convert(from)]).toEqual([0, 0, 254]);
+    writeFileSync(to, 'recorded');
+    expect(await convert(to)).toBe(254);
+    expect([readFileSync(from, 'utf8'), readFileSync(to, 'utf8')]).toEqual([edn, 'recorded']);
+  });
+
+  it.each([
+    ['--model register', ':f :write :value 1'],
+    ['--isolation serializable', ':f :txn :value [[:append 1 1]]'],
+  ])('check %s --html replaces only a page', async (flags, operation) => {
+    const edn = ['invoke', 'ok']
+      .map((type) => `{:process 0 :type :${type} ${operation}}\n`)
+      .join('');
+    const [history, page] = [join(directory, 'input.edn'), join(directory, 'page.html')];
+    writeFileSync(history, edn);
+    const check = (html: string): Promise<CliResult> =>
+      runCli(`check ${history} ${flags} --html ${html}`);
+    const { code } = await check(page);
+    expect(code).toBeLessThan(3);
+    expect((await check(page)).code).toBe(code);
+    expect(await check(history)).toMatchObject({
+      code: 254,
+      out: '',
+      err: expect.stringContaining('is not a page'),
+    });
+    expect(readFileSync(history, 'utf8')).toBe(edn);
+  });
+
   it('convert --json exits with 254 and leaves stderr empty for malformed input', async () => {
     const { code, err } = await runCli('convert - --to linlab --json', '{');
     expect([code, err]).toEqual([254, '']);

@@ -18,6 +18,7 @@ import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson } from '../io/io.ts';
 import { tableLines } from '../output/text-table.ts';
 import { VERSION } from '../../runner/version.ts';
+import { checkOutput, REPORT_PAGE } from '../../runner/own-output.ts';
 
 export interface CompareFlags {
   readonly out?: string;
@@ -85,6 +86,7 @@ export async function compareCommand(
   secondDir: string,
   flags: CompareFlags,
 ): Promise<void> {
+  checkOutput(io, flags.out, REPORT_PAGE, '--out');
   const first = { name: firstDir, campaign: await loadCampaignSummary(io, firstDir) };
   const second = { name: secondDir, campaign: await loadCampaignSummary(io, secondDir) };
   const comparison = compareCampaigns(first.campaign, second.campaign);

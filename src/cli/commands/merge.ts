@@ -1,6 +1,6 @@
 // `linlab merge` combines the results of a campaign's shards into a single campaign.
 
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import type { BrokenCase, CaseStatistics } from '../../lab/campaign/execution/batch.ts';
 import { sumAll } from '../../lab/campaign/execution/batch.ts';
 import type { CampaignResult, StopReason, Shard } from '../../lab/campaign/campaign.ts';
@@ -20,19 +20,18 @@ import {
   addUnknown,
   readCampaignCounts,
   EMPTY_CAMPAIGN_COUNTS,
-  RERUN_FILE,
   campaignOutput,
   openFolder,
 } from '../../runner/campaign/folder.ts';
 import type { FinishedCampaign } from '../../runner/campaign/campaign.ts';
 import type { CampaignFolder } from '../../runner/campaign/folder.ts';
-import { stagePathOf } from '../../runner/campaign/run-path.ts';
+import { casePathOf, RERUN_FILE, RESULT_FILE, stagePathOf } from '../../runner/campaign/layout.ts';
 import { closeFolder } from '../../runner/campaign/close-folder.ts';
 import { loadFinding } from '../../runner/campaign/state.ts';
 import type { Context } from '../io/context.ts';
 import { mergeCorpusResults } from '../../runner/campaign/corpus.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
-import { readText } from '../../runner/files.ts';
+import { isSameFile, readText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { print, printJson, printStderr } from '../io/io.ts';
 import { findSystem } from '../../builtin/systems.ts';
@@ -57,7 +56,7 @@ interface ShardResult {
 }
 
 async function readShard(io: Io, folder: string): Promise<ShardResult> {
-  const path = join(folder, 'campaign.json');
+  const path = join(folder, RESULT_FILE);
   const campaign = parseCampaign(await readText(io, path), path);
   const { shard } = campaign;
   if (shard === undefined) {
@@ -128,7 +127,7 @@ function checkShards(parts: readonly ShardResult[]): void {
 async function loadBrokenCases(io: Io, { folder, campaign }: ShardResult): Promise<BrokenCase[]> {
   const broken: BrokenCase[] = [];
   for (const kind of campaign.broken ?? []) {
-    const path = join(folder, 'broken', basename(kind.scenario));
+    const path = casePathOf(folder, 'broken', kind.scenario);
     const scenario = parseScenario(await readText(io, path), path);
     const { code, message, firstCase } = kind;
     const brokenCase = { case: firstCase, code, message, detail: null, scenario };
@@ -328,6 +327,10 @@ export async function mergeCommand(
 ): Promise<void> {
   const parts = await Promise.all(folders.map((folder) => readShard(io, folder)));
   checkShards(parts);
+  if (folders.some((folder) => isSameFile(io, folder, flags.out))) {
+    const text = `the merged campaign would replace the shard in ${flags.out}. Choose another directory with --out`;
+    throw new CliError('arguments', text, '--out');
+  }
   const [first, ...rest] = parts;
   if (first === undefined) return;
   const finished = await mergeShards(io, [first, ...rest], flags);

@@ -21,11 +21,11 @@ import type { ReplayOutput } from '../../schemas/output.ts';
 import { makeInterruptible } from '../../runner/event-loop-yield.ts';
 import { withCommit } from '../../runner/commit.ts';
 import type { Context } from '../io/context.ts';
-import { emitTest } from '../scenario/emit-test.ts';
+import { checkTestPath, emitTest } from '../scenario/emit-test.ts';
 import { describeMismatches, whyHashNotCompared } from '../../lab/replay/execute.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT, exitCodeOfVerdict } from '../../runner/exit-codes.ts';
-import { isSameFile, readText, displayPath, writeText } from '../../runner/files.ts';
+import { readText, displayPath, writeText } from '../../runner/files.ts';
 import type { Budget } from '../arguments/flags.ts';
 import { selectHost } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
@@ -39,6 +39,7 @@ import { withExpected, withSchedule, expectationOf } from '../scenario/update-ex
 import { printRun } from '../output/print-run.ts';
 import { stopPointOf } from '../../lab/faults/fault.ts';
 import { loadExplainedRun } from '../../runner/load/saved-cause.ts';
+import { checkOutput, REPORT_PAGE } from '../../runner/own-output.ts';
 
 export interface ReplayFlags {
   readonly system?: string;
@@ -153,10 +154,6 @@ async function isUpdatable({ io, file }: Replay): Promise<boolean> {
   return file !== '-' && detectFileKind(await readText(io, file)) !== 'run';
 }
 
-/**
- * Writes the HTML report of the run. Throws CliError if the report would overwrite the scenario
- * file.
- */
 async function writeReport(
   io: Io,
   out: string,
@@ -165,10 +162,6 @@ async function writeReport(
   system: SystemUnderTest,
   { system: specifier = MODULE_PLACEHOLDER, checkBudget }: ReplayFlags,
 ): Promise<void> {
-  if (file !== '-' && isSameFile(io, file, out)) {
-    const text = `the report would overwrite ${file}. Choose a different path for --report`;
-    throw new CliError('arguments', text, '--report');
-  }
   const { extra } = findingReport(io, record, file, specifier, system, checkBudget);
   writeText(io, out, await renderRunReport(withCommit(io, record), extra));
   printStderr(io, `report: ${displayPath(io, resolve(io.cwd, out))}`);
@@ -186,6 +179,8 @@ async function checkFlags(replay: Replay): Promise<void> {
   if (flags.update === true && !(await isUpdatable(replay))) {
     throw new CliError('arguments', '--update needs a scenario file to write to', '--update');
   }
+  checkOutput(io, flags.report, REPORT_PAGE, '--report');
+  if (flags.emitTest !== undefined) checkTestPath(io, flags.emitTest, file);
   if (flags.stepBudget !== undefined && host === 'live') {
     warnNoEffect(io, '--step-budget', 'real processes do not run in steps');
   }
@@ -218,7 +213,11 @@ async function printNearby(replay: Replay, { nearby, unapplied }: ReplayResult):
   print(io, `to save the failing schedule, run this command again with --update${instead}`);
 }
 
-function writeTest({ io, flags, scenario, host }: Replay, out: string, record: RunRecord): void {
+function writeTest(
+  { io, file, flags, scenario, host }: Replay,
+  out: string,
+  record: RunRecord,
+): void {
   const { verdict, signature } = record.judgement;
   const needsFaults =
     verdict === 'violation' ||
@@ -238,6 +237,7 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
     out,
     { ...record, host },
     {
+      file,
       module: flags.system,
       statesMax: flags.checkBudget,
       stepsMax: flags.stepBudget,

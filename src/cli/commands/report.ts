@@ -13,13 +13,13 @@ import { CliError } from '../../runner/errors.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { parseRun } from '../../builtin/formats.ts';
-import { RERUN_FILE, readCampaignCounts, readExample } from '../../runner/campaign/folder.ts';
+import { readCampaignCounts, readExample } from '../../runner/campaign/folder.ts';
 import { renderCampaignPage } from '../../runner/campaign/page.ts';
 import { rebaseCampaignPaths } from '../../runner/campaign/summary.ts';
 import { withCommit } from '../../runner/commit.ts';
 import type { Context } from '../io/context.ts';
 import { replayScenario } from '../../lab/replay/replay.ts';
-import { isFolder, isSameFile, readText, displayPath, writeText } from '../../runner/files.ts';
+import { isFolder, readText, displayPath, writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { print, printStderr, warnNoEffect } from '../io/io.ts';
 import type { Reportable } from '../../runner/load/load-file.ts';
@@ -27,7 +27,8 @@ import { loadReportable, loadScenarioSystem } from '../../runner/load/load-file.
 import { loadSystem } from '../../runner/load/load-system.ts';
 import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts';
 import { loadExplainedRun } from '../../runner/load/saved-cause.ts';
-import { runPathOf } from '../../runner/campaign/run-path.ts';
+import { REPORT_FILE, RERUN_FILE, RESULT_FILE, runPathOf } from '../../runner/campaign/layout.ts';
+import { checkOutput, DIAGRAM, REPORT_PAGE } from '../../runner/own-output.ts';
 
 export interface ReportFlags {
   readonly out?: string;
@@ -95,7 +96,7 @@ async function buildCampaignPage(
       rerunCommand,
       systemGiven,
     }),
-    path: join(folder, 'report.html'),
+    path: join(folder, REPORT_FILE),
   };
 }
 
@@ -152,13 +153,6 @@ async function buildPage(
   }
 }
 
-/** Throws CliError if the output file would overwrite the input file. */
-function checkOutputPath(io: Io, file: string, out: string, flag: '--out' | '--svg'): void {
-  if (file === '-' || !isSameFile(io, file, out)) return;
-  const text = `the report would overwrite its input, ${file}. Choose a different path for ${flag}, such as ${out.replace(/\.[^./]+$/, '')}.${flag === '--svg' ? 'svg' : 'html'}`;
-  throw new CliError('arguments', text, flag);
-}
-
 /** Writes an SVG diagram of one run. Throws CliError for a campaign or a race failure. */
 async function writeDiagram(
   io: Io,
@@ -194,9 +188,9 @@ export async function reportCommand(
   flags: ReportFlags,
 ): Promise<void> {
   const file =
-    inputPath !== '-' && isFolder(io, inputPath) ? join(inputPath, 'campaign.json') : inputPath;
-  if (flags.out !== undefined) checkOutputPath(io, file, flags.out, '--out');
-  if (flags.svg !== undefined) checkOutputPath(io, file, flags.svg, '--svg');
+    inputPath !== '-' && isFolder(io, inputPath) ? join(inputPath, RESULT_FILE) : inputPath;
+  checkOutput(io, flags.out, REPORT_PAGE, '--out');
+  checkOutput(io, flags.svg, DIAGRAM, '--svg');
   const input = await loadReportable(io, file);
   const writesPage = flags.svg === undefined || flags.out !== undefined;
   if (input.kind !== 'scenario' && !(input.kind === 'run' && writesPage)) {
@@ -208,6 +202,7 @@ export async function reportCommand(
   if (!writesPage) return;
   const page = await buildPage(io, file, input, flags);
   const path = flags.out ?? page.path;
+  checkOutput(io, path, REPORT_PAGE, '--out');
   writeText(io, path, page.html);
   print(io, displayPath(io, resolve(io.cwd, path)));
 }

@@ -28,13 +28,14 @@ export async function serveCommand(
   dir: string,
   flags: ServeFlags,
 ): Promise<void> {
-  const { host, port, allowHost, system: ownSystem = null } = flags;
+  const { host, port, allowHost, system: module } = flags;
   if (!isFolder(io, dir)) throw new CliError('file', `${dir} is not a directory`, dir);
   // Load the system now, so that a broken module fails at startup instead of at the first replay.
-  const userSystem = ownSystem === null ? null : await loadSystem(io, ownSystem);
+  const userSystem = module === undefined ? null : { module, system: await loadSystem(io, module) };
   const root = realpathSync(resolve(io.cwd, dir));
   const displayDir = displayPath(io, resolve(io.cwd, dir));
-  const token = isLoopback(host) && flags.token !== true ? null : generateToken();
+  const token = generateToken();
+  const requiresToken = !isLoopback(host) || flags.token === true;
   const signal = io.listenForInterrupt('closing');
   const replays = new Replays(io);
   // Imported on demand: the HTTP library loads Node's fetch, which reserves gigabytes of address
@@ -46,21 +47,20 @@ export async function serveCommand(
         hosts: allowedHostHeaders(host, boundPort, allowHost),
         csrfToken: generateToken(),
         token,
+        requiresToken,
       };
-      const { hosts: userHosts = [] } = userSystem ?? {};
       return {
         io,
         root,
         displayRoot: displayDir,
         guard,
         replays,
-        userSystem: ownSystem,
-        userHosts,
+        userSystem,
         stopped: signal,
       };
     });
-    const query = token === null ? '' : `?token=${token}`;
-    const url = `${urlOf(host, server.port)}${query}`;
+    const urlWithToken = `${urlOf(host, server.port)}?token=${token}`;
+    const url = requiresToken ? urlWithToken : urlOf(host, server.port);
     if (!isLoopback(host)) {
       printStderr(
         io,
@@ -75,7 +75,10 @@ export async function serveCommand(
       pid: process.pid,
     };
     if (flags.json === true) printJson(io, output);
-    else print(io, `${displayDir} at ${url} (press Ctrl-C to stop)`);
+    else {
+      print(io, `${displayDir} at ${url} (press Ctrl-C to stop)`);
+      if (!requiresToken) print(io, `with the files that only you may read: ${urlWithToken}`);
+    }
     if (!signal.aborted) await once(signal, 'abort');
     await server.close();
   } finally {

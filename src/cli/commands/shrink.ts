@@ -1,6 +1,5 @@
 // `linlab shrink` shrinks a failing scenario, and saves and prints the result.
 
-import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import { describeErrors } from '../../lab/campaign/findings/error-log.ts';
@@ -10,7 +9,7 @@ import { isSavedFailure } from '../../lab/replay/search.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import { defaultHost } from '../../lab/run/system.ts';
-import { formatScenario, parseScenario } from '../../builtin/formats.ts';
+import { formatScenario } from '../../builtin/formats.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
@@ -25,7 +24,13 @@ import type { ShrinkOutput } from '../../schemas/output.ts';
 import type { Context } from '../io/context.ts';
 import { guaranteesFor, withGuarantees } from '../../lab/replay/execute.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
-import { fileNameFor, readText, displayPath, writeText } from '../../runner/files.ts';
+import {
+  fileNameFor,
+  firstFreePath,
+  displayPath,
+  isSameFile,
+  writeText,
+} from '../../runner/files.ts';
 import type { Budget } from '../arguments/flags.ts';
 import { selectHost } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
@@ -33,6 +38,7 @@ import { printJson, printStderr } from '../io/io.ts';
 import { loadScenario, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { describeSize } from '../output/format.ts';
 import { printFinding } from '../output/print-run.ts';
+import { checkOutput, isReplaceable, SCENARIO } from '../../runner/own-output.ts';
 
 export interface ShrinkFlags {
   readonly system?: string;
@@ -50,9 +56,9 @@ const DEFAULT_BUDGET: Budget = { runsMax: 200, msMax: Infinity };
 
 type HostedFlags = ShrinkFlags & { readonly host: HostName };
 
-/** Returns the path `NAME.<suffix>.json` in the same directory as `file`. */
-function siblingPath(file: string, suffix: string): string {
-  return `${file.replace(/(\.run)?\.(json|ya?ml)$/, '')}.${suffix}.json`;
+/** Returns `NAME.<suffix>` in the same directory as `file`. */
+function siblingStem(file: string, suffix: string): string {
+  return `${file.replace(/(\.run)?\.(json|ya?ml)$/, '')}.${suffix}`;
 }
 
 /** Writes the shrunk scenario to `out`, and the other failures next to `file`. */
@@ -67,6 +73,10 @@ function saveResult(
     writeText(io, path, formatScenario(scenario));
     return displayPath(io, resolve(io.cwd, path));
   };
+  const pathOf = ({ signature }: OtherFailure): string =>
+    firstFreePath(siblingStem(file, fileNameFor(signature)), (path) =>
+      isReplaceable(io, path, SCENARIO),
+    );
   const { signature, anomaly, scenario, shrinkRuns, confirmed, rate, parting, shrunkToTheEnd } =
     finding;
   return {
@@ -82,7 +92,7 @@ function saveResult(
     ...(parting === null ? {} : { parting }),
     others: others.map((other) => ({
       signature: other.signature,
-      scenario: save(siblingPath(file, fileNameFor(other.signature)), other.scenario),
+      scenario: save(pathOf(other), other.scenario),
     })),
   };
 }
@@ -92,15 +102,13 @@ function earlyInterruptError(file: string): CliError {
   return new CliError('interrupted', text, null, EXIT.interrupted);
 }
 
-/** Throws CliError if `out` exists and is not a scenario file. */
-async function checkOutputPath(io: Io, out: string): Promise<void> {
-  if (!existsSync(resolve(io.cwd, out))) return;
-  try {
-    parseScenario(await readText(io, out), out);
-  } catch {
-    const text = `${out} already exists and is not a scenario. Remove it, or choose a different path for --out`;
+/** Throws CliError if `out` is the input, or holds anything but a scenario that linlab wrote. */
+function checkOutputPath(io: Io, file: string, out: string): void {
+  if (file !== '-' && isSameFile(io, file, out)) {
+    const text = `the shrunk scenario would overwrite its input, ${file}. Choose another path with --out`;
     throw new CliError('arguments', text, '--out');
   }
+  checkOutput(io, out, SCENARIO, '--out');
 }
 
 const describeRunLimit = (runs: number, out: string): string =>
@@ -166,10 +174,10 @@ export async function shrinkCommand(
   const host =
     rawFlags.host === undefined ? defaultHost(system) : selectHost(system, rawFlags.host);
   const flags = { ...rawFlags, host };
+  const { times, budget, out = `${siblingStem(file, 'shrunk')}.json` } = flags;
+  checkOutputPath(io, file, out);
   if (flags.json !== true) printStderr(io, `shrinking ${describeSize(original)}`);
-  if (flags.out !== undefined) await checkOutputPath(io, flags.out);
   const signal = io.listenForInterrupt();
-  const { times, budget, out = siblingPath(file, 'shrunk') } = flags;
   const { findings, others } = await attend(
     attendanceOf(io, 'shrinking', flags, signal),
     (attention) =>

@@ -22,12 +22,14 @@ import { loadCampaignSummary } from '../../runner/campaign/summary.ts';
 import type { Context } from '../io/context.ts';
 import { findRegressions } from '../mutants/mutation-baseline.ts';
 import { executeOnce } from '../../lab/replay/execute.ts';
-import { isFolder, readText, writeText } from '../../runner/files.ts';
+import { isFolder, readText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { print, printData, warnNoEffect } from '../io/io.ts';
 import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts';
 import { detectFileKind, loadReportable, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { withPlugin } from '../../builtin/reports.ts';
+import { RESULT_FILE } from '../../runner/campaign/layout.ts';
+import { saveTables } from '../output/save-tables.ts';
 
 export type TableFormat = 'csv' | 'json';
 
@@ -75,7 +77,7 @@ async function loadTables(
   flags: TablesFlags,
 ): Promise<readonly DataTable[]> {
   const file =
-    inputPath !== '-' && isFolder(io, inputPath) ? join(inputPath, 'campaign.json') : inputPath;
+    inputPath !== '-' && isFolder(io, inputPath) ? join(inputPath, RESULT_FILE) : inputPath;
   if (file !== '-') {
     const text = await readText(io, file);
     if (detectFileKind(text) === 'zoo') {
@@ -173,12 +175,16 @@ export async function tablesCommand(
       ? await loadTables(io, inputPath, flags)
       : await buildComparisonTables(io, inputPath, secondDir);
   const selectedTables = table === undefined ? all : [findTable(all, table)];
+  if (out !== undefined) {
+    const files = selectedTables.map(
+      (each) => [`${each.id}.${format}`, formatTable(each, format)] as const,
+    );
+    await saveTables(io, out, new Map(files));
+    for (const [name] of files) print(io, join(out, name));
+    return;
+  }
   for (const dataTable of selectedTables) {
-    if (out !== undefined) {
-      const path = join(out, `${dataTable.id}.${format}`);
-      writeText(io, path, formatTable(dataTable, format));
-      print(io, path);
-    } else if (table === undefined) {
+    if (table === undefined) {
       print(
         io,
         `${dataTable.id}: ${displayLabel(dataTable.title)}, ${pluralize(dataTable.rows.length, 'row')}`,

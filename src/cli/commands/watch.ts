@@ -3,14 +3,14 @@
 // once.
 
 import { existsSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
 import { CliError } from '../../runner/errors.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { LiveOutput, WatchOutput } from '../../schemas/live.ts';
 import type { CampaignOutput, FindingOutput, UndecidedCaseOutput } from '../../schemas/output.ts';
-import { PROGRESS_FILE } from '../../runner/campaign/folder.ts';
+import { casePathOf, PROGRESS_FILE, REPORT_FILE } from '../../runner/campaign/layout.ts';
 import type { CampaignStatus } from '../../runner/campaign/status.ts';
 import {
   campaignStatus,
@@ -91,7 +91,7 @@ function printResult(io: Io, folder: string, campaign: CampaignOutput, exitCode:
   for (const line of doubtLines(colors, doubts)) print(io, line);
   if (exitCode === EXIT.interrupted)
     print(io, `  the campaign was interrupted${resumeHint(io, folder)}`);
-  print(io, `report: ${displayPath(io, resolve(io.cwd, folder, 'report.html'))}`);
+  print(io, `report: ${displayPath(io, resolve(io.cwd, folder, REPORT_FILE))}`);
 }
 
 /** Creates a watcher that shows a progress line, each new finding and the final result. */
@@ -102,7 +102,7 @@ async function textWatcher(io: Io, folder: string, interrupt: AbortSignal): Prom
     for (const { signature, anomaly, firstCase, scenario } of findings) {
       if (reportedKeys.has(signature)) continue;
       reportedKeys.add(signature);
-      const path = join(folder, 'findings', basename(scenario));
+      const path = casePathOf(folder, 'findings', scenario);
       const message = `found ${anomaly} in case ${firstCase.toLocaleString('en')}`;
       view.log(`${message}: ${displayPath(io, resolve(io.cwd, path))}`);
     }
@@ -112,7 +112,7 @@ async function textWatcher(io: Io, folder: string, interrupt: AbortSignal): Prom
       const name = `case ${index.toLocaleString('en')}`;
       if (reportedKeys.has(name)) continue;
       reportedKeys.add(name);
-      const path = join(folder, 'unknown', basename(scenario));
+      const path = casePathOf(folder, 'unknowns', scenario);
       view.log(`unknown verdict in ${name}: ${displayPath(io, resolve(io.cwd, path))}`);
     }
   };

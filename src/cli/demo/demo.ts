@@ -27,6 +27,7 @@ import { newProgressView } from '../output/progress.ts';
 import { reportUnsavedFindings } from '../output/unsaved-findings.ts';
 import type { DeployedResult } from './deployed.ts';
 import { testDeployed } from './deployed.ts';
+import { STAGES_FOLDER } from '../../runner/campaign/layout.ts';
 
 export interface DemoFlags {
   readonly seed: number;
@@ -180,7 +181,7 @@ async function runPhases(io: Io, flags: DemoFlags): Promise<DemoResults> {
   if (printsText) printPhase(io, hasPassed(unmodified), unmodified);
   if (signal.aborted) return { unmodified, deployed: [], mutated: null, interrupted: true };
   if (printsText) printStderr(io, '\n2 of 3: the server and client that users deploy');
-  const deployed = await testDeployed(io, signal, `${flags.out}/deployed`, printsText);
+  const deployed = await testDeployed(io, signal, `${flags.out}/${STAGES_FOLDER}`, printsText);
   if (signal.aborted) return { unmodified, deployed, mutated: null, interrupted: true };
   if (printsText)
     printStderr(

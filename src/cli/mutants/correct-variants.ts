@@ -17,6 +17,7 @@ import { EXIT } from '../../runner/exit-codes.ts';
 import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
+import { checkOutput, jsonOfFormat } from '../../runner/own-output.ts';
 
 export interface VariantFlags {
   readonly cases: number;
@@ -91,6 +92,7 @@ export async function measureFalseAlarms(
   flags: VariantFlags,
 ): Promise<void> {
   const { seed, replicas, cases, strategy: strategies } = flags;
+  checkOutput(io, flags.out, jsonOfFormat('linlab/twins@1'), '--out');
   const signal = io.listenForInterrupt();
   const limits = { ...DEFAULT_LIMITS, strategies };
   const rows: CorrectVariantRow[] = [];

@@ -27,6 +27,7 @@ import { loadSystem, unknownSystemError } from '../../runner/load/load-system.ts
 import { VERSION } from '../../runner/version.ts';
 import { findRegressions } from './mutation-baseline.ts';
 import { measureFalseAlarms, findCorrectVariants } from './correct-variants.ts';
+import { checkOutput, jsonOfFormat, REPORT_PAGE } from '../../runner/own-output.ts';
 
 export interface MutantsFlags {
   readonly correctVariants?: true;
@@ -254,6 +255,8 @@ export async function mutantsCommand(
   if (flags.correctVariants === true)
     return measureFalseAlarms(context, findCorrectVariants(systems), flags);
   requireMutants(systems);
+  checkOutput(io, flags.out, jsonOfFormat('linlab/zoo@1'), '--out');
+  checkOutput(io, flags.html, REPORT_PAGE, '--html');
   await warnAboutIgnoredFlags(io, systems, flags, hasReplicas);
   const baseline =
     flags.baseline === undefined

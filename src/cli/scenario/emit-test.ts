@@ -1,6 +1,7 @@
 // Generates a self-contained vitest regression test from a scenario. The test fails with the
 // checker's explanation until the bug is fixed.
 
+import { createHash } from 'node:crypto';
 import { dirname, relative, resolve, sep } from 'node:path';
 import type { VariationSearch } from '../../lab/replay/search.ts';
 import { defaultSearchMs } from '../../lab/replay/search.ts';
@@ -14,6 +15,7 @@ import { CliError } from '../../runner/errors.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
+import { checkOutput } from '../../runner/own-output.ts';
 
 /** Number of times that the test runs the scenario on a nondeterministic host. */
 const RUNS = 10;
@@ -24,6 +26,8 @@ const RUNS = 10;
 const REPLAY_MS_MAX = 300_000;
 
 export interface TestOptions extends Pick<VariationSearch, 'statesMax' | 'stepsMax'> {
+  /** The path of the scenario file. */
+  readonly file: string;
   /** The value of `--system`. */
   readonly module: string | undefined;
   /**
@@ -198,7 +202,33 @@ function searchLines(
   ];
 }
 
+const CHECKSUM_LINE = /^\/\/ linlab checksum: (\w+)\s*$/m;
+
+/**
+ * Covers the name of the scenario file too, so that the test of one failure does not replace that
+ * of another. Ignores white space, which Git may convert.
+ */
+function checksumOf(io: Io, out: string, file: string, source: string): string {
+  const path = relative(dirname(resolve(io.cwd, out)), resolve(io.cwd, file)).split(sep);
+  const text = [...path, source.replace(/\s/g, '')].join('/');
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
+/** Throws CliError if `out` holds anything but an unedited test of the scenario in `file`. */
+export function checkTestPath(io: Io, out: string, file: string): void {
+  const isOwn = (_head: string, readAll: () => string): boolean => {
+    const text = readAll();
+    const source = text.replace(CHECKSUM_LINE, '');
+    return CHECKSUM_LINE.exec(text)?.[1] === checksumOf(io, out, file, source);
+  };
+  const name = `an unedited test that linlab generated from ${file}`;
+  checkOutput(io, out, { name, isOwn }, '--emit-test');
+}
+
 /** Writes the regression test to `out`. Throws CliError. */
 export function emitTest(io: Io, out: string, record: RunRecord, options: TestOptions): void {
-  writeText(io, out, generateTestSource(io, out, record, options));
+  const source = generateTestSource(io, out, record, options);
+  const checksum = checksumOf(io, out, options.file, source);
+  checkTestPath(io, out, options.file);
+  writeText(io, out, `${source}\n// linlab checksum: ${checksum}\n`);
 }

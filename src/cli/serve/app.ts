@@ -5,22 +5,17 @@ import type { FileHandle } from 'node:fs/promises';
 import type { Context as HonoContext } from 'hono';
 import { Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
-import { decodeText } from 'linlab/porcupine/internal/text';
 import type { ComparedCampaign } from '../../report/report.ts';
 import { compareCampaigns, renderComparison } from '../../report/report.ts';
-import { parseScenario } from '../../builtin/formats.ts';
-import type { HostName } from '../../lab/run/system.ts';
-import { findSystem } from '../../builtin/systems.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
-import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { loadCampaignSummary } from '../../runner/campaign/summary.ts';
 import type { Io } from '../io/io.ts';
 import { printStderr } from '../io/io.ts';
-import { detectFileKind } from '../../runner/load/load-file.ts';
 import { VERSION } from '../../runner/version.ts';
-import type { Campaign } from './campaigns.ts';
+import type { Campaign, CampaignFile } from './campaigns.ts';
 import {
   findCampaign,
+  isDirectory,
   listCampaigns,
   deleteCampaign,
   listCampaignFiles,
@@ -32,7 +27,13 @@ import { pageHeaders, PLAIN_HEADERS, sandboxHeaders } from './guard.ts';
 import type { Environment, RequestContext } from './middleware.ts';
 import { accessControl, csrfProtection, redirect } from './middleware.ts';
 import type { CampaignDetails } from './pages/campaign-page.ts';
-import { campaignBody, campaignPage, deletePage } from './pages/campaign-page.ts';
+import {
+  campaignBody,
+  campaignPage,
+  deletePage,
+  directoryPage,
+  PRIVATE_FILES_HINT,
+} from './pages/campaign-page.ts';
 import { loadFindingSummaries } from './finding-summaries.ts';
 import type { Page } from './pages/layout.ts';
 import { renderLayout } from './pages/layout.ts';
@@ -42,8 +43,12 @@ import { comparePage } from './pages/compare-page.ts';
 import { messagePage, replayBody, replayPage } from './pages/replay-page.ts';
 import type { Replays } from './replays.ts';
 import { checkZipLimits, zipName, streamZip } from './zip.ts';
+import { PROGRESS_FILE } from '../../runner/campaign/layout.ts';
+import { parseFileUrl } from './pages/components.ts';
+import type { UserSystem } from './replay-target.ts';
+import { chooseTarget, resolveTarget } from './replay-target.ts';
 
-type Status = 200 | 404 | 409 | 429;
+type Status = 200 | 403 | 404 | 409 | 429;
 
 export interface ServerConfig {
   readonly io: Io;
@@ -53,10 +58,8 @@ export interface ServerConfig {
   readonly displayRoot: string;
   readonly guard: Guard;
   readonly replays: Replays;
-  /** The user's system module, used to replay scenarios whose system is not built in. */
-  readonly userSystem: string | null;
-  /** The hosts that the user's system supports. */
-  readonly userHosts?: readonly HostName[];
+  /** The system of `--system`, which replays the scenarios that need it. */
+  readonly userSystem: UserSystem | null;
   /** Aborts when the server shuts down. */
   readonly stopped: AbortSignal;
 }
@@ -77,39 +80,32 @@ function filterOf(c: RequestContext): Filter {
   return { text, verdict, system };
 }
 
-/**
- * Returns the `--system` argument for replaying a scenario, or null if this server cannot load the
- * system.
- */
-function systemOf(config: ServerConfig, name: string): string | null {
-  return findSystem(name) === undefined && !isMaelstromCommand(name) ? config.userSystem : name;
-}
-
-/** Whether the system offers no choice of replay host. */
-function hasOneHost({ userHosts = [] }: ServerConfig, name: string): boolean {
-  const hosts = findSystem(name)?.hosts ?? userHosts;
-  return isMaelstromCommand(name) || !hosts.includes('zeromq');
-}
+/** Every user of this machine can connect, so a private file needs the access token. */
+const readableBy = (c: RequestContext, files: readonly CampaignFile[]): CampaignFile[] =>
+  files.filter(({ isPrivate }) => !isPrivate || c.get('hasToken'));
 
 async function loadCampaignDetails(
+  c: RequestContext,
   config: ServerConfig,
   campaign: Campaign,
 ): Promise<CampaignDetails> {
   const { status } = campaign;
-  const system = status.kind === 'ended' ? status.campaign.system : '';
-  const name = 'live' in status ? status.live.system : system;
-  const files = await listCampaignFiles(campaign);
-  const isResumable =
-    status.kind !== 'running' && files.some((file) => file.name === 'progress.json');
+  const all = listCampaignFiles(campaign);
+  const files = readableBy(c, all);
+  const withheld = c.get('hasToken')
+    ? 0
+    : all.filter((file) => file.isPrivate && !isDirectory(file)).length;
+  const isResumable = status.kind !== 'running' && all.some((file) => file.name === PROGRESS_FILE);
   const campaignPath =
     campaign.name === '.' ? config.displayRoot : `${config.displayRoot}/${campaign.name}`;
   const resume = isResumable
     ? `${config.io.command} run --resume ${quoteArgument(campaignPath)}`
     : null;
-  const replayable = systemOf(config, name) !== null;
+  const replayOf: CampaignDetails['replayOf'] = (system) =>
+    chooseTarget(config.userSystem, campaign, system);
   const csrfToken = config.guard.csrfToken;
   const summaries = await loadFindingSummaries(campaign, files);
-  return { files, summaries, csrfToken, replayable, hasOneHost: hasOneHost(config, name), resume };
+  return { files, summaries, csrfToken, replayOf, withheld, resume };
 }
 
 /** Calls `handler` with the named campaign, or responds with 404 if there is no such campaign. */
@@ -136,7 +132,8 @@ function contentTypeOf(name: string): string {
 }
 
 function fileResponse(c: RequestContext, handle: FileHandle, name: string): Response {
-  const fileName = name.split('/').at(-1) ?? '';
+  // A node can give its files any name, but a header allows few characters.
+  const fileName = encodeURIComponent(name.split('/').at(-1) ?? '');
   const headers = {
     ...sandboxHeaders(false),
     'Content-Type': contentTypeOf(name),
@@ -146,13 +143,29 @@ function fileResponse(c: RequestContext, handle: FileHandle, name: string): Resp
   return c.body(stream, 200, headers);
 }
 
-function zipResponse(c: RequestContext, campaign: Campaign): Response {
+async function sendFile(c: RequestContext, campaign: Campaign, name: string): Promise<Response> {
+  const files = listCampaignFiles(campaign);
+  const file = files.find((entry) => entry.name === name);
+  if (file === undefined) return notFound(c);
+  const readable = readableBy(c, files);
+  if (!readable.includes(file))
+    return sendPage(c, messagePage('This file is private', PRIVATE_FILES_HINT), 403);
+  if (isDirectory(file)) return sendPage(c, directoryPage(campaign, name, readable));
+  const handle = await openFile(campaign, file);
+  return handle === null ? notFound(c) : fileResponse(c, handle, name);
+}
+
+function zipResponse(
+  c: RequestContext,
+  campaign: Campaign,
+  files: readonly CampaignFile[],
+): Response {
   const headers = {
     ...PLAIN_HEADERS,
     'Content-Type': 'application/zip',
     'Content-Disposition': `attachment; filename="${zipName(campaign)}.zip"`,
   };
-  const stream = Readable.toWeb(Readable.from(streamZip(campaign))) as ReadableStream;
+  const stream = Readable.toWeb(Readable.from(streamZip(campaign, files))) as ReadableStream;
   return c.body(stream, 200, headers);
 }
 
@@ -173,7 +186,7 @@ function addCampaigns(app: Hono<Environment>, config: ServerConfig): void {
   });
   app.get('/campaign', (c) =>
     withCampaign(c, config, c.req.query('name'), async (campaign) =>
-      sendPage(c, campaignPage(campaign, await loadCampaignDetails(config, campaign))),
+      sendPage(c, campaignPage(campaign, await loadCampaignDetails(c, config, campaign))),
     ),
   );
   app.get('/campaign/events', (c) =>
@@ -182,24 +195,22 @@ function addCampaigns(app: Hono<Environment>, config: ServerConfig): void {
         events(c, async () => {
           const current = await findCampaign(root, campaign.name);
           if (current === null) return null;
-          const { html } = campaignBody(current, await loadCampaignDetails(config, current));
+          const { html } = campaignBody(current, await loadCampaignDetails(c, config, current));
           return { html, isFinal: current.status.kind !== 'running' };
         }),
       ),
     ),
   );
-  app.get('/campaign/file', (c) =>
-    withCampaign(c, config, c.req.query('name'), async (campaign) => {
-      const file = c.req.query('file') ?? '';
-      const handle = await openFile(campaign, file);
-      return handle === null ? notFound(c) : fileResponse(c, handle, file);
-    }),
-  );
+  app.get('/files/*', (c) => {
+    const { name, file = '' } = parseFileUrl(c.req.url) ?? {};
+    return withCampaign(c, config, name, (campaign) => sendFile(c, campaign, file));
+  });
   app.get('/campaign/zip', (c) =>
     withCampaign(c, config, c.req.query('name'), async (campaign) => {
-      const why = await checkZipLimits(campaign);
+      const files = readableBy(c, listCampaignFiles(campaign));
+      const why = checkZipLimits(files);
       return why === null
-        ? zipResponse(c, campaign)
+        ? zipResponse(c, campaign, files)
         : sendPage(c, messagePage('Too large for a zip file', why), 409);
     }),
   );
@@ -257,46 +268,17 @@ function addDeletion(app: Hono<Environment>, config: ServerConfig): void {
     withCampaign(c, config, c.req.query('name'), async (campaign) =>
       campaign.status.kind === 'running'
         ? rejectRunningCampaign(c)
-        : sendPage(c, deletePage(campaign, await loadCampaignDetails(config, campaign))),
+        : sendPage(c, deletePage(campaign, listCampaignFiles(campaign), config.guard.csrfToken)),
     ),
   );
   app.post('/campaign/delete', async (c) => {
     const { name } = await c.req.parseBody();
     return withCampaign(c, config, name, async (campaign) => {
       if (campaign.status.kind === 'running') return rejectRunningCampaign(c);
-      await deleteCampaign(config.root, campaign);
+      deleteCampaign(config.root, campaign);
       return redirect(c, '/');
     });
   });
-}
-
-/**
- * Returns the system to replay a scenario on, or the reason why the scenario cannot be replayed.
- */
-async function resolveReplaySystem(
-  config: ServerConfig,
-  campaign: Campaign,
-  file: string,
-): Promise<{ system: string } | { why: string }> {
-  const handle = await openFile(campaign, file);
-  if (handle === null) return { why: 'There is no such scenario.' };
-  const bytes = await handle.readFile().finally(() => handle.close());
-  try {
-    const text = decodeText(bytes);
-    if (detectFileKind(text) !== 'scenario') return { why: 'The file is not a scenario.' };
-    const { status } = campaign;
-    const finishedSystem = status.kind === 'ended' ? status.campaign.system : '';
-    const campaignSystem = 'live' in status ? status.live.system : finishedSystem;
-    const { expected } = parseScenario(text, file);
-    const system = systemOf(config, expected?.system ?? campaignSystem);
-    return system === null
-      ? {
-          why: 'This scenario needs a system that is not built in. Restart linlab serve with --system FILE.ts.',
-        }
-      : { system };
-  } catch (error) {
-    return { why: error instanceof Error ? error.message : String(error) };
-  }
 }
 
 function addReplays(app: Hono<Environment>, config: ServerConfig): void {
@@ -307,15 +289,18 @@ function addReplays(app: Hono<Environment>, config: ServerConfig): void {
     const { campaign: name, file, host } = await c.req.parseBody();
     return withCampaign(c, config, name, async (campaign) => {
       const path = typeof file === 'string' ? file : '';
-      const found = await resolveReplaySystem(config, campaign, path);
+      const listed = readableBy(c, listCampaignFiles(campaign)).find(
+        (entry) => entry.name === path,
+      );
+      const found = await resolveTarget(config.userSystem, campaign, listed);
       if ('why' in found)
         return sendPage(c, messagePage('Cannot replay this scenario', found.why), 409);
       const replay = replays.start({
         campaign: campaign.name,
         file: path,
         path: `${campaign.path}/${path}`,
-        system: found.system,
-        host: host === 'zeromq' || host === 'sim' ? host : null,
+        ...found,
+        ...((host === 'zeromq' || host === 'sim') && { host }),
       });
       const busy =
         'The limit on concurrent replays has been reached. Wait for a replay to finish, or cancel one.';

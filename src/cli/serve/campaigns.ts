@@ -3,34 +3,23 @@
 
 import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { lstat, open, readdir, realpath, rmdir, unlink } from 'node:fs/promises';
-import { basename, join, relative, sep } from 'node:path';
+import { lstat, open, readdir, realpath } from 'node:fs/promises';
+import { dirname, join, relative, sep } from 'node:path';
 import type { CampaignStatus } from '../../runner/campaign/status.ts';
 import { campaignStatus } from '../../runner/campaign/status.ts';
+import { deleteCampaignFiles, removeIfEmpty } from '../../runner/campaign/clear-folder.ts';
+import {
+  isCampaignPart,
+  listEntries,
+  LIVE_FILE,
+  RESULT_FILE,
+} from '../../runner/campaign/layout.ts';
 
 /**
  * Maximum directory depth to search. This is enough for the nested campaigns that the demo writes.
  */
 const DEPTH_MAX = 4;
 const FOLDERS_MAX = 5000;
-
-/**
- * The top-level files that linlab writes. Other files in a campaign's directory are never served or
- * deleted.
- */
-const CAMPAIGN_FILES = new Set([
-  'report.html',
-  'summary.md',
-  'junit.xml',
-  'campaign.json',
-  'again.txt',
-  'counts.json',
-  'broken.json',
-  'progress.json',
-  'live.json',
-]);
-const CAMPAIGN_SUBDIRECTORIES = ['findings', 'runs', 'broken', 'unknown', 'others'];
-const SUBDIRECTORY_FILE_PATTERN = /^[A-Za-z0-9][A-Za-z0-9.-]*\.json$/;
 
 export interface Campaign {
   /**
@@ -46,15 +35,15 @@ export interface Campaign {
 }
 
 export interface CampaignFile {
-  /** The path relative to the campaign's directory, with forward slashes. */
+  /** The path within the campaign's directory, with forward slashes. A directory's ends with one. */
   readonly name: string;
   readonly bytes: number;
   readonly changedAt: Date;
+  /** The type and the permissions, as in `fs.Stats`. */
+  readonly mode: number;
+  /** Whether other users cannot read it, or one of the campaign's directories above it. */
+  readonly isPrivate: boolean;
 }
-
-/** Returns the path of a scenario's run record, relative to the campaign's directory. */
-export const runFileOf = (scenario: string): string =>
-  `runs/${basename(scenario, '.json')}.run.json`;
 
 async function lastUpdateOf(path: string, status: Campaign['status']): Promise<Date> {
   switch (status.kind) {
@@ -69,16 +58,23 @@ async function lastUpdateOf(path: string, status: Campaign['status']): Promise<D
   }
 }
 
+/** Tells a damaged campaign from a directory that only has a file with the name of a record. */
+const hasRecord = (path: string): boolean =>
+  listEntries(path).some(
+    ({ name, owner }) => owner === 'campaign' && (name === RESULT_FILE || name === LIVE_FILE),
+  );
+
 async function campaignAt(root: string, path: string): Promise<Campaign | null> {
   const status = campaignStatus(path);
-  if (status.kind === 'none') return null;
+  if (status.kind === 'none' || (status.kind === 'unreadable' && !hasRecord(path))) return null;
   const name = relative(root, path).split(sep).join('/') || '.';
   return { name, path, status, at: await lastUpdateOf(path, status) };
 }
 
 /**
  * Lists the campaigns under `root`: running campaigns first, then newest first. `root` must be a
- * resolved absolute path. Symbolic links are not followed.
+ * resolved absolute path. Symbolic links are not followed. Stages and earlier campaigns are parts
+ * of the campaign whose directory holds them.
  */
 export async function listCampaigns(root: string): Promise<Campaign[]> {
   const found: Campaign[] = [];
@@ -90,7 +86,7 @@ export async function listCampaigns(root: string): Promise<Campaign[]> {
     if (campaign !== null) found.push(campaign);
     for (const entry of entries) {
       const isIgnored = entry.name.startsWith('.') || entry.name === 'node_modules';
-      const belongsToCampaign = campaign !== null && CAMPAIGN_SUBDIRECTORIES.includes(entry.name);
+      const belongsToCampaign = campaign !== null && isCampaignPart(entry.name);
       if (!entry.isDirectory() || isIgnored || belongsToCampaign || depth === 0) continue;
       await visit(join(path, entry.name), depth - 1);
     }
@@ -112,65 +108,38 @@ export async function findCampaign(root: string, name: string): Promise<Campaign
   return all.find((campaign) => campaign.name === name) ?? null;
 }
 
-async function listMatchingFiles(
-  folder: string,
-  prefix: string,
-  belongsToCampaign: (name: string) => boolean,
-): Promise<CampaignFile[]> {
-  const entries = await readdir(join(folder, prefix), { withFileTypes: true }).catch(() => []);
-  const names = entries
-    .filter((entry) => entry.isFile() && belongsToCampaign(entry.name))
-    .map(({ name }) => `${prefix}${name}`)
-    .sort((left, right) => (left < right ? -1 : 1));
-  const files = await Promise.all(
-    names.map(async (name) => {
-      const stat = await lstat(join(folder, name)).catch(() => null);
-      return stat === null ? [] : [{ name, bytes: stat.size, changedAt: stat.mtime }];
-    }),
-  );
-  return files.flat();
+const READABLE_BY_ALL = 0o004;
+
+/** Lists the files that a campaign wrote, and their directories. A directory precedes its contents. */
+export function listCampaignFiles({ path }: Pick<Campaign, 'path'>): CampaignFile[] {
+  const privateNames = new Set<string>();
+  return listEntries(path).flatMap(({ name, stats, owner }) => {
+    const { mode, size, mtime: changedAt } = stats;
+    const isPrivate = (mode & READABLE_BY_ALL) === 0 || privateNames.has(dirname(name));
+    if (isPrivate) privateNames.add(name);
+    if (owner !== 'campaign') return [];
+    if (stats.isFile()) return [{ name, bytes: size, changedAt, mode, isPrivate }];
+    return stats.isDirectory() ? [{ name: `${name}/`, bytes: 0, changedAt, mode, isPrivate }] : [];
+  });
 }
 
-/** Lists the files that a campaign wrote, excluding symbolic links. */
-export async function listCampaignFiles({ path }: Pick<Campaign, 'path'>): Promise<CampaignFile[]> {
-  const files = await listMatchingFiles(path, '', (name) => CAMPAIGN_FILES.has(name));
-  for (const folder of CAMPAIGN_SUBDIRECTORIES) {
-    const isFolder = (await lstat(join(path, folder)).catch(() => null))?.isDirectory() === true;
-    if (!isFolder) continue;
-    files.push(
-      ...(await listMatchingFiles(path, `${folder}/`, (name) =>
-        SUBDIRECTORY_FILE_PATTERN.test(name),
-      )),
-    );
-  }
-  const order = [...CAMPAIGN_FILES];
-  const rank = ({ name }: CampaignFile): number =>
-    name.includes('/') ? order.length : order.indexOf(name);
-  return files.sort((left, right) => rank(left) - rank(right));
-}
+export const isDirectory = ({ name }: CampaignFile): boolean => name.endsWith('/');
 
 /**
- * Opens a campaign file for reading. Returns null if the campaign has no such file, or if the file
- * was replaced by a symbolic link after it was listed.
+ * Opens a listed file for reading. Returns null if the file was deleted, or replaced by a symbolic
+ * link, after it was listed.
  */
-export async function openFile(campaign: Campaign, name: string): Promise<FileHandle | null> {
-  const files = await listCampaignFiles(campaign);
-  if (!files.some((file) => file.name === name)) return null;
+export async function openFile(
+  campaign: Campaign,
+  { name }: CampaignFile,
+): Promise<FileHandle | null> {
   const path = join(campaign.path, name);
   if ((await realpath(path).catch(() => null)) !== path) return null;
   return open(path, constants.O_RDONLY | constants.O_NOFOLLOW).catch(() => null);
 }
 
 /** Deletes a campaign's files, and also its directory if no other files remain. */
-export async function deleteCampaign(root: string, campaign: Campaign): Promise<void> {
-  const { path } = campaign;
-  for (const { name } of await listCampaignFiles(campaign)) {
-    const file = join(path, name);
-    if ((await realpath(file).catch(() => null)) === file) await unlink(file);
-  }
-  // `rmdir` fails on a non-empty directory, which protects unrelated files.
-  const folders = [...CAMPAIGN_SUBDIRECTORIES.map((folder) => join(path, folder)), path];
-  for (const folder of folders) {
-    if (folder !== root) await rmdir(folder).catch(() => undefined);
-  }
+export function deleteCampaign(root: string, { path }: Campaign): void {
+  deleteCampaignFiles(path);
+  if (path !== root) removeIfEmpty(path);
 }

@@ -5,7 +5,8 @@ import { formatSummarySentence } from '../../report/verdict.ts';
 import { parseRun } from '../../builtin/formats.ts';
 import { summarizeVerdict } from '../../builtin/reports.ts';
 import type { Campaign, CampaignFile } from './campaigns.ts';
-import { openFile, runFileOf } from './campaigns.ts';
+import { openFile } from './campaigns.ts';
+import { runFileOf } from '../../runner/campaign/layout.ts';
 import { summaryOf } from './pages/summary.ts';
 
 /** Run records above this size are skipped, because parsing them would delay the page. */
@@ -18,11 +19,13 @@ const BYTES_MAX = 4 * 1024 * 1024;
 const cache = new Map<string, string | null>();
 const CACHE_SIZE_MAX = 1000;
 
-async function readSummary(campaign: Campaign, name: string): Promise<string | null> {
-  const handle = await openFile(campaign, name);
+async function readSummary(campaign: Campaign, file: CampaignFile): Promise<string | null> {
+  const handle = await openFile(campaign, file);
   if (handle === null) return null;
   try {
-    return formatSummarySentence(summarizeVerdict(parseRun(await handle.readFile('utf8'), name)));
+    return formatSummarySentence(
+      summarizeVerdict(parseRun(await handle.readFile('utf8'), file.name)),
+    );
   } catch {
     // The record is incomplete or from another version. The page falls back to a generic
     // description of the anomaly.
@@ -43,7 +46,7 @@ export async function loadFindingSummaries(
     if (file === undefined || file.bytes > BYTES_MAX) continue;
     const key = `${campaign.path} ${file.name} ${String(file.changedAt.getTime())}`;
     if (cache.size > CACHE_SIZE_MAX) cache.clear();
-    if (!cache.has(key)) cache.set(key, await readSummary(campaign, file.name));
+    if (!cache.has(key)) cache.set(key, await readSummary(campaign, file));
     const summary = cache.get(key) ?? null;
     if (summary !== null) summaries.set(scenario, summary);
   }

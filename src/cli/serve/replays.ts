@@ -12,6 +12,7 @@ import type { Io } from '../io/io.ts';
 import { ownProgram } from '../../runner/workers/own-program.ts';
 import type { ProgramResult } from '../../runner/run-program.ts';
 import { runProgram } from '../../runner/run-program.ts';
+import type { HostName } from '../../lab/run/system.ts';
 
 export interface ReplayLimits {
   readonly runningMax: number;
@@ -31,7 +32,9 @@ export interface ReplayRequest {
   /** The value to pass as `--system`. */
   readonly system: string;
   /** The host to replay on, or null for the system's default host. */
-  readonly host: 'sim' | 'zeromq' | null;
+  readonly host: HostName | null;
+  /** Whether the system offers no choice of host. Default: `false`. */
+  readonly hasOneHost?: boolean;
 }
 
 export type ReplayState =

@@ -2,9 +2,9 @@
 // a time.
 
 import { basename } from 'node:path';
-import { Zip, ZipDeflate } from 'fflate';
-import type { Campaign } from './campaigns.ts';
-import { listCampaignFiles, openFile } from './campaigns.ts';
+import { Zip, ZipDeflate, ZipPassThrough } from 'fflate';
+import type { Campaign, CampaignFile } from './campaigns.ts';
+import { isDirectory, openFile } from './campaigns.ts';
 
 /**
  * File times are clamped to this range: the zip format starts at 1980, and fflate supports dates up
@@ -26,17 +26,23 @@ const FILES_MAX = 2 ** 16 - 1;
  * Returns an error message if a campaign exceeds the zip limits, or null if the campaign fits.
  * Allows 1 KiB per file for headers.
  */
-export async function checkZipLimits(campaign: Campaign): Promise<string | null> {
-  const files = await listCampaignFiles(campaign);
+export function checkZipLimits(files: readonly CampaignFile[]): string | null {
   const bytes = files.reduce((sum, file) => sum + file.bytes + 1024, 0);
   if (files.length <= FILES_MAX && bytes <= BYTES_MAX) return null;
   return 'This campaign exceeds the zip limit of 65,535 files or 4 GiB. Copy its directory instead.';
 }
 
+/** The zip format's code for a system whose entries have Unix modes. */
+const UNIX = 3;
+
 /**
- * Yields the chunks of the archive. All entries are inside a directory named after the campaign.
+ * Yields the chunks of the archive. All entries are inside a directory named after the campaign,
+ * and keep their modes.
  */
-export async function* streamZip(campaign: Campaign): AsyncGenerator<Uint8Array> {
+export async function* streamZip(
+  campaign: Campaign,
+  files: readonly CampaignFile[],
+): AsyncGenerator<Uint8Array> {
   let ready: Uint8Array[] = [];
   const zip = new Zip((error, chunk) => {
     if (error !== null) throw error;
@@ -47,14 +53,17 @@ export async function* streamZip(campaign: Campaign): AsyncGenerator<Uint8Array>
     ready = [];
   }
   const rootDirectory = zipName(campaign);
-  for (const { name, changedAt } of await listCampaignFiles(campaign)) {
-    const handle = await openFile(campaign, name);
+  for (const file of files) {
+    const handle = isDirectory(file) ? undefined : await openFile(campaign, file);
     // The file was deleted after it was listed.
     if (handle === null) continue;
-    const entry = new ZipDeflate(`${rootDirectory}/${name}`, { level: 6 });
-    entry.mtime = zipTime(changedAt);
+    const name = `${rootDirectory}/${file.name}`;
+    const entry = handle ? new ZipDeflate(name, { level: 6 }) : new ZipPassThrough(name);
+    entry.mtime = zipTime(file.changedAt);
+    entry.os = UNIX;
+    entry.attrs = file.mode * 2 ** 16;
     zip.add(entry);
-    for await (const chunk of handle.createReadStream()) {
+    for await (const chunk of handle?.createReadStream() ?? []) {
       entry.push(new Uint8Array(chunk as Buffer));
       yield* drain();
     }

@@ -1,7 +1,6 @@
 // Runs a campaign with an output directory, checkpoints, a corpus and workers.
 
 import { randomBytes } from 'node:crypto';
-import { resolve } from 'node:path';
 import type { Backend } from '../../lab/campaign/execution/backend.ts';
 import type { CampaignRequest, CampaignResult, StopReason } from '../../lab/campaign/campaign.ts';
 import { runCampaign } from '../../lab/campaign/campaign.ts';
@@ -50,7 +49,6 @@ import { workerPool } from '../workers/worker-pool.ts';
 import { addUnshrunk } from './unshrunk.ts';
 import type { ProgressView } from './views.ts';
 import { viewsOf } from './views.ts';
-import { campaignStatus } from './status.ts';
 import { summarizeVerdict, withExampleTrace } from '../../builtin/reports.ts';
 
 export interface CampaignConfig
@@ -200,10 +198,6 @@ async function prepareFolder(io: Workspace, config: CampaignConfig): Promise<Cam
     const { findings, unknowns } = resumed.before;
     const example = await readExample(io, path);
     return { ...reopenFolder(io, options, findings, unknowns), example };
-  }
-  if (campaignStatus(resolve(io.cwd, path)).kind === 'running') {
-    const text = `another campaign is still writing to ${path}. Wait for it, or choose another directory with --out.`;
-    throw new CliError('arguments', text, '--out');
   }
   return openFolder(io, options);
 }

@@ -11,20 +11,25 @@ import type { CampaignOutput } from '../../schemas/output.ts';
 import { formatRun } from '../../schemas/run.ts';
 import { withCommit } from '../commit.ts';
 import { CliError } from '../errors.ts';
-import { displayPath, numberedName, writeText } from '../files.ts';
+import { displayPath, writeText } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
 import { warnOfOmission } from '../workspace.ts';
 import type { CampaignFolder } from './folder.ts';
-import {
-  COUNTS_FILE,
-  HOST_ERRORS_FILE,
-  hostErrorPath,
-  RERUN_FILE,
-  scenarioPath,
-} from './folder.ts';
+import { hostErrorPath, scenarioPath } from './folder.ts';
 import type { HostErrorGroup } from './host-errors.ts';
 import { otherFailureFiles } from './other-failures.ts';
-import { EXAMPLE_FILE, runPathOf } from './run-path.ts';
+import {
+  caseFileOf,
+  COUNTS_FILE,
+  EXAMPLE_FILE,
+  HOST_ERRORS_FILE,
+  JUNIT_FILE,
+  REPORT_FILE,
+  RERUN_FILE,
+  RESULT_FILE,
+  runPathOf,
+  SUMMARY_FILE,
+} from './layout.ts';
 import { unknownFiles } from './unknown-cases.ts';
 import { removeUnshrunk } from './unshrunk.ts';
 
@@ -42,8 +47,8 @@ export interface CloseFolderResult {
 
 function hostErrorFiles(folder: string, groups: readonly HostErrorGroup[]): [string, string][] {
   if (groups.length === 0) return [];
-  const entries = groups.map(({ scenario: _scenario, ...group }, index) => {
-    return { ...group, scenario: `broken/${numberedName(group.code, index)}.json` };
+  const entries = groups.map((group, index) => {
+    return { ...group, scenario: caseFileOf('broken', hostErrorPath(folder, group, index)) };
   });
   return [
     [join(folder, HOST_ERRORS_FILE), `${JSON.stringify(entries, null, 2)}\n`],
@@ -105,7 +110,7 @@ async function saveResults(
   for (const { finding, index, file } of unsavedFindings) {
     if (!(await files.write(file, () => formatScenario(finding.scenario)))) lost.push(index);
   }
-  await files.write(join(path, 'campaign.json'), () => `${JSON.stringify(campaign, null, 2)}\n`);
+  await files.write(join(path, RESULT_FILE), () => `${JSON.stringify(campaign, null, 2)}\n`);
   await files.write(join(path, COUNTS_FILE), () => formatCounts(counts));
   await files.write(join(path, RERUN_FILE), () => `${rerunCommand}\n`);
   const extraFiles = [...hostErrorFiles(path, broken), ...otherFailureFiles(path, others)];
@@ -136,10 +141,10 @@ async function writeReports(
   const records = findings.map(({ record }) => withCommit(io, record));
   const page = { campaign, counts, records, example, rerunCommand, systemGiven };
   const data = buildReportData(io, page);
-  const formats = { 'summary.md': formatCampaignMarkdown, 'junit.xml': formatJUnit };
+  const formats = { [SUMMARY_FILE]: formatCampaignMarkdown, [JUNIT_FILE]: formatJUnit };
   for (const [name, format] of Object.entries(formats))
     await files.write(join(path, name), () => renderReport(io, name, data, format));
-  const report = join(path, 'report.html');
+  const report = join(path, REPORT_FILE);
   const isWritten = await files.write(report, () => renderCampaignPage(io, page, data));
   const what = 'the annotations';
   const annotations = await renderReport(io, what, data, formatGitHubAnnotations).catch(

@@ -2,8 +2,8 @@
 // record for each finding, and for the first few cases that the checker could not decide. Findings
 // are written immediately, so they survive an interrupt or a crash of linlab.
 
-import { existsSync, rmSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
 import type { Coverage } from '../../lab/campaign/statistics/coverage.ts';
@@ -24,7 +24,6 @@ import type {
 } from '../../schemas/output.ts';
 import type { CampaignCounters } from '../../schemas/counts.ts';
 import { parseCounts } from '../../schemas/counts.ts';
-import { parseCampaign } from '../../schemas/output.ts';
 import { formatRun } from '../../schemas/run.ts';
 import { CliError } from '../errors.ts';
 import type { Workspace } from '../workspace.ts';
@@ -33,14 +32,14 @@ import type { HostErrorGroup } from './host-errors.ts';
 import { groupHostErrors } from './host-errors.ts';
 import { makeFolder, numberedName, readText, displayPath, writeText } from '../files.ts';
 import { withCommit } from '../commit.ts';
-import { detectFileKind } from '../load/load-file.ts';
-import { nodeFolderOf, saveNodeFiles } from './node-files.ts';
-import { otherFailureOutputs, otherFailurePath } from './other-failures.ts';
-import { keepPreviousFindings } from './previous.ts';
-import { saveUnknown, unknownFiles, unknownOutputs } from './unknown-cases.ts';
+import { saveNodeFiles } from './node-files.ts';
+import { otherFailureOutputs } from './other-failures.ts';
+import { checkFolder, clearFolder } from './clear-folder.ts';
+import { campaignStatus } from './status.ts';
+import { saveUnknown, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
-import { EXAMPLE_FILE, runPathOf, stagePathOf } from './run-path.ts';
+import { casePathOf, COUNTS_FILE, EXAMPLE_FILE, FIRST_FOLDERS, runPathOf } from './layout.ts';
 
 export interface CampaignFolder extends UnshrunkFiles {
   /** The directory path as the user typed it. */
@@ -66,18 +65,6 @@ export interface CampaignFolder extends UnshrunkFiles {
   /** The run that the report of a pass shows. */
   example?: RunRecord | undefined;
 }
-
-/** The file that describes the cases in which the host (the test environment) failed. */
-export const HOST_ERRORS_FILE = 'broken.json';
-
-/** The checkpoint file of an unfinished campaign. */
-export const PROGRESS_FILE = 'progress.json';
-
-/**
- * The file with the campaign's raw statistics, which are needed to merge shards and render the
- * report.
- */
-export const COUNTS_FILE = 'counts.json';
 
 /** Reads a campaign's statistics. Returns null if the file is missing, as after a full disk. */
 export async function readCampaignCounts(
@@ -110,39 +97,17 @@ async function readIfExists(io: Workspace, folder: string, name: string): Promis
 }
 
 /**
- * Reads the previous campaign in `folder`, if any. Throws CliError if a new campaign would
- * overwrite files that linlab did not create.
+ * Opens a campaign's output directory and keeps all existing files, as resuming requires. Throws
+ * CliError.
  */
-async function readPreviousCampaign(io: Workspace, folder: string): Promise<CampaignOutput | null> {
-  const rejectOverwrite = (name: string): never => {
-    const path = join(folder, name);
-    const text = `${path} was not created by linlab and would be overwritten. Move the file, or choose another directory with --out.`;
-    throw new CliError('arguments', text, '--out');
-  };
-  const summary = await readIfExists(io, folder, 'campaign.json');
-  if (summary === null) {
-    const report = await readIfExists(io, folder, 'report.html');
-    return report === null || report.includes('content="linlab"')
-      ? null
-      : rejectOverwrite('report.html');
-  }
-  if (detectFileKind(summary) !== 'campaign') return rejectOverwrite('campaign.json');
-  try {
-    return parseCampaign(summary, join(folder, 'campaign.json'));
-  } catch {
-    return null;
-  }
-}
-
-/** Opens a campaign's output directory and keeps all existing files, as resuming requires. */
 export function reopenFolder(
   io: Workspace,
   { path, system, systemGiven, commits, parent }: FolderOptions,
   findings: readonly Finding[],
   unknowns: readonly UnknownCase[],
 ): CampaignFolder {
-  makeFolder(io, join(path, 'findings'));
-  makeFolder(io, join(path, 'runs'));
+  checkFolder(io, path, system);
+  for (const name of FIRST_FOLDERS) makeFolder(io, join(path, name));
   return {
     path,
     system,
@@ -157,58 +122,30 @@ export function reopenFolder(
 }
 
 /**
- * Deletes the scenarios, run records and host error details of a previous campaign. Leaves all
- * other files alone.
- */
-function removePreviousFiles(io: Workspace, path: string, previous: CampaignOutput): void {
-  const files = previous.findings.flatMap(({ scenario }) => [
-    join(path, 'findings', basename(scenario)),
-    runPathOf(path, scenario),
-    nodeFolderOf(join(path, 'findings', basename(scenario))),
-  ]);
-  for (const { case: index } of previous.unknowns ?? []) {
-    const { scenario, run } = unknownFiles(path, index);
-    files.push(scenario, run, nodeFolderOf(scenario));
-  }
-  for (const { scenario } of previous.others ?? []) files.push(otherFailurePath(path, scenario));
-  for (const { scenario } of previous.broken ?? [])
-    files.push(join(path, 'broken', basename(scenario)));
-  for (const { host } of previous.deployed ?? []) files.push(stagePathOf(path, host));
-  for (const file of [...files, join(path, HOST_ERRORS_FILE), join(path, EXAMPLE_FILE)]) {
-    rmSync(resolve(io.cwd, file), { force: true, recursive: true });
-  }
-}
-
-/**
- * Prepares the output directory for a new campaign. Throws CliError if the directory is not
- * writable, so that the problem appears before any case runs.
+ * Prepares the output directory for a new campaign. Throws CliError if the directory is in use, has
+ * a user's file in the way or is not writable, so that the problem appears before any case runs.
  */
 export async function openFolder(io: Workspace, options: FolderOptions): Promise<CampaignFolder> {
   const { path, system, seed } = options;
-  const previous = await readPreviousCampaign(io, path);
-  keepPreviousFindings(io, path, previous);
-  if (previous !== null) {
-    if (previous.system !== system || previous.seed !== seed) {
-      const totals = `${pluralize(previous.cases, 'case')}, ${pluralize(previous.findings.length, 'finding')}`;
-      const label = `${previous.system} with seed ${String(previous.seed)}`;
-      warn(io, `replacing the campaign on ${label} in ${path} (${totals})`);
-    }
-    removePreviousFiles(io, path, previous);
+  const status = campaignStatus(resolve(io.cwd, path));
+  if (status.kind === 'running') {
+    const text = `another campaign is still writing to ${path}. Wait for it, or choose another directory with --out.`;
+    throw new CliError('arguments', text, '--out');
   }
-  const checkpointPath = resolve(io.cwd, join(path, PROGRESS_FILE));
-  if (existsSync(checkpointPath)) {
-    warn(
-      io,
-      `replacing the interrupted campaign in ${path} (to continue a campaign instead, use run --resume)`,
-    );
-    rmSync(checkpointPath);
+  checkFolder(io, path, system);
+  const previous = status.kind === 'ended' ? status.campaign : null;
+  if (previous !== null && (previous.system !== system || previous.seed !== seed)) {
+    const totals = `${pluralize(previous.cases, 'case')}, ${pluralize(previous.findings.length, 'finding')}`;
+    const label = `${previous.system} with seed ${String(previous.seed)}`;
+    warn(io, `replacing the campaign on ${label} in ${path} (${totals})`);
   }
+  clearFolder(io, path);
   return reopenFolder(io, options, [], []);
 }
 
 export function scenarioPath({ path, findings }: CampaignFolder, index: number): string {
   const name = numberedName(findings[index]?.anomaly ?? '', index);
-  return join(path, 'findings', `${name}.json`);
+  return casePathOf(path, 'findings', `${name}.json`);
 }
 
 function saveFinding(io: Workspace, folder: CampaignFolder, index: number): void {
@@ -257,7 +194,7 @@ export function addUnknown(io: Workspace, folder: CampaignFolder, unknown: Unkno
 }
 
 export function hostErrorPath(folder: string, { code }: HostErrorGroup, index: number): string {
-  return join(folder, 'broken', `${numberedName(code, index)}.json`);
+  return casePathOf(folder, 'broken', `${numberedName(code, index)}.json`);
 }
 
 /** Converts host errors to their campaign.json entries. */
@@ -391,6 +328,3 @@ export function campaignOutput(
     out: displayPath(io, resolve(io.cwd, folder.path)),
   };
 }
-
-/** The file that contains the command to rerun the campaign. */
-export const RERUN_FILE = 'again.txt';

@@ -2,10 +2,9 @@
 // `linlab serve` and `linlab watch`. The coordinating process writes the file about once per second
 // and deletes it after saving the final result.
 
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { processExists } from '../../platform/host.ts';
 import type { Progress } from '../../lab/campaign/campaign.ts';
 import { secondsLeft } from '../../lab/campaign/progress.ts';
 import type { LiveOutput } from '../../schemas/live.ts';
@@ -15,16 +14,10 @@ import type { CampaignFolder } from './folder.ts';
 import { findingOutputs } from './folder.ts';
 import { writeText } from '../files.ts';
 import { unknownOutputs } from './unknown-cases.ts';
-
-export const LIVE_FILE = 'live.json';
+import { LIVE_FILE } from './layout.ts';
+import { processStat } from './status.ts';
 
 const WRITE_EVERY_MS = 1000;
-
-/**
- * A campaign on another machine counts as dead after this long without an update, because its
- * process cannot be inspected.
- */
-const HEARTBEAT_TIMEOUT_MS = 60_000;
 
 /** The fields that stay constant for the whole campaign. */
 export type LiveMetadata = Pick<
@@ -42,35 +35,6 @@ export interface LiveFile {
    * the file.
    */
   readonly close: (errorMessage: string | null) => void;
-}
-
-/**
- * Reads a process's state and start time from /proc. Returns null if the process has exited or
- * /proc is unavailable.
- */
-function processStat(pid: number): { readonly state: string; readonly since: number } | null {
-  try {
-    const text = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
-    // The command name in parentheses may contain any character, so parse from the last `)`. The
-    // state comes next, followed by numeric fields.
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return { state: fields[0] ?? '', since: Number(fields[19]) };
-  } catch {
-    return null;
-  }
-}
-
-/**
- * Whether the campaign's coordinating process is still running. Comparing start times detects a
- * reused PID.
- */
-export function isAlive(live: LiveOutput, now: number): boolean {
-  const { pid, since, machine } = live.process;
-  if (machine !== hostname()) return now - Date.parse(live.updatedAt) < HEARTBEAT_TIMEOUT_MS;
-  if (!processExists(pid)) return false;
-  const stat = processStat(pid);
-  if (stat === null) return true;
-  return stat.state !== 'Z' && (since === null || stat.since === since);
 }
 
 const STARTING: Progress = {

@@ -1,7 +1,7 @@
 // Saves and loads the failures that a campaign found but did not shrink, in files such as
 // `others/01-stale-read.json`.
 
-import { basename, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { OtherFailure } from '../../lab/campaign/findings/finding.ts';
 import { formatScenario, parseScenario } from '../../builtin/formats.ts';
 import type { OtherFailureOutput } from '../../schemas/output.ts';
@@ -9,13 +9,10 @@ import { numberedName, readText, displayPath } from '../files.ts';
 import { quoteArgument } from '../replay-command.ts';
 import type { Workspace } from '../workspace.ts';
 import { withoutOrigin } from '../../lab/run/signature.ts';
-
-export function otherFailurePath(folder: string, scenario: string): string {
-  return join(folder, 'others', basename(scenario));
-}
+import { casePathOf } from './layout.ts';
 
 const pathOf = (folder: string, { signature }: OtherFailure, index: number): string =>
-  otherFailurePath(folder, `${numberedName(withoutOrigin(signature), index)}.json`);
+  casePathOf(folder, 'others', `${numberedName(withoutOrigin(signature), index)}.json`);
 
 /** Converts unshrunk failures to their JSON output form. */
 export function otherFailureOutputs(
@@ -47,7 +44,7 @@ export async function loadOtherFailure(
   folder: string,
   output: OtherFailureOutput,
 ): Promise<OtherFailure> {
-  const path = otherFailurePath(folder, output.scenario);
+  const path = casePathOf(folder, 'others', output.scenario);
   const scenario = parseScenario(await readText(io, path), path);
   return { signature: output.signature, case: output.case, scenario };
 }

@@ -5,7 +5,7 @@ import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { CampaignSummary, ReportedFinding } from '../../report/report.ts';
 import { renderCampaignReport } from '../../report/report.ts';
-import { EXAMPLE_FILE } from './run-path.ts';
+import { EXAMPLE_FILE, REPORT_FILE } from './layout.ts';
 import type { CampaignCounters } from '../../schemas/counts.ts';
 import type { FindingOutput, CampaignOutput } from '../../schemas/output.ts';
 import { formatReplayCommand } from '../replay-command.ts';
@@ -139,7 +139,7 @@ export function renderCampaignPage(
   data: CampaignReportData = buildReportData(io, page),
 ): Promise<string> {
   const extra = { command: page.rerunCommand, version: VERSION };
-  return renderReport(io, 'report.html', data, (campaign, findings, example) =>
+  return renderReport(io, REPORT_FILE, data, (campaign, findings, example) =>
     renderCampaignReport(campaign, findings, extra, example),
   );
 }

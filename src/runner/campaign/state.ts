@@ -2,7 +2,7 @@
 // or the machine crashes. The file is deleted when the campaign completes.
 
 import { rmSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { CampaignRequest, CampaignState } from '../../lab/campaign/campaign.ts';
 import type { Finding } from '../../lab/campaign/findings/finding.ts';
 import { parseScenario, parseProgress, parseRun } from '../../builtin/formats.ts';
@@ -12,10 +12,10 @@ import { PLAN_VERSION } from '../../schemas/progress.ts';
 import { CliError } from '../errors.ts';
 import type { Workspace } from '../workspace.ts';
 import type { CampaignFolder } from './folder.ts';
-import { findingOutputs, PROGRESS_FILE } from './folder.ts';
+import { findingOutputs } from './folder.ts';
 import { readText, writeText } from '../files.ts';
 import { loadUnknownCase, unknownOutputs } from './unknown-cases.ts';
-import { runPathOf } from './run-path.ts';
+import { casePathOf, PROGRESS_FILE, runPathOf } from './layout.ts';
 
 /** Interval between checkpoints, which limits how much work a crash can lose. */
 const SAVE_EVERY_MS = 2000;
@@ -132,7 +132,7 @@ export async function loadFinding(
   folder: string,
   output: FindingOutput,
 ): Promise<Finding> {
-  const path = join(folder, 'findings', basename(output.scenario));
+  const path = casePathOf(folder, 'findings', output.scenario);
   const scenario = parseScenario(await readText(io, path), path);
   const runPath = runPathOf(folder, output.scenario);
   const record = parseRun(await readText(io, runPath), runPath);

@@ -1,18 +1,20 @@
 // Determines from a campaign's output directory whether the campaign is running, has finished, or
 // stopped without a result.
 
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { bytesOfFile, TextError, decodeText } from 'linlab/porcupine/internal/text';
 import { InputError } from '../../base/input-error.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
+import { processExists } from '../../platform/host.ts';
 import type { LiveOutput } from '../../schemas/live.ts';
 import { parseLive } from '../../schemas/live.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { parseCampaign } from '../../schemas/output.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { EXIT } from '../exit-codes.ts';
-import { isAlive, LIVE_FILE } from './live-file.ts';
+import { LIVE_FILE, RESULT_FILE } from './layout.ts';
 
 export type CampaignStatus =
   | { readonly kind: 'running'; readonly live: LiveOutput }
@@ -44,6 +46,43 @@ function tryReadText(path: string): string | null {
   }
 }
 
+/**
+ * A campaign on another machine counts as dead after this long without an update, because its
+ * process cannot be inspected.
+ */
+const HEARTBEAT_TIMEOUT_MS = 60_000;
+
+/**
+ * Reads a process's state and start time from /proc. Returns null if the process has exited or
+ * /proc is unavailable.
+ */
+export function processStat(
+  pid: number,
+): { readonly state: string; readonly since: number } | null {
+  try {
+    const text = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
+    // The command name in parentheses may contain any character, so parse from the last `)`. The
+    // state comes next, followed by numeric fields.
+    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+    return { state: fields[0] ?? '', since: Number(fields[19]) };
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Whether the campaign's coordinating process is still running. Comparing start times detects a
+ * reused PID.
+ */
+export function isAlive(live: LiveOutput, now: number): boolean {
+  const { pid, since, machine } = live.process;
+  if (machine !== hostname()) return now - Date.parse(live.updatedAt) < HEARTBEAT_TIMEOUT_MS;
+  if (!processExists(pid)) return false;
+  const stat = processStat(pid);
+  if (stat === null) return true;
+  return stat.state !== 'Z' && (since === null || stat.since === since);
+}
+
 function readLiveFile(folder: string): LiveOutput | null {
   const path = join(folder, LIVE_FILE);
   const text = tryReadText(path);
@@ -60,7 +99,7 @@ const resultCache = new Map<
 >();
 
 function readFinalStatus(folder: string): CampaignStatus {
-  const path = join(folder, 'campaign.json');
+  const path = join(folder, RESULT_FILE);
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return { kind: 'none' };
   const fileVersion = [stat.ino, stat.mtimeMs, stat.size].join(' ');

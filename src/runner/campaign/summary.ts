@@ -7,7 +7,7 @@ import { parseCampaign } from '../../schemas/output.ts';
 import type { Workspace } from '../workspace.ts';
 import { readCampaignCounts } from './folder.ts';
 import { buildReportData } from './page.ts';
-import { stagePathOf } from './run-path.ts';
+import { RESULT_FILE, stagePathOf } from './layout.ts';
 import { readText, displayPath } from '../files.ts';
 import { MODULE_PLACEHOLDER } from '../report-parts.ts';
 
@@ -40,7 +40,7 @@ export function rebaseCampaignPaths<Campaign extends CampaignOutput>(
 
 /** Loads the summary of the campaign in `folder`. Throws CliError or InputError. */
 export async function loadCampaignSummary(io: Workspace, folder: string): Promise<CampaignSummary> {
-  const path = join(folder, 'campaign.json');
+  const path = join(folder, RESULT_FILE);
   const campaign = rebaseCampaignPaths(io, folder, parseCampaign(await readText(io, path), path));
   const counts = await readCampaignCounts(io, folder);
   const { systemGiven = MODULE_PLACEHOLDER } = campaign;

@@ -1,7 +1,7 @@
 // Saves, loads and describes the cases that the checker could not decide. Each case has a scenario,
 // such as `unknown/case-17.json`, and a run record in `runs/`.
 
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import type { UnknownCase } from '../../lab/campaign/findings/unknown.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
@@ -20,17 +20,15 @@ import {
 } from '../replay-command.ts';
 import { saveNodeFiles } from './node-files.ts';
 import type { Workspace } from '../workspace.ts';
+import { casePathOf, runPathOf } from './layout.ts';
 
 /**
  * Returns the paths of a case's scenario and run record. Write the scenario first, because the
  * record can be regenerated from it.
  */
 export function unknownFiles(folder: string, index: number): { scenario: string; run: string } {
-  const name = `case-${String(index)}`;
-  return {
-    scenario: join(folder, 'unknown', `${name}.json`),
-    run: join(folder, 'runs', `${name}.run.json`),
-  };
+  const scenario = casePathOf(folder, 'unknowns', `case-${String(index)}.json`);
+  return { scenario, run: runPathOf(folder, scenario) };
 }
 
 /** Writes a case's files and returns the display path of its scenario. Throws CliError. */
@@ -102,8 +100,8 @@ export function formatRetryCommand(
   if (!isBudgetExhausted(limits)) return replay;
   const budget = formatLargerBudgetFlag(limits);
   if (target.host !== 'live') return `${replay} ${budget}`;
-  const run = `${basename(scenario, '.json')}.run.json`;
-  return `${io.command} recheck ${quoteArgument(join(dirname(dirname(scenario)), 'runs', run))} ${budget}`;
+  const run = runPathOf(dirname(dirname(scenario)), scenario);
+  return `${io.command} recheck ${quoteArgument(run)} ${budget}`;
 }
 
 /** Maximum number of cases to print. Reports and JSON files list all saved cases. */

@@ -5,8 +5,11 @@ import { resolve } from 'node:path';
 import { formatScenario } from '../../builtin/formats.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { CliError } from '../errors.ts';
-import { displayPath, writeText } from '../files.ts';
+import { displayPath, firstFreePath, writeText } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
+import type { OutputKind } from '../own-output.ts';
+import { isReplaceable } from '../own-output.ts';
+import { UNSHRUNK_FOLDER } from './layout.ts';
 
 export interface UnshrunkFiles {
   /** The campaign's directory. */
@@ -15,22 +18,20 @@ export interface UnshrunkFiles {
   unshrunk?: string[];
 }
 
-const UNSHRUNK = 'unshrunk';
-
 /**
  * Saves a failing case before it is shrunk, and returns a message with its path or the write error.
  * `closeFolder` removes the file once the campaign's results hold the failure.
  */
 export function addUnshrunk(io: Workspace, folder: UnshrunkFiles, scenario: Scenario): string {
   const { seed, case: index } = scenario.provenance ?? {};
-  const path = resolve(
-    io.cwd,
-    folder.path,
-    UNSHRUNK,
-    `seed-${String(seed)}-case-${String(index)}.json`,
-  );
+  const name = `seed-${String(seed)}-case-${String(index)}`;
+  const text = formatScenario(scenario);
+  // A killed campaign on another system may have left a case with the same seed and number.
+  const sameCase: OutputKind = { name: 'this case', isOwn: (_, readAll) => readAll() === text };
   try {
-    writeText(io, path, formatScenario(scenario));
+    const stem = resolve(io.cwd, folder.path, UNSHRUNK_FOLDER, name);
+    const path = firstFreePath(stem, (candidate) => isReplaceable(io, candidate, sameCase));
+    writeText(io, path, text);
     (folder.unshrunk ??= []).push(path);
     return `saved until the campaign ends: ${displayPath(io, path)}`;
   } catch (error) {
@@ -41,7 +42,7 @@ export function addUnshrunk(io: Workspace, folder: UnshrunkFiles, scenario: Scen
 
 /** Other files stay, because they may be all that is left of a campaign that was killed. */
 export function removeUnshrunk(io: Workspace, { path, unshrunk = [] }: UnshrunkFiles): void {
-  const directory = resolve(io.cwd, path, UNSHRUNK);
+  const directory = resolve(io.cwd, path, UNSHRUNK_FOLDER);
   if (unshrunk.length === 0 || !existsSync(directory)) return;
   for (const file of unshrunk) rmSync(file, { force: true });
   if (readdirSync(directory).length === 0) rmSync(directory, { recursive: true });

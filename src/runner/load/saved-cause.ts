@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { parseRun } from '../../builtin/formats.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { digestOfFile } from '../../platform/file-digest.ts';
-import { runPathOf } from '../campaign/run-path.ts';
+import { runPathOf } from '../campaign/layout.ts';
 import { readText } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
 

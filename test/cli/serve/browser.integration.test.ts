@@ -347,7 +347,10 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
       fetch('/campaign/delete', { method: 'POST', body: fields, mode: 'no-cors' })
         .then(() => told.push('fetched'), () => told.push('not fetched'))
         .then(() => { document.title = told.join(', '); });`;
-    writeFileSync(reportsPath('evil/report.html'), `<body><script>${script}</script>`);
+    writeFileSync(
+      reportsPath('evil/report.html'),
+      `<meta name="generator" content="linlab"><body><script>${script}</script>`,
+    );
     const page = await open('campaign?name=evil');
     await follow(page.getByRole('link', { name: 'Open the report' }));
     await eventually(() => page.title()).toBe('null, no cookies, sent?, not fetched');

@@ -115,7 +115,12 @@ async function triggerServerError(): Promise<RawResponse> {
     displayRoot: '.',
     replays: new FailingReplays(io),
     userSystem: null,
-    guard: { hosts: allowedHostHeaders('127.0.0.1', port, []), csrfToken: 'x', token: null },
+    guard: {
+      hosts: allowedHostHeaders('127.0.0.1', port, []),
+      csrfToken: 'x',
+      token: 'y',
+      requiresToken: false,
+    },
     stopped: new AbortController().signal,
   }));
   const headers = { Host: `127.0.0.1:${String(other.port)}` };
@@ -155,10 +160,10 @@ const RESPONSE_CASES: Readonly<Record<string, ResponseCase>> = {
     status: 200,
     send: () => get('/campaign/delete?name=no-dedup'),
   },
-  'a report': { status: 200, send: () => get('/campaign/file?name=no-dedup&file=report.html') },
+  'a report': { status: 200, send: () => get('/files/@no-dedup/report.html') },
   'a scenario': {
     status: 200,
-    send: () => get(`/campaign/file?name=no-dedup&file=${FINDING_FILE}`),
+    send: () => get(`/files/@no-dedup/${FINDING_FILE}`),
   },
   'a zip file': { status: 200, send: () => get('/campaign/zip?name=no-dedup') },
   'an event stream': { status: 200, send: () => get('/campaign/events?name=no-dedup') },

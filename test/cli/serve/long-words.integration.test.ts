@@ -58,7 +58,7 @@ const campaignOf = (status: Campaign['status']): Campaign => {
   return { name: status.kind + LONG_WORD, path: '/', status, at: timestamp };
 };
 const campaigns = STATUSES.map(campaignOf);
-const extra = { files: [], csrfToken: '', replayable: false, resume: LONG_WORD };
+const extra = { files: [], csrfToken: '', replayOf: () => ({ why: LONG_WORD }), resume: LONG_WORD };
 
 function replayPageFor(state: ReplayState): Page {
   const request = {
@@ -80,7 +80,7 @@ const PAGES: readonly (readonly [string, Page])[] = [
         campaignPage(campaign, extra),
       ] as const,
   ),
-  ['the delete confirmation', deletePage(campaignOf({ kind: 'unreadable', why: '' }), extra)],
+  ['the delete confirmation', deletePage(campaignOf({ kind: 'unreadable', why: '' }), [], '')],
   ['a running replay', replayPageFor({ kind: 'running' })],
   ['a failed replay', replayPageFor({ kind: 'failed', why: LONG_WORD })],
   ['an error page', messagePage(LONG_WORD, LONG_WORD)],

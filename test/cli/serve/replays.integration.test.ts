@@ -1,10 +1,12 @@
 // Tests the replays, startup and shutdown of `linlab serve`.
 
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { findCampaign, listCampaignFiles } from '../../../src/cli/serve/campaigns.ts';
+import { resolveTarget } from '../../../src/cli/serve/replay-target.ts';
 import { isLoopback } from '../../../src/cli/serve/guard.ts';
 import { Replays } from '../../../src/cli/serve/replays.ts';
 import { createCliHarness, parseJsonOutput } from '../cli-harness.ts';
@@ -91,6 +93,38 @@ describe('replays in linlab serve', () => {
     const page = async (): Promise<string> => (await fetch(`${url}replay?id=1`)).text();
     await until(async () => !(await page()).includes('Replaying findings/'));
     expect(await page()).toContain('/replay/report?id=1');
+    expect(await page()).toContain(`System: <code>${system}</code>`);
+  });
+
+  it('refuses to replay a scenario on a module that exports another system', async () => {
+    const path = reportsPath(copyCampaign('mismatch'), FINDING_FILE);
+    writeFileSync(path, readFileSync(path, 'utf8').replace('kvpaxos:no-dedup', 'my-cache'));
+    const { url, port, stop } = await startTestServer(cli, 'reports', '--system', HANGING_SYSTEM);
+    cleanups.push(stop);
+    const word = await fetchCsrfToken(`${url}campaign?name=mismatch`);
+    const form = { word, campaign: 'mismatch', file: FINDING_FILE };
+    const { status, body } = await postForm(port, '/replay', form);
+    expect(status).toBe(409);
+    expect(body).toMatch(/needs the system my-cache, but \S+ exports never-ends/);
+  });
+
+  it("replays a stage's finding on the system and host of that stage", async () => {
+    const folder = reportsPath(copyCampaign('staged'));
+    const edit = (name: string, change: (json: Record<string, unknown[]>) => object): void => {
+      const path = join(folder, name);
+      writeFileSync(path, JSON.stringify(change(JSON.parse(readFileSync(path, 'utf8')))));
+    };
+    // A run on real processes has no trace hash, so its scenario does not name the system.
+    edit(FINDING_FILE, (scenario) => ({ ...scenario, expected: undefined }));
+    const stage = { system: 'kvpaxos:deployed', host: 'live' };
+    edit('campaign.json', (json) => ({
+      ...json,
+      findings: [{ ...Object(json['findings']?.[0]), ...stage }],
+    }));
+    const campaign = await findCampaign(realpathSync(reportsPath()), 'staged');
+    if (campaign === null) throw new Error('the campaign is not listed');
+    const file = listCampaignFiles(campaign).find(({ name }) => name === FINDING_FILE);
+    expect(await resolveTarget(null, campaign, file)).toMatchObject(stage);
   });
 
   const replayRequest = (): Parameters<Replays['start']>[0] => ({
@@ -163,7 +197,7 @@ describe.skipIf(missing('proc'))('server startup and shutdown', () => {
     const loginResponse = await fetch(`${localUrl}?token=${token}`, { redirect: 'manual' });
     const cookie = loginResponse.headers.get('set-cookie') ?? '';
     expect(loginResponse.status).toBe(303);
-    expect(cookie).toMatch(/HttpOnly; SameSite=Strict$/);
+    expect(cookie).toMatch(/HttpOnly; SameSite=Lax$/);
     const [pair = ''] = cookie.split(';');
     expect((await fetch(localUrl, { headers: { Cookie: pair } })).status).toBe(200);
     const foreignHostResponse = await request(publicServer.port, 'GET /', {

@@ -134,7 +134,7 @@ describe('campaign files', () => {
   ];
 
   it('serves a report unchanged in a sandboxed origin', async () => {
-    const response = await fetch(urlOf('/campaign/file?name=no-dedup&file=report.html'));
+    const response = await fetch(urlOf('/files/@no-dedup/report.html'));
     expect(await response.text()).toBe(readFileSync(reportsPath('no-dedup/report.html'), 'utf8'));
     const policy = response.headers.get('content-security-policy') ?? '';
     const parts = policy.split('; ');
@@ -145,7 +145,7 @@ describe('campaign files', () => {
     expect(response.headers.get('referrer-policy')).toBe('no-referrer');
   });
 
-  it.each(['/', '/campaign?name=no-dedup', '/campaign/file?name=no-dedup&file=report.html', '/x'])(
+  it.each(['/', '/campaign?name=no-dedup', '/files/@no-dedup/report.html', '/x'])(
     'sets the security headers for %s',
     async (path) => {
       const { headers } = await fetch(urlOf(path));
@@ -162,7 +162,7 @@ describe('campaign files', () => {
   );
 
   it('serves XML as plain text', async () => {
-    const response = await fetch(urlOf('/campaign/file?name=no-dedup&file=junit.xml'));
+    const response = await fetch(urlOf('/files/@no-dedup/junit.xml'));
     expect(response.headers.get('content-type')).toBe('text/plain; charset=utf-8');
   });
 
@@ -171,8 +171,7 @@ describe('campaign files', () => {
     writeFileSync(reportsPath('with-others/diary.txt'), 'mine');
     writeFileSync(reportsPath('with-others/findings/.hidden.json'), '{}');
     for (const file of ['diary.txt', 'findings/.hidden.json', 'findings', '']) {
-      const query = new URLSearchParams({ name: 'with-others', file }).toString();
-      expect((await fetch(urlOf(`/campaign/file?${query}`))).status).toBe(404);
+      expect((await fetch(urlOf(`/files/@with-others/${file}`))).status).toBe(404);
     }
   });
 });
@@ -188,7 +187,11 @@ describe('zip download', () => {
     })
       .filter((entry) => entry.isFile())
       .map(({ parentPath, name }) => join(parentPath, name).slice(reportsPath().length + 1));
-    expect(Object.keys(files).sort()).toEqual(filesOnDisk.sort());
+    expect(
+      Object.keys(files)
+        .filter((name) => !name.endsWith('/'))
+        .sort(),
+    ).toEqual(filesOnDisk.sort());
     for (const name of filesOnDisk) {
       expect(Buffer.from(files[name] ?? []).equals(readFileSync(reportsPath(name)))).toBe(true);
     }
@@ -228,24 +231,24 @@ describe('path traversal', () => {
     '/..%2fcampaign.json',
     '/%2e%2e/campaign.json',
     '/..\\campaign.json',
-    '/campaign/file?name=..&file=campaign.json',
-    '/campaign/file?name=.&file=../campaign.json',
-    '/campaign/file?name=no-dedup/../..&file=campaign.json',
-    '/campaign/file?name=no-dedup%2F..%2F..&file=campaign.json',
-    '/campaign/file?name=no-dedup&file=../../campaign.json',
-    '/campaign/file?name=no-dedup&file=..%2F..%2Fcampaign.json',
-    '/campaign/file?name=no-dedup&file=%252e%252e%252f%252e%252e%252fcampaign.json',
-    '/campaign/file?name=no-dedup&file=..%c0%af..%c0%afcampaign.json',
-    '/campaign/file?name=no-dedup&file=..%5C..%5Ccampaign.json',
-    '/campaign/file?name=no-dedup&file=campaign.json%00.html',
-    '/campaign/file?name=no-dedup%00&file=campaign.json',
-    '/campaign/file?name=no-dedup&file=ABSOLUTE_DIR/campaign.json',
-    '/campaign/file?name=ABSOLUTE_DIR/outside&file=findings/secret.json',
-    '/campaign/file?name=no-dedup&file=%zz',
-    '/campaign/file?name=link&file=campaign.json',
-    '/campaign/file?name=link&file=findings/secret.json',
-    '/campaign/file?name=linked&file=broken.json',
-    '/campaign/file?name=linked&file=broken/secret.json',
+    '/files/@../campaign.json',
+    '/files/@./../campaign.json',
+    '/files/@no-dedup/../../campaign.json',
+    '/files/@no-dedup%2F..%2F../campaign.json',
+    '/files/@no-dedup/../../campaign.json',
+    '/files/@no-dedup/..%2F..%2Fcampaign.json',
+    '/files/@no-dedup/%252e%252e%252f%252e%252e%252fcampaign.json',
+    '/files/@no-dedup/..%c0%af..%c0%afcampaign.json',
+    '/files/@no-dedup/..%5C..%5Ccampaign.json',
+    '/files/@no-dedup/campaign.json%00.html',
+    '/files/@no-dedup%00/campaign.json',
+    '/files/@no-dedup/ABSOLUTE_DIR/campaign.json',
+    '/files/@ABSOLUTE_DIR/outside/findings/secret.json',
+    '/files/@no-dedup/%zz',
+    '/files/@link/campaign.json',
+    '/files/@link/findings/secret.json',
+    '/files/@linked/broken.json',
+    '/files/@linked/broken/secret.json',
     '/campaign?name=link',
     '/campaign/zip?name=..',
   ])('rejects the path %s', async (path) => {

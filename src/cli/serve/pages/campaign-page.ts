@@ -1,7 +1,6 @@
 // Renders a campaign's page: the result or progress, the findings with replay forms, and the output
 // files.
 
-import { basename } from 'node:path';
 import { formatBytes, formatDecimal, formatDuration, pluralize } from '../../../base/numbers.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
@@ -23,7 +22,14 @@ import type {
   UndecidedCaseOutput,
 } from '../../../schemas/output.ts';
 import type { Campaign, CampaignFile } from '../campaigns.ts';
-import { runFileOf } from '../campaigns.ts';
+import { isDirectory } from '../campaigns.ts';
+import type { ReplayChoice } from '../replay-target.ts';
+import {
+  caseFileOf,
+  PREVIOUS_FOLDER,
+  REPORT_FILE,
+  runFileOf,
+} from '../../../runner/campaign/layout.ts';
 import type { Page } from './layout.ts';
 import {
   buildUrl,
@@ -48,17 +54,15 @@ export interface CampaignDetails {
   readonly summaries?: ReadonlyMap<string, string>;
   /** The CSRF token to embed in forms. */
   readonly csrfToken: string;
-  /** Whether this server can replay the campaign's scenarios. */
-  readonly replayable: boolean;
-  /** Whether to hide the host selector because the system offers no choice. */
-  readonly hasOneHost?: boolean;
+  /** Says how the server would replay a case of the named system, or by default of the campaign's. */
+  readonly replayOf: (system?: string) => ReplayChoice;
+  /** The number of private files that `files` omits. Default: 0. */
+  readonly withheld?: number;
   /**
    * The command that resumes an interrupted campaign, or null if the campaign cannot be resumed.
    */
   readonly resume: string | null;
 }
-
-const REPORT = 'report.html';
 
 type Fact = readonly [string, string];
 
@@ -142,22 +146,14 @@ function statusNotice({ status }: Campaign, resume: string | null): Markup {
 export function replayForm(
   campaign: string,
   file: string,
-  {
-    csrfToken,
-    replayable,
-    hasOneHost,
-  }: Pick<CampaignDetails, 'csrfToken' | 'replayable' | 'hasOneHost'>,
+  csrfToken: string,
+  choice: ReplayChoice,
   label: string,
   id: string,
 ): Markup {
-  if (!replayable) {
-    return html`<p class="no-replay">
-      To replay this scenario, start <code>linlab serve</code> with <code>--system FILE.ts</code>,
-      where FILE.ts is the module that exports the system.
-    </p>`;
-  }
+  if ('why' in choice) return html`<p class="no-replay">${escapeInvisible(choice.why)}</p>`;
   const hosts =
-    hasOneHost === true
+    choice.hasOneHost === true
       ? NOTHING
       : html`<select name="host" aria-label="Where to replay ${label}" id="host-${id}">
           <option value="sim">in the simulator</option>
@@ -189,9 +185,9 @@ function linksTo(
 
 /** Renders a link that opens the report at a finding. A running campaign has no report yet. */
 function reportLink({ name, status }: Campaign, index: number, details: CampaignDetails): Markup {
-  const hasReport = details.files.some((file) => file.name === REPORT);
+  const hasReport = details.files.some((file) => file.name === REPORT_FILE);
   if (!hasReport || status.kind === 'running') return NOTHING;
-  const href = `${fileUrl(name, REPORT)}#${findingId(index)}`;
+  const href = `${fileUrl(name, REPORT_FILE)}#${findingId(index)}`;
   return html`<a class="told" id="told-${index}" href="${href}">What happened</a>`;
 }
 
@@ -201,7 +197,7 @@ function findingCard(
   details: CampaignDetails,
 ): Markup {
   const { signature, anomaly, firstCase, shrunk, scenario } = finding;
-  const file = `findings/${basename(scenario)}`;
+  const file = caseFileOf('findings', scenario);
   const run = runFileOf(scenario);
   const meaning = details.summaries?.get(scenario) ?? explainAnomaly(anomaly);
   const { status } = campaign;
@@ -227,7 +223,7 @@ function findingCard(
     </h3>
     ${meaning === null ? NOTHING : html`<p class="gist">${meaning}</p>`}
     ${linksTo(campaign.name, details.files, links, reportLink(campaign, index, details))}
-    ${replayForm(campaign.name, file, details, escapeInvisible(signature), file)}
+    ${replayForm(campaign.name, file, details.csrfToken, details.replayOf(finding.system), escapeInvisible(signature), file)}
   </li>`;
 }
 
@@ -237,7 +233,7 @@ function hostErrorCard(
   details: CampaignDetails,
 ): Markup {
   const { code, cases, message, scenario } = broken;
-  const file = `broken/${basename(scenario)}`;
+  const file = caseFileOf('broken', scenario);
   return html`<li class="card found" id="broken-${code}">
     <h3>
       <span class="badge unknown"><span aria-hidden="true">?</span> ${escapeInvisible(code)}</span>
@@ -245,7 +241,7 @@ function hostErrorCard(
     </h3>
     <p class="gist">${escapeInvisible(message)}</p>
     ${linksTo(campaign.name, details.files, [[file, 'Scenario']])}
-    ${replayForm(campaign.name, file, details, escapeInvisible(code), file)}
+    ${replayForm(campaign.name, file, details.csrfToken, details.replayOf(), escapeInvisible(code), file)}
   </li>`;
 }
 
@@ -256,11 +252,10 @@ function unknownCard(
   details: CampaignDetails,
 ): Markup {
   const { case: index, why, scenario } = unknown;
-  const name = basename(scenario, '.json');
-  const file = `unknown/${name}.json`;
+  const file = caseFileOf('unknowns', scenario);
   const links: [string, string][] = [
     [file, 'Scenario'],
-    [`runs/${name}.run.json`, 'Run record'],
+    [runFileOf(scenario), 'Run record'],
   ];
   const label = `case ${index.toLocaleString('en')}`;
   return html`<li class="card found" id="unknown-${index}">
@@ -270,7 +265,7 @@ function unknownCard(
     </h3>
     <p class="gist">${escapeInvisible(why)}</p>
     ${linksTo(campaign.name, details.files, links)}
-    ${replayForm(campaign.name, file, details, label, file)}
+    ${replayForm(campaign.name, file, details.csrfToken, details.replayOf(), label, file)}
   </li>`;
 }
 
@@ -289,8 +284,8 @@ function unknownsIn({ status }: Campaign): readonly UndecidedCaseOutput[] {
 
 function actionsOf({ name, status }: Campaign, { files }: CampaignDetails): Markup {
   const isRunning = status.kind === 'running';
-  const hasReport = files.some(({ name: file }) => file === REPORT);
-  const report = html`<a class="button first" id="report" href="${fileUrl(name, REPORT)}"
+  const hasReport = files.some(({ name: file }) => file === REPORT_FILE);
+  const report = html`<a class="button first" id="report" href="${fileUrl(name, REPORT_FILE)}"
     >Open the report</a
   >`;
   const remove = html`<a
@@ -306,7 +301,7 @@ function actionsOf({ name, status }: Campaign, { files }: CampaignDetails): Mark
   </div>`;
 }
 
-function filesBox({ name }: Campaign, files: readonly CampaignFile[]): Markup {
+function fileList(name: string, files: readonly CampaignFile[]): Markup {
   const rows = files.map(
     (file) =>
       html`<li>
@@ -314,12 +309,49 @@ function filesBox({ name }: Campaign, files: readonly CampaignFile[]): Markup {
         <span class="number">${formatBytes(file.bytes)}</span>
       </li>`,
   );
+  return html`<ul class="files">
+    ${rows}
+  </ul>`;
+}
+
+const withoutDirectories = (files: readonly CampaignFile[]): CampaignFile[] =>
+  files.filter((file) => !isDirectory(file));
+
+export const PRIVATE_FILES_HINT =
+  'Open the URL with the token that linlab serve printed at startup.';
+
+function withheldNote(count = 0): Markup {
+  if (count === 0) return NOTHING;
+  return html`<p class="note" id="withheld">
+    This page and the zip file omit ${pluralize(count, 'private file')}. ${PRIVATE_FILES_HINT}
+  </p>`;
+}
+
+function filesBox({ name }: Campaign, details: CampaignDetails): Markup {
+  const files = withoutDirectories(details.files);
   return html`<details class="files-box" id="files">
     <summary>Files <span class="count">${files.length}</span></summary>
-    <ul class="files">
-      ${rows}
-    </ul>
+    ${fileList(name, files)}
   </details>`;
+}
+
+/** Renders the files below a directory of the campaign, such as the data directory of a node. */
+export function directoryPage(
+  { name }: Campaign,
+  directory: string,
+  files: readonly CampaignFile[],
+): Page {
+  const inside = withoutDirectories(files).filter((file) => file.name.startsWith(directory));
+  const title = escapeInvisible(directory);
+  const body = html`<h1>${title}</h1>
+    <p class="note">${pluralize(inside.length, 'file')}</p>
+    ${fileList(name, inside)}`;
+  return {
+    title,
+    breadcrumbs: [HOME, [escapeInvisible(name), campaignUrl(name)]],
+    body,
+    live: null,
+  };
 }
 
 /**
@@ -347,7 +379,7 @@ export function campaignBody(campaign: Campaign, details: CampaignDetails): Mark
       <p class="note">${status.kind === 'running' ? 'Since' : ''} ${renderTime(since)}</p>
       ${statusNotice(campaign, details.resume)}
     </header>
-    ${progress}${actionsOf(campaign, details)}
+    ${progress}${actionsOf(campaign, details)}${withheldNote(details.withheld)}
     ${
       findings.length === 0
         ? NOTHING
@@ -376,7 +408,7 @@ export function campaignBody(campaign: Campaign, details: CampaignDetails): Mark
       <h2>Facts</h2>
       ${factList(factsOf(campaign))}
     </section>
-    ${filesBox(campaign, details.files)}`;
+    ${filesBox(campaign, details)}`;
 }
 
 export function campaignPage(campaign: Campaign, details: CampaignDetails): Page {
@@ -391,8 +423,16 @@ export function campaignPage(campaign: Campaign, details: CampaignDetails): Page
 }
 
 /** Renders the confirmation page for deleting a campaign. */
-export function deletePage(campaign: Campaign, { files, csrfToken }: CampaignDetails): Page {
+export function deletePage(
+  campaign: Campaign,
+  entries: readonly CampaignFile[],
+  csrfToken: string,
+): Page {
   const { name } = campaign;
+  const files = withoutDirectories(entries);
+  const earlierText = files.some((file) => file.name.startsWith(`${PREVIOUS_FOLDER}/`))
+    ? `, including the earlier campaigns in ${PREVIOUS_FOLDER}/`
+    : '';
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const { findings } = summaryOf(campaign);
   const findingsText =
@@ -401,8 +441,9 @@ export function deletePage(campaign: Campaign, { files, csrfToken }: CampaignDet
   const body = html`<header class="verdict violation" id="headline">
       <h1>Delete ${escapeInvisible(name)}?</h1>
       <p class="meaning">
-        This deletes ${pluralize(files.length, 'file')} (${formatBytes(bytes)})${findingsText}. This
-        cannot be undone. Files that linlab did not create are kept.
+        This deletes ${pluralize(files.length, 'file')}
+        (${formatBytes(bytes)})${findingsText}${earlierText}. This cannot be undone. Files that
+        linlab did not create are kept.
       </p>
     </header>
     <div class="actions" id="actions">

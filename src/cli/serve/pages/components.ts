@@ -16,8 +16,22 @@ export function buildUrl(path: string, query: Readonly<Record<string, string>>):
 
 export const campaignUrl = (name: string): string => buildUrl('/campaign', { name });
 
+/**
+ * The file is in the URL's path, so that the relative links of a report work. `@` keeps a browser
+ * from resolving the name `.`.
+ */
 export const fileUrl = (name: string, file: string): string =>
-  buildUrl('/campaign/file', { name, file });
+  `/files/@${[name, ...file.split('/')].map(encodeURIComponent).join('/')}`;
+
+/** Reverses `fileUrl`. Returns null for a malformed path. */
+export function parseFileUrl(url: string): { name: string; file: string } | null {
+  const [, name = '', file = ''] = /^\/files\/@([^/]+)\/(.*)$/.exec(new URL(url).pathname) ?? [];
+  try {
+    return { name: decodeURIComponent(name), file: decodeURIComponent(file) };
+  } catch {
+    return null;
+  }
+}
 
 export function badge({ tone, sign, label }: Pick<Summary, 'tone' | 'sign' | 'label'>): Markup {
   return html`<p class="badge ${tone}"><span aria-hidden="true">${sign}</span> ${label}</p>`;

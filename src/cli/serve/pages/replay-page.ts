@@ -13,7 +13,11 @@ import { replayForm } from './campaign-page.ts';
 import type { Page } from './layout.ts';
 import { buildUrl, campaignUrl, form, HOME } from './components.ts';
 
-const HOSTS = { sim: ' in the simulator', zeromq: ' over ZeroMQ' } as const;
+const HOSTS = {
+  sim: ' in the simulator',
+  zeromq: ' over ZeroMQ',
+  live: ' on real processes',
+} as const;
 
 function expectedText({ matchesExpected, hashCompared, nearby, unapplied }: ReplayOutput): string {
   if (nearby !== undefined)
@@ -77,7 +81,7 @@ export function replayBody(replay: Replay, csrfToken: string): Markup {
       ? html`<span class="spinner" aria-hidden="true"></span
           >${form('/replay/cancel', csrfToken, { id }, cancel)}`
       : html`${state.kind === 'done' ? html`<a class="button first" id="alone" href="${report}">Open the full report</a>` : NOTHING}
-          ${replayForm(campaign, file, { csrfToken, replayable: true, hasOneHost: request.host === null }, file, 'again')}
+          ${replayForm(campaign, file, csrfToken, request, file, 'again')}
           <span class="note">took ${formatDuration(1000 * seconds)}</span>`;
   const reportFrame =
     state.kind === 'done'
@@ -92,6 +96,7 @@ export function replayBody(replay: Replay, csrfToken: string): Markup {
       : NOTHING;
   return html`<p class="unseen" id="said" role="status">${state.kind}</p>
     ${headlineOf(replay)}
+    <p class="note" id="system">System: <code>${escapeInvisible(request.system)}</code></p>
     <div class="actions" id="actions">${actions}</div>
     ${reportFrame}`;
 }

@@ -1,0 +1,96 @@
+// Clears a directory for a new campaign, or deletes a campaign. Neither touches a user's files.
+
+import { chmodSync, existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
+import { CliError } from '../errors.ts';
+import { displayPath, fileError, partialPathOf } from '../files.ts';
+import { quoteArgument } from '../replay-command.ts';
+import type { Workspace } from '../workspace.ts';
+import { warn } from '../workspace.ts';
+import type { Entry } from './layout.ts';
+import { listEntries, PREVIOUS_FOLDER, PROGRESS_FILE } from './layout.ts';
+
+/** Throws CliError if a campaign on `system` could overwrite a file that linlab did not write. */
+export function checkFolder(io: Workspace, path: string, system: string): void {
+  const isInTheWay = ({ owner, role }: Entry): boolean =>
+    owner === 'user' && role !== 'lasting' && (role !== 'artifact' || isMaelstromCommand(system));
+  const entry = listEntries(resolve(io.cwd, path)).find(isInTheWay);
+  if (entry === undefined) return;
+  const text = `${join(path, entry.name)} was not created by linlab and would be overwritten. Move the file, or choose another directory with --out.`;
+  throw new CliError('arguments', text, '--out');
+}
+
+/** Keeps a directory that is not empty. */
+export function removeIfEmpty(folder: string): void {
+  try {
+    rmdirSync(folder);
+  } catch {
+    return;
+  }
+}
+
+/** The copy of a node's directory may be read-only, which would protect its contents. */
+function makeWritable(folder: string, entries: readonly Entry[]): void {
+  for (const { name, stats } of entries)
+    if (stats.isDirectory() && (stats.mode & 0o200) === 0)
+      chmodSync(join(folder, name), stats.mode | 0o200);
+}
+
+function remove(folder: string, entries: readonly Entry[]): void {
+  makeWritable(folder, entries);
+  // The campaign's records go last, so that they describe whatever an error leaves behind.
+  for (const { name, stats } of entries.toReversed()) {
+    const path = join(folder, name);
+    if (stats.isDirectory()) removeIfEmpty(path);
+    else for (const file of [path, partialPathOf(path)]) rmSync(file, { force: true });
+  }
+}
+
+/** Moves the entries to a new directory in `previous`, and returns it. Their modes stay. */
+function moveToPrevious(folder: string, entries: readonly Entry[]): string {
+  let number = 1;
+  while (existsSync(join(folder, PREVIOUS_FOLDER, String(number)))) number++;
+  const target = join(folder, PREVIOUS_FOLDER, String(number));
+  mkdirSync(target, { recursive: true });
+  for (const { name, stats, role } of entries) {
+    // The files of the nodes have moved with their directory.
+    if (existsSync(join(target, name))) continue;
+    if (role === 'folder') mkdirSync(join(target, name), stats.mode);
+    else renameSync(join(folder, name), join(target, name));
+  }
+  return target;
+}
+
+/**
+ * Removes the earlier campaign from `path`. A rerun may not meet a failing or undecided case again,
+ * so a campaign that has one moves to `previous/N`. So does an interrupted one. Throws CliError.
+ */
+export function clearFolder(io: Workspace, path: string): void {
+  const folder = resolve(io.cwd, path);
+  const entries = listEntries(folder).filter(
+    ({ owner, role }) => owner !== 'user' && role !== 'lasting',
+  );
+  const isResumable = entries.some(({ name }) => name === PROGRESS_FILE);
+  try {
+    if (isResumable || entries.some(({ role }) => role === 'case')) {
+      const target = displayPath(io, moveToPrevious(folder, entries));
+      const hint = `; to continue it: ${io.command} run --resume ${quoteArgument(target)}`;
+      warn(io, `the previous campaign is now in ${target}${isResumable ? hint : ''}`);
+      remove(
+        folder,
+        entries.filter(({ role }) => role === 'folder'),
+      );
+    } else remove(folder, entries);
+  } catch (error) {
+    throw fileError('replace the campaign in', path, error);
+  }
+}
+
+/** Deletes everything that campaigns wrote in `folder`, which is an absolute path. */
+export function deleteCampaignFiles(folder: string): void {
+  remove(
+    folder,
+    listEntries(folder).filter(({ owner }) => owner === 'campaign'),
+  );
+}
