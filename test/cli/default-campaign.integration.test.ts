@@ -12,6 +12,7 @@ import type { CampaignOutput } from '../../src/schemas/output.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import type { CliResult } from './cli-harness.ts';
 import { createCliHarness } from './cli-harness.ts';
+import { expectServedWhole } from './serve/whole-campaign.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
@@ -81,6 +82,10 @@ describe('a default campaign that is interrupted in its second stage', () => {
     expect(trace?.length).toBeGreaterThan(100);
     expect(cli.read('out/report.html')).toContain('One passing case');
     expect(cli.read('out/deployed/sim/passing.run.json')).toContain('"messages"');
+  });
+
+  it('is one campaign in linlab serve, whose zip and Delete include the stages', async () => {
+    expect(await expectServedWhole(cli, 'out')).toContain('deployed/live/campaign.json');
   });
 
   it('is replaced with its stages by a campaign with an explicit host', async () => {

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { isCaught } from '../../src/cli/demo/demo.ts';
+import { listCampaigns } from '../../src/cli/serve/campaigns.ts';
 import type { FinishedCampaign } from '../../src/runner/campaign/campaign.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
@@ -38,6 +39,8 @@ describe('linlab demo', () => {
     expect(stdout).toContain('reports/demo/report.html');
     expect(existsSync(join(cli.folder, 'reports/demo/report.html'))).toBe(true);
     expect(existsSync(join(cli.folder, 'reports/demo/sound/campaign.json'))).toBe(true);
+    const listed = await listCampaigns(join(cli.folder, 'reports'));
+    expect(listed.map(({ name }) => name).sort()).toEqual(['demo', 'demo/sound']);
     expect(code).toBe(0);
   });
 

@@ -166,7 +166,7 @@ describe('the programs', () => {
     await project.run('linlab run --host zeromq --cases 3 --seed 24 --workers 1 --out served/out');
     expect(project.read('served/out/report.html')).toContain(await pageScript('report'));
     expect(await project.run('linlab watch served/out')).toContain('3 linearizable');
-    const output = project.start('linlab serve served --port 0 --json 2>/dev/null');
+    const output = project.start('linlab serve served --no-token --port 0 --json 2>/dev/null');
     await expect.poll(output).toContain('}');
     const { url } = JSON.parse(output()) as { url: string };
     expect(await (await fetch(`${url}campaign?name=out`)).text()).toContain('Open the report');

@@ -191,11 +191,7 @@ function addServe(program: Command, context: Context): void {
     .description('start a web server to view, replay, download and delete campaigns')
     .argument('[dir]', 'directory that contains the campaigns', 'reports')
     .addOption(servePortFlag().default(SERVE_PORT))
-    .option(
-      '--host <address>',
-      'address to listen on; a non-loopback address requires an access token',
-      '127.0.0.1',
-    )
+    .option('--host <address>', 'address to listen on', '127.0.0.1')
     .addOption(
       new Option(
         '--allow-host <name>',
@@ -204,7 +200,8 @@ function addServe(program: Command, context: Context): void {
         .argParser(appendName)
         .default([], 'none'),
     )
-    .option('--token', 'require an access token on loopback too, for shared machines')
+    .option('--token', 'require the access token in the printed URL (default)')
+    .option('--no-token', 'let every user of this machine read and delete campaigns; loopback only')
     .option('--system <file>', 'FILE.ts that exports your own system, for replaying its scenarios')
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab serve', 'linlab serve reports --port 8080'))

@@ -180,7 +180,7 @@ async function checkFlags(replay: Replay): Promise<void> {
     throw new CliError('arguments', '--update needs a scenario file to write to', '--update');
   }
   checkOutput(io, flags.report, REPORT_PAGE, '--report');
-  if (flags.emitTest !== undefined) checkTestPath(io, flags.emitTest, file);
+  if (flags.emitTest !== undefined) checkTestPath(io, flags.emitTest, replay.scenario);
   if (flags.stepBudget !== undefined && host === 'live') {
     warnNoEffect(io, '--step-budget', 'real processes do not run in steps');
   }
@@ -213,11 +213,7 @@ async function printNearby(replay: Replay, { nearby, unapplied }: ReplayResult):
   print(io, `to save the failing schedule, run this command again with --update${instead}`);
 }
 
-function writeTest(
-  { io, file, flags, scenario, host }: Replay,
-  out: string,
-  record: RunRecord,
-): void {
+function writeTest({ io, flags, scenario, host }: Replay, out: string, record: RunRecord): void {
   const { verdict, signature } = record.judgement;
   const needsFaults =
     verdict === 'violation' ||
@@ -237,7 +233,7 @@ function writeTest(
     out,
     { ...record, host },
     {
-      file,
+      source: scenario,
       module: flags.system,
       statesMax: flags.checkBudget,
       stepsMax: flags.stepBudget,

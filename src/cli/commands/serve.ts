@@ -1,5 +1,5 @@
 // `linlab serve` serves the campaigns in a directory over HTTP. The server listens on loopback by
-// default, and requires an access token on any other address.
+// default, and requires an access token, because it can read whatever its user can.
 
 import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
@@ -9,7 +9,7 @@ import type { ServingOutput } from '../../schemas/live.ts';
 import type { Context } from '../io/context.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import { isFolder, displayPath } from '../../runner/files.ts';
-import { print, printJson, printStderr } from '../io/io.ts';
+import { printStderr, sanitizeOutput } from '../io/io.ts';
 import { loadSystem } from '../../runner/load/load-system.ts';
 import { allowedHostHeaders, isLoopback, generateToken, urlOf } from '../serve/guard.ts';
 import { Replays } from '../serve/replays.ts';
@@ -18,7 +18,7 @@ export interface ServeFlags {
   readonly port: number;
   readonly host: string;
   readonly allowHost: readonly string[];
-  readonly token?: true;
+  readonly token?: boolean;
   readonly system?: string;
   readonly json?: true;
 }
@@ -30,12 +30,15 @@ export async function serveCommand(
 ): Promise<void> {
   const { host, port, allowHost, system: module } = flags;
   if (!isFolder(io, dir)) throw new CliError('file', `${dir} is not a directory`, dir);
+  if (flags.token === false && !isLoopback(host)) {
+    const text = `--no-token needs a loopback address, but --host is ${host}. Remove one of them`;
+    throw new CliError('arguments', text, '--no-token');
+  }
   // Load the system now, so that a broken module fails at startup instead of at the first replay.
   const userSystem = module === undefined ? null : { module, system: await loadSystem(io, module) };
   const root = realpathSync(resolve(io.cwd, dir));
   const displayDir = displayPath(io, resolve(io.cwd, dir));
-  const token = generateToken();
-  const requiresToken = !isLoopback(host) || flags.token === true;
+  const token = flags.token === false ? null : generateToken();
   const signal = io.listenForInterrupt('closing');
   const replays = new Replays(io);
   // Imported on demand: the HTTP library loads Node's fetch, which reserves gigabytes of address
@@ -47,7 +50,6 @@ export async function serveCommand(
         hosts: allowedHostHeaders(host, boundPort, allowHost),
         csrfToken: generateToken(),
         token,
-        requiresToken,
       };
       return {
         io,
@@ -59,8 +61,8 @@ export async function serveCommand(
         stopped: signal,
       };
     });
-    const urlWithToken = `${urlOf(host, server.port)}?token=${token}`;
-    const url = requiresToken ? urlWithToken : urlOf(host, server.port);
+    const query = token === null ? '' : `?token=${token}`;
+    const url = `${urlOf(host, server.port)}${query}`;
     if (!isLoopback(host)) {
       printStderr(
         io,
@@ -74,11 +76,9 @@ export async function serveCommand(
       folder: displayDir,
       pid: process.pid,
     };
-    if (flags.json === true) printJson(io, output);
-    else {
-      print(io, `${displayDir} at ${url} (press Ctrl-C to stop)`);
-      if (!requiresToken) print(io, `with the files that only you may read: ${urlWithToken}`);
-    }
+    const text = `${displayDir} at ${url} (press Ctrl-C to stop)`;
+    // The user needs this token, so the line must not be masked like the secrets in other output.
+    io.stdout.write(`${sanitizeOutput(flags.json === true ? JSON.stringify(output) : text)}\n`);
     if (!signal.aborted) await once(signal, 'abort');
     await server.close();
   } finally {

@@ -11,6 +11,7 @@ import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { narrateRun } from '../../builtin/reports.ts';
 import { exportFor, findSystem } from '../../builtin/systems.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { CliError } from '../../runner/errors.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { writeText } from '../../runner/files.ts';
@@ -26,8 +27,8 @@ const RUNS = 10;
 const REPLAY_MS_MAX = 300_000;
 
 export interface TestOptions extends Pick<VariationSearch, 'statesMax' | 'stepsMax'> {
-  /** The path of the scenario file. */
-  readonly file: string;
+  /** The scenario that the user gave, which a nearby failure may differ from. */
+  readonly source: Scenario;
   /** The value of `--system`. */
   readonly module: string | undefined;
   /**
@@ -205,30 +206,27 @@ function searchLines(
 const CHECKSUM_LINE = /^\/\/ linlab checksum: (\w+)\s*$/m;
 
 /**
- * Covers the name of the scenario file too, so that the test of one failure does not replace that
- * of another. Ignores white space, which Git may convert.
+ * Covers the scenario too, so that the test of one failure does not replace that of another.
+ * Ignores white space, which Git may convert.
  */
-function checksumOf(io: Io, out: string, file: string, source: string): string {
-  const path = relative(dirname(resolve(io.cwd, out)), resolve(io.cwd, file)).split(sep);
-  const text = [...path, source.replace(/\s/g, '')].join('/');
+function checksumOf({ expected: _, ...scenario }: Scenario, code: string): string {
+  const text = formatScenario(scenario) + code.replace(/\s/g, '');
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-/** Throws CliError if `out` holds anything but an unedited test of the scenario in `file`. */
-export function checkTestPath(io: Io, out: string, file: string): void {
+/** Throws CliError if `out` holds anything but an unedited test of `scenario`. */
+export function checkTestPath(io: Io, out: string, scenario: Scenario): void {
   const isOwn = (_head: string, readAll: () => string): boolean => {
     const text = readAll();
-    const source = text.replace(CHECKSUM_LINE, '');
-    return CHECKSUM_LINE.exec(text)?.[1] === checksumOf(io, out, file, source);
+    return CHECKSUM_LINE.exec(text)?.[1] === checksumOf(scenario, text.replace(CHECKSUM_LINE, ''));
   };
-  const name = `an unedited test that linlab generated from ${file}`;
+  const name = 'an unedited test that linlab generated from this scenario';
   checkOutput(io, out, { name, isOwn }, '--emit-test');
 }
 
 /** Writes the regression test to `out`. Throws CliError. */
 export function emitTest(io: Io, out: string, record: RunRecord, options: TestOptions): void {
-  const source = generateTestSource(io, out, record, options);
-  const checksum = checksumOf(io, out, options.file, source);
-  checkTestPath(io, out, options.file);
-  writeText(io, out, `${source}\n// linlab checksum: ${checksum}\n`);
+  const code = generateTestSource(io, out, record, options);
+  checkTestPath(io, out, options.source);
+  writeText(io, out, `${code}\n// linlab checksum: ${checksumOf(options.source, code)}\n`);
 }

@@ -27,13 +27,7 @@ import { pageHeaders, PLAIN_HEADERS, sandboxHeaders } from './guard.ts';
 import type { Environment, RequestContext } from './middleware.ts';
 import { accessControl, csrfProtection, redirect } from './middleware.ts';
 import type { CampaignDetails } from './pages/campaign-page.ts';
-import {
-  campaignBody,
-  campaignPage,
-  deletePage,
-  directoryPage,
-  PRIVATE_FILES_HINT,
-} from './pages/campaign-page.ts';
+import { campaignBody, campaignPage, deletePage, directoryPage } from './pages/campaign-page.ts';
 import { loadFindingSummaries } from './finding-summaries.ts';
 import type { Page } from './pages/layout.ts';
 import { renderLayout } from './pages/layout.ts';
@@ -48,7 +42,7 @@ import { parseFileUrl } from './pages/components.ts';
 import type { UserSystem } from './replay-target.ts';
 import { chooseTarget, resolveTarget } from './replay-target.ts';
 
-type Status = 200 | 403 | 404 | 409 | 429;
+type Status = 200 | 404 | 409 | 429;
 
 export interface ServerConfig {
   readonly io: Io;
@@ -80,22 +74,14 @@ function filterOf(c: RequestContext): Filter {
   return { text, verdict, system };
 }
 
-/** Every user of this machine can connect, so a private file needs the access token. */
-const readableBy = (c: RequestContext, files: readonly CampaignFile[]): CampaignFile[] =>
-  files.filter(({ isPrivate }) => !isPrivate || c.get('hasToken'));
-
 async function loadCampaignDetails(
-  c: RequestContext,
   config: ServerConfig,
   campaign: Campaign,
 ): Promise<CampaignDetails> {
   const { status } = campaign;
-  const all = listCampaignFiles(campaign);
-  const files = readableBy(c, all);
-  const withheld = c.get('hasToken')
-    ? 0
-    : all.filter((file) => file.isPrivate && !isDirectory(file)).length;
-  const isResumable = status.kind !== 'running' && all.some((file) => file.name === PROGRESS_FILE);
+  const files = listCampaignFiles(campaign);
+  const isResumable =
+    status.kind !== 'running' && files.some((file) => file.name === PROGRESS_FILE);
   const campaignPath =
     campaign.name === '.' ? config.displayRoot : `${config.displayRoot}/${campaign.name}`;
   const resume = isResumable
@@ -105,7 +91,7 @@ async function loadCampaignDetails(
     chooseTarget(config.userSystem, campaign, system);
   const csrfToken = config.guard.csrfToken;
   const summaries = await loadFindingSummaries(campaign, files);
-  return { files, summaries, csrfToken, replayOf, withheld, resume };
+  return { files, summaries, csrfToken, replayOf, resume };
 }
 
 /** Calls `handler` with the named campaign, or responds with 404 if there is no such campaign. */
@@ -147,10 +133,7 @@ async function sendFile(c: RequestContext, campaign: Campaign, name: string): Pr
   const files = listCampaignFiles(campaign);
   const file = files.find((entry) => entry.name === name);
   if (file === undefined) return notFound(c);
-  const readable = readableBy(c, files);
-  if (!readable.includes(file))
-    return sendPage(c, messagePage('This file is private', PRIVATE_FILES_HINT), 403);
-  if (isDirectory(file)) return sendPage(c, directoryPage(campaign, name, readable));
+  if (isDirectory(file)) return sendPage(c, directoryPage(campaign, name, files));
   const handle = await openFile(campaign, file);
   return handle === null ? notFound(c) : fileResponse(c, handle, name);
 }
@@ -186,7 +169,7 @@ function addCampaigns(app: Hono<Environment>, config: ServerConfig): void {
   });
   app.get('/campaign', (c) =>
     withCampaign(c, config, c.req.query('name'), async (campaign) =>
-      sendPage(c, campaignPage(campaign, await loadCampaignDetails(c, config, campaign))),
+      sendPage(c, campaignPage(campaign, await loadCampaignDetails(config, campaign))),
     ),
   );
   app.get('/campaign/events', (c) =>
@@ -195,7 +178,7 @@ function addCampaigns(app: Hono<Environment>, config: ServerConfig): void {
         events(c, async () => {
           const current = await findCampaign(root, campaign.name);
           if (current === null) return null;
-          const { html } = campaignBody(current, await loadCampaignDetails(c, config, current));
+          const { html } = campaignBody(current, await loadCampaignDetails(config, current));
           return { html, isFinal: current.status.kind !== 'running' };
         }),
       ),
@@ -207,7 +190,7 @@ function addCampaigns(app: Hono<Environment>, config: ServerConfig): void {
   });
   app.get('/campaign/zip', (c) =>
     withCampaign(c, config, c.req.query('name'), async (campaign) => {
-      const files = readableBy(c, listCampaignFiles(campaign));
+      const files = listCampaignFiles(campaign);
       const why = checkZipLimits(files);
       return why === null
         ? zipResponse(c, campaign, files)
@@ -289,9 +272,7 @@ function addReplays(app: Hono<Environment>, config: ServerConfig): void {
     const { campaign: name, file, host } = await c.req.parseBody();
     return withCampaign(c, config, name, async (campaign) => {
       const path = typeof file === 'string' ? file : '';
-      const listed = readableBy(c, listCampaignFiles(campaign)).find(
-        (entry) => entry.name === path,
-      );
+      const listed = listCampaignFiles(campaign).find((entry) => entry.name === path);
       const found = await resolveTarget(config.userSystem, campaign, listed);
       if ('why' in found)
         return sendPage(c, messagePage('Cannot replay this scenario', found.why), 409);

@@ -4,7 +4,7 @@
 import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { lstat, open, readdir, realpath } from 'node:fs/promises';
-import { dirname, join, relative, sep } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import type { CampaignStatus } from '../../runner/campaign/status.ts';
 import { campaignStatus } from '../../runner/campaign/status.ts';
 import { deleteCampaignFiles, removeIfEmpty } from '../../runner/campaign/clear-folder.ts';
@@ -41,8 +41,6 @@ export interface CampaignFile {
   readonly changedAt: Date;
   /** The type and the permissions, as in `fs.Stats`. */
   readonly mode: number;
-  /** Whether other users cannot read it, or one of the campaign's directories above it. */
-  readonly isPrivate: boolean;
 }
 
 async function lastUpdateOf(path: string, status: Campaign['status']): Promise<Date> {
@@ -108,18 +106,13 @@ export async function findCampaign(root: string, name: string): Promise<Campaign
   return all.find((campaign) => campaign.name === name) ?? null;
 }
 
-const READABLE_BY_ALL = 0o004;
-
 /** Lists the files that a campaign wrote, and their directories. A directory precedes its contents. */
 export function listCampaignFiles({ path }: Pick<Campaign, 'path'>): CampaignFile[] {
-  const privateNames = new Set<string>();
   return listEntries(path).flatMap(({ name, stats, owner }) => {
     const { mode, size, mtime: changedAt } = stats;
-    const isPrivate = (mode & READABLE_BY_ALL) === 0 || privateNames.has(dirname(name));
-    if (isPrivate) privateNames.add(name);
     if (owner !== 'campaign') return [];
-    if (stats.isFile()) return [{ name, bytes: size, changedAt, mode, isPrivate }];
-    return stats.isDirectory() ? [{ name: `${name}/`, bytes: 0, changedAt, mode, isPrivate }] : [];
+    if (stats.isFile()) return [{ name, bytes: size, changedAt, mode }];
+    return stats.isDirectory() ? [{ name: `${name}/`, bytes: 0, changedAt, mode }] : [];
   });
 }
 

@@ -1,8 +1,7 @@
 // Access control and security headers for `linlab serve`. Every request's Host header must name
 // this server, which prevents DNS rebinding attacks. A request that deletes files or runs a
-// scenario must have the same origin and include the CSRF token. If other machines can reach the
-// server, every request also needs the access token. Otherwise only private files need it, because
-// every user of this machine can connect.
+// scenario must have the same origin and include the CSRF token. Every user of this machine can
+// connect, so every request also needs the access token, unless the user has turned that off.
 
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';
@@ -128,10 +127,8 @@ export interface Guard {
   readonly hosts: ReadonlySet<string>;
   /** The CSRF token embedded in every POST form. */
   readonly csrfToken: string;
-  /** The access token, which proves that a request comes from whoever started the server. */
-  readonly token: string;
-  /** Whether every request must present the access token. */
-  readonly requiresToken: boolean;
+  /** The access token that every request must present, or null if none is required. */
+  readonly token: string | null;
 }
 
 /** The HTTP status and reason for rejecting a request, or null if the request is allowed. */

@@ -13,7 +13,7 @@ import {
   tokensMatch,
 } from './guard.ts';
 
-export type Environment = { Bindings: HttpBindings; Variables: { hasToken: boolean } };
+export type Environment = { Bindings: HttpBindings };
 export type RequestContext = HonoContext<Environment>;
 
 function reject(c: RequestContext, rejection: NonNullable<RequestRejection>): Response {
@@ -55,25 +55,20 @@ async function readCsrfToken(c: RequestContext): Promise<unknown> {
 }
 
 /**
- * Enforces the access token, if it is required. The first request passes the token in the URL, and
+ * Enforces the access token, if one is set. The first request passes the token in the URL, and
  * later requests use a cookie. Returns null if the request may proceed.
  */
-function checkAccessToken(
-  c: RequestContext,
-  { token, requiresToken }: Guard,
-  host: string,
-): Response | null {
+function checkAccessToken(c: RequestContext, { token }: Guard, host: string): Response | null {
+  if (token === null) return null;
   // Cookies are shared across ports, so include the port in the cookie name.
   const cookie = `linlab_${host.replace(/^.*:/, '')}`;
-  c.set('hasToken', tokensMatch(getCookie(c, cookie), token));
-  if (c.get('hasToken')) return null;
+  if (tokensMatch(getCookie(c, cookie), token)) return null;
   const queryToken = c.req.query('token');
   if (c.req.method === 'GET' && tokensMatch(queryToken, token)) {
     // With `Strict`, the links of a sandboxed report would arrive without the cookie.
     setCookie(c, cookie, token, { httpOnly: true, sameSite: 'Lax', path: '/' });
     return redirect(c, '/');
   }
-  if (!requiresToken) return null;
   const why =
     'An access token is required. Open the full URL that linlab serve printed at startup.';
   return reject(c, { status: 401, why });

@@ -154,6 +154,10 @@ export interface ZeromqUse {
   readonly messages: number;
 }
 
+/** The paths of artifacts within a campaign's directory. A log is named `NODE.log`. */
+export const HISTORY_FILE = 'history.edn';
+export const LOGS_FOLDER = 'node-logs';
+
 /** Results of a run that a campaign keeps even if the run passes. */
 export interface RunArtifacts {
   /** Named figures, such as `messagesPerOperation.servers`. */

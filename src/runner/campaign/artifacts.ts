@@ -2,11 +2,12 @@
 
 import { join } from 'node:path';
 import type { RunArtifacts } from '../../lab/run/outcome.ts';
+import { LOGS_FOLDER } from '../../lab/run/outcome.ts';
 import { CliError } from '../errors.ts';
 import { writeText } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
 
-const LOG_FILE = /^node-logs\/(.*)\.log$/;
+const LOG_FILE = new RegExp(`^${LOGS_FOLDER}/(.*)\\.log$`);
 
 /**
  * Writes the files to `folder`, and returns the messages for the user. A write error becomes a

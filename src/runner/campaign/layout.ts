@@ -5,6 +5,7 @@ import type { Stats } from 'node:fs';
 import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { headOfFile } from 'linlab/porcupine/internal/text';
+import { HISTORY_FILE, LOGS_FOLDER } from '../../lab/run/outcome.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { isReportPage } from '../own-output.ts';
 
@@ -32,8 +33,6 @@ export const UNSHRUNK_FOLDER = 'unshrunk';
 export const STAGES_FOLDER = 'deployed';
 /** Holds the earlier campaigns of the directory, in `1`, `2` and so on. */
 export const PREVIOUS_FOLDER = 'previous';
-const HISTORY_FILE = 'history.edn';
-const LOGS_FOLDER = 'node-logs';
 
 /** The directory of each kind of saved case, by the field of `campaign.json` that lists them. */
 const CASE_FOLDERS = {
@@ -58,6 +57,10 @@ export const runFileOf = (scenario: string): string =>
 
 export const runPathOf = (folder: string, scenario: string): string =>
   join(folder, runFileOf(scenario));
+
+/** Returns the directory of a scenario's logs and data within a campaign's directory. */
+export const nodesOf = (scenario: string): string =>
+  `${NODES_FOLDER}/${basename(scenario, '.json')}`;
 
 /** Returns the directory of a campaign's stage on the given host. */
 export const stagePathOf = (folder: string, host: string): string =>

@@ -1,17 +1,15 @@
 // Saves the logs and data directories of a failure's servers, in `nodes/` of a campaign's directory.
 
 import { existsSync, mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { fileError } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
-
-const relativeFolderOf = (scenarioPath: string): string =>
-  `nodes/${basename(scenarioPath, '.json')}`;
+import { nodesOf } from './layout.ts';
 
 /** Returns the directory for the scenario in `findings/` or `unknown/` of a campaign's directory. */
-export const nodeFolderOf = (scenarioPath: string): string =>
-  join(dirname(dirname(scenarioPath)), relativeFolderOf(scenarioPath));
+const nodeFolderOf = (scenarioPath: string): string =>
+  join(dirname(dirname(scenarioPath)), nodesOf(scenarioPath));
 
 /** Throws CliError. */
 export function saveNodeFiles(io: Workspace, scenarioPath: string, { nodeFiles }: RunRecord): void {
@@ -37,8 +35,6 @@ export function saveNodeFiles(io: Workspace, scenarioPath: string, { nodeFiles }
 export function listNodeFiles(io: Workspace, scenarioPath: string): string[] {
   const folder = resolve(io.cwd, nodeFolderOf(scenarioPath));
   return (existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [])
-    .map(
-      (entry) => `${relativeFolderOf(scenarioPath)}/${entry.name}${entry.isDirectory() ? '/' : ''}`,
-    )
+    .map((entry) => `${nodesOf(scenarioPath)}/${entry.name}${entry.isDirectory() ? '/' : ''}`)
     .sort();
 }

@@ -1,6 +1,7 @@
 // Produces Maelstrom's output for a test: the statistics, `history.edn` and the nodes' logs.
 
 import type { RunArtifacts } from '../../lab/run/outcome.ts';
+import { HISTORY_FILE, LOGS_FOLDER } from '../../lab/run/outcome.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { Cluster } from './cluster.ts';
 import type { MaelstromDefinition } from './definition.ts';
@@ -61,7 +62,7 @@ export function artifactsOf(
     latencies[Math.min(latencies.length - 1, Math.floor(share * latencies.length))],
   ]);
   const logs = cluster.nodes.map(({ name, program }) => [
-    `node-logs/${encodeURIComponent(name)}.log`,
+    `${LOGS_FOLDER}/${encodeURIComponent(name)}.log`,
     readLog(program.logPath, LOG_BYTES_MAX).text,
   ]);
   return {
@@ -74,7 +75,7 @@ export function artifactsOf(
       ...(Object.fromEntries(quantiles) as Record<string, number>),
     },
     files: {
-      'history.edn': formatHistory(run, workload),
+      [HISTORY_FILE]: formatHistory(run, workload),
       ...(Object.fromEntries(logs) as Record<string, string>),
     },
   };

@@ -118,8 +118,7 @@ async function triggerServerError(): Promise<RawResponse> {
     guard: {
       hosts: allowedHostHeaders('127.0.0.1', port, []),
       csrfToken: 'x',
-      token: 'y',
-      requiresToken: false,
+      token: null,
     },
     stopped: new AbortController().signal,
   }));

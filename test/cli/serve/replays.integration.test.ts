@@ -185,7 +185,7 @@ describe.skipIf(missing('proc'))('server startup and shutdown', () => {
   });
 
   it('requires an access token and prints a warning on a non-loopback address', async () => {
-    const publicServer = await startTestServer(cli, 'reports', '--host', '0.0.0.0');
+    const publicServer = await startTestServer(cli, 'reports', '--host', '0.0.0.0', '--token');
     const address = new URL(publicServer.url);
     const token = address.searchParams.get('token') ?? '';
     const localUrl = `http://127.0.0.1:${String(publicServer.port)}/`;
@@ -208,6 +208,31 @@ describe.skipIf(missing('proc'))('server startup and shutdown', () => {
     expect((await publicServer.stop()).code).toBe(130);
   });
 
+  it('requires an access token by default, also on loopback', async () => {
+    const stop = new AbortController();
+    let line = '';
+    const io = {
+      listenForInterrupt: () => stop.signal,
+      stdout: cli.sink((text) => (line += text)),
+    };
+    const result = cli.runWith(io, 'serve', 'reports', '--port', '0');
+    cleanups.push(() => (stop.abort(), result));
+    await until(() => line.includes('\n'));
+    const url = new URL(/http\S+/.exec(line)?.[0] ?? '');
+    const file = `${url.origin}/files/@no-dedup/campaign.json`;
+    expect((await fetch(file)).status).toBe(401);
+    const [Cookie = ''] = (await fetch(url, { redirect: 'manual' })).headers.getSetCookie();
+    expect((await fetch(file, { headers: { Cookie } })).status).toBe(200);
+  });
+
+  it('refuses --no-token on a non-loopback address', async () => {
+    const result = await cli.run('serve', 'reports', '--no-token', '--host', '0.0.0.0');
+    expect(result).toMatchObject({
+      code: 254,
+      stderr: expect.stringContaining('needs a loopback'),
+    });
+  });
+
   it('listens only on loopback by default', async () => {
     expect(new URL(sharedServer.url).hostname).toBe('127.0.0.1');
     expect(sharedServer.stderr()).toBe('');
@@ -221,7 +246,7 @@ describe.skipIf(missing('proc'))('server startup and shutdown', () => {
   });
 
   it('closes its event streams and kills its replays on Ctrl-C', async () => {
-    const argv = ['reports', '--port', '0', '--json', '--system', HANGING_SYSTEM];
+    const argv = ['reports', '--no-token', '--port', '0', '--json', '--system', HANGING_SYSTEM];
     copyCampaign('endless');
     const path = reportsPath('endless', FINDING_FILE);
     writeFileSync(path, readFileSync(path, 'utf8').replace('kvpaxos:no-dedup', 'never-ends'));

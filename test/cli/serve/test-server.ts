@@ -17,6 +17,7 @@ export interface TestServer {
   readonly stop: () => Promise<CliResult>;
 }
 
+/** The server needs no access token, unless `argv` has `--token`. */
 export async function startTestServer(cli: CliHarness, ...argv: string[]): Promise<TestServer> {
   const stop = new AbortController();
   const output = { stdout: '', stderr: '' };
@@ -27,7 +28,7 @@ export async function startTestServer(cli: CliHarness, ...argv: string[]): Promi
     stdout: cli.sink((text) => (output.stdout += text)),
     stderr: cli.sink((text) => (output.stderr += text)),
   };
-  const result = cli.runWith(overrides, 'serve', ...argv, '--port', '0', '--json');
+  const result = cli.runWith(overrides, 'serve', '--no-token', ...argv, '--port', '0', '--json');
   await until(() => output.stdout.includes('\n'));
   const { url } = JSON.parse(output.stdout) as ServingOutput;
   return {

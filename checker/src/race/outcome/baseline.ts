@@ -5,7 +5,7 @@ import type { AnyRaceOptions } from '../options.ts';
 import type { AcceptedEntry } from './accepted.ts';
 import { harmsToAccept, loadAccepted } from './accepted.ts';
 import type { TestId } from './saved-failures.ts';
-import { failureFilePaths } from './saved-failures.ts';
+import { failureFilePaths, unsharedPath } from './saved-failures.ts';
 import type { Harm } from './signature.ts';
 
 export interface Baseline {
@@ -35,9 +35,10 @@ export function loadBaseline(test: AnyRaceOptions, { name, path }: TestId): Base
   const acceptedFile =
     test.accepted ?? choose(files.map((file) => file.replace(/json$/, 'accepted.json')));
   const accepted = acceptedFile === null ? [] : loadAccepted(acceptedFile);
+  const savedFile = files[0] === undefined || name === null ? null : unsharedPath(files[0], name);
   return {
-    savedFile: files[0] ?? null,
-    replayedFile: choose(files),
+    savedFile,
+    replayedFile: savedFile === null ? null : choose([savedFile, ...files]),
     acceptedFile,
     accepted,
     harmsToAccept: harmsToAccept(),

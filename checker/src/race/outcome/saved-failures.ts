@@ -1,5 +1,6 @@
 /** Saves and loads failures, one file per test, so that the next test run can replay them first. */
 
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { RaceFile } from '../../page/race-file.ts';
@@ -54,6 +55,25 @@ export const failureFilePaths = (keep: string, name: string, testPath?: string):
   failureFilePath(keep, name, testPath),
   failureFilePath(keep, name),
 ];
+
+/** Returns '' if the file names no test, or cannot be read. */
+function savedNameIn(file: string): string {
+  try {
+    return parseRaceFile(readFileSync(file, 'utf8'), file).name;
+  } catch {
+    return '';
+  }
+}
+
+/**
+ * Names that differ only in punctuation, or after 100 characters, have the same `file`. Returns a
+ * path beside it if another test has saved its failure there.
+ */
+export function unsharedPath(file: string, name: string): string {
+  const hash = createHash('sha256').update(name).digest('hex').slice(0, 8);
+  const own = file.replace(/\.json$/, `-${hash}.json`);
+  return existsSync(own) || !['', name].includes(savedNameIn(file)) ? own : file;
+}
 
 /** Returns the saved replay strings, or none if the file cannot be read. Throws if it is malformed. */
 export function loadReplayStrings(file: string): string[] {

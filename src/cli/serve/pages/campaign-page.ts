@@ -56,8 +56,6 @@ export interface CampaignDetails {
   readonly csrfToken: string;
   /** Says how the server would replay a case of the named system, or by default of the campaign's. */
   readonly replayOf: (system?: string) => ReplayChoice;
-  /** The number of private files that `files` omits. Default: 0. */
-  readonly withheld?: number;
   /**
    * The command that resumes an interrupted campaign, or null if the campaign cannot be resumed.
    */
@@ -317,16 +315,6 @@ function fileList(name: string, files: readonly CampaignFile[]): Markup {
 const withoutDirectories = (files: readonly CampaignFile[]): CampaignFile[] =>
   files.filter((file) => !isDirectory(file));
 
-export const PRIVATE_FILES_HINT =
-  'Open the URL with the token that linlab serve printed at startup.';
-
-function withheldNote(count = 0): Markup {
-  if (count === 0) return NOTHING;
-  return html`<p class="note" id="withheld">
-    This page and the zip file omit ${pluralize(count, 'private file')}. ${PRIVATE_FILES_HINT}
-  </p>`;
-}
-
 function filesBox({ name }: Campaign, details: CampaignDetails): Markup {
   const files = withoutDirectories(details.files);
   return html`<details class="files-box" id="files">
@@ -379,7 +367,7 @@ export function campaignBody(campaign: Campaign, details: CampaignDetails): Mark
       <p class="note">${status.kind === 'running' ? 'Since' : ''} ${renderTime(since)}</p>
       ${statusNotice(campaign, details.resume)}
     </header>
-    ${progress}${actionsOf(campaign, details)}${withheldNote(details.withheld)}
+    ${progress}${actionsOf(campaign, details)}
     ${
       findings.length === 0
         ? NOTHING
