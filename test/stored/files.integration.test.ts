@@ -60,6 +60,15 @@ describe.each(RELEASES)('files written by release %s', (release) => {
     });
   });
 
+  it.runIf(release === '0.8.0')('resumes a killed campaign that a rerun has moved', async () => {
+    const out = unpack(release, 'killed', join(cli.folder, 'rerun'));
+    await run('run', '--host', 'sim', '--cases', '1', '--workers', '1', '--out', out);
+    const moved = join(out, 'previous/1');
+    const { stdout } = await run('run', '--resume', moved, '--workers', '1', '--json');
+    expect(parseCampaign(stdout, 'stdout')).toMatchObject({ seed: 3, cases: 40 });
+    expect(JSON.parse(cli.read('rerun/killed/campaign.json')).cases).toBe(1);
+  });
+
   it('merges the shards of a campaign', async () => {
     const result = await run(
       'merge',

@@ -67,11 +67,12 @@ Output
   --strict           Exit with code 2 if a pass lacks evidence: an operation type never completed,
                      clients never overlapped, or the pass depends on the default of --nil or
                      --failures. Default: exit with code 0.
-  --html FILE        Write the history to FILE as a standalone HTML page.
+  --html FILE        Write the history to FILE as a standalone HTML page. Replaces only a page.
   --no-explain       Print the verdict without an explanation.
   --to NAME          Output format for convert: ${OUTPUT_FORMATS.join(', ')}
   --out FILE         Output file. Default: standard output for convert; for page, the input file's
-                     name with the extension .html.
+                     name with the extension .html. page replaces only a page, and convert changes
+                     no existing file.
 
 Exit codes: 0 linearizable, 1 not linearizable, 2 unknown, 254 invalid arguments or input,
 255 internal error, 130 interrupted. With several files, the most severe code is used.

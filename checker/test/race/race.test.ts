@@ -1,6 +1,6 @@
 /** Tests the options and failure reports of `race`. */
 
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -83,6 +83,20 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
       runs: 0,
       complete: false,
     });
+  });
+
+  it('replaces neither the saved failure of a test with a similar name nor another file', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'race-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const fail = (name: string): Promise<string> =>
+      messageOf(raceOf(CachedStore, { keep: directory, name, seed: 1, runs: 30 }));
+    writeFileSync(join(directory, 'mine.json'), '{ "name": "my data" }');
+    expect(await fail('mine')).toContain('is not in the porcupine-ts/race@2 format');
+    for (const name of ['a < b', 'a > b', 'a > b']) await fail(name);
+    const names = readdirSync(directory).map(
+      (file) => JSON.parse(readFileSync(join(directory, file), 'utf8')).name,
+    );
+    expect(names.sort()).toEqual(['a < b', 'a > b', 'my data']);
   });
 
   it('rejects a malformed `replay` string', async () => {

@@ -5,7 +5,7 @@ import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } fro
 import { join, resolve } from 'node:path';
 import { unzipSync } from 'fflate';
 import type { Locator, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { PageOptions } from '../../report/chromium.ts';
 import { closePages, newPage } from '../../report/chromium.ts';
 import { createCliHarness } from '../cli-harness.ts';
@@ -260,6 +260,29 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
     }
     await follow(page.getByRole('link', { name: 'Open the full report' }));
     expect(await page.locator('h1').textContent()).toContain('executed an append twice');
+    await page.close();
+  });
+
+  it('sends the access token for an embedded report, and for the links of a sandboxed one', async () => {
+    copyCampaign('linked');
+    writeFileSync(
+      reportsPath('linked/report.html'),
+      '<meta name="generator" content="linlab"><a href="again.txt">rerun</a>',
+    );
+    const { url, stop } = await startTestServer(cli, 'reports', '--token');
+    onTestFinished(async () => {
+      await stop();
+      rmSync(reportsPath('linked'), { recursive: true });
+    });
+    const page = await newPage();
+    await page.goto(url);
+    await page.goto(new URL('/campaign?name=linked', url).href);
+    await follow(page.getByRole('button', { name: 'Replay duplicated-append' }));
+    const headline = page.frameLocator('iframe.result').locator('h1');
+    await eventually(() => headline.textContent()).toContain('executed an append twice');
+    await page.goto(new URL('/files/@linked/report.html', url).href);
+    await follow(page.getByRole('link', { name: 'rerun' }));
+    expect(await page.content()).toContain('--seed 2');
     await page.close();
   });
 

@@ -33,11 +33,10 @@ it.each([
   ],
   [
     'server',
-    ['--cases', '1', '--no-shrink', '--system', fixture('stalling-server.ts')],
-    ['/n0.log', '/n0/'],
+    ['--cases', '1', '--no-shrink', '--system', fixture('misread-server.ts')],
+    ['/n0.log', '/n0/header'],
   ],
 ])('keeps, zips and deletes every file of the %s campaign', async (out, flags, paths) => {
-  cli.write('misreads', '');
   await expectKeptAndServed(out, [...SIM, ...flags], paths);
 });
 
