@@ -35,7 +35,7 @@ import { withCommit } from '../commit.ts';
 import { saveNodeFiles } from './node-files.ts';
 import { otherFailureOutputs } from './other-failures.ts';
 import { checkFolder, clearFolder } from './clear-folder.ts';
-import { campaignStatus } from './status.ts';
+import { campaignStatus, savedResult } from './status.ts';
 import { saveUnknown, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
@@ -127,13 +127,13 @@ export function reopenFolder(
  */
 export async function openFolder(io: Workspace, options: FolderOptions): Promise<CampaignFolder> {
   const { path, system, seed } = options;
-  const status = campaignStatus(resolve(io.cwd, path));
-  if (status.kind === 'running') {
+  const absolute = resolve(io.cwd, path);
+  if (campaignStatus(absolute).kind === 'running') {
     const text = `another campaign is still writing to ${path}. Wait for it, or choose another directory with --out.`;
     throw new CliError('arguments', text, '--out');
   }
   checkFolder(io, path, system);
-  const previous = status.kind === 'ended' ? status.campaign : null;
+  const previous = savedResult(absolute);
   if (previous !== null && (previous.system !== system || previous.seed !== seed)) {
     const totals = `${pluralize(previous.cases, 'case')}, ${pluralize(previous.findings.length, 'finding')}`;
     const label = `${previous.system} with seed ${String(previous.seed)}`;

@@ -122,10 +122,20 @@ function readStatus(folder: string, now: number): CampaignStatus {
   return readLiveFile(folder) === null ? readFinalStatus(folder) : { kind: 'died', live };
 }
 
+/** Returns the saved result in `folder`, even if a later campaign has failed there. */
+export function savedResult(folder: string): CampaignOutput | null {
+  const status = tryStatus(() => readFinalStatus(folder));
+  return status.kind === 'ended' ? status.campaign : null;
+}
+
 /** Returns the status of the campaign in `folder`, which must be an absolute path. */
 export function campaignStatus(folder: string): CampaignStatus {
+  return tryStatus(() => readStatus(folder, Date.now()));
+}
+
+function tryStatus(read: () => CampaignStatus): CampaignStatus {
   try {
-    return readStatus(folder, Date.now());
+    return read();
   } catch (error) {
     if (error instanceof InputError || error instanceof TextError) {
       return { kind: 'unreadable', why: error.message };
