@@ -118,6 +118,8 @@ const RESULTS: Readonly<Record<string, Mark>> = {
 
 /** The name of a saved case, without extension. `linlab shrink` writes `NAME.shrunk` beside it. */
 const CASE_NAME = /^(\d{2,}-[A-Za-z0-9.-]+(?<!\.shrunk)|case-\d+)$/;
+/** A resumed campaign no longer lists what it saved here when it was interrupted. */
+const LEFTOVER = new RegExp(`^(${CASE_FOLDERS.broken}|${CASE_FOLDERS.others})/[^.]+\\.json$`);
 const UNSHRUNK_NAME = /^seed-.+-case-.+\.json$/;
 const HOST_NAME = /^(sim|zeromq|live)$/;
 /** The demo saves the scenarios of the deployed store in the directory of the stages. */
@@ -188,7 +190,7 @@ class Listing {
     for (const name of Object.values(CASE_FOLDERS).flatMap((folder) => this.#open(folder))) {
       if (this.#cases.has(name)) this.#addFile(name, 'case', () => true);
       else if (name.endsWith('.json') && CASE_NAME.test(basename(name, '.json')))
-        this.#addFile(name, 'case', isScenario, 'unlisted');
+        this.#addFile(name, 'case', isScenario, LEFTOVER.test(name) ? 'campaign' : 'unlisted');
     }
     for (const name of this.#open(NODES_FOLDER)) {
       if (this.#hasCase(basename(name))) this.#addTree(name);
