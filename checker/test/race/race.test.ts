@@ -93,7 +93,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
     writeFileSync(join(directory, 'mine.json'), '{ "name": "my data" }');
     expect(await fail('mine')).toContain('is not in the porcupine-ts/race@2 format');
     for (const name of ['a < b', 'a > b', 'a > b']) await fail(name);
-    const names = readdirSync(directory).map(
+    const names = readdirSync(directory).map<string>(
       (file) => JSON.parse(readFileSync(join(directory, file), 'utf8')).name,
     );
     expect(names.sort()).toEqual(['a < b', 'a > b', 'my data']);
