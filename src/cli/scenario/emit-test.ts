@@ -1,6 +1,7 @@
 // Generates a self-contained vitest regression test from a scenario. The test fails with the
 // checker's explanation until the bug is fixed.
 
+import { createHash } from 'node:crypto';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { withPlaceholders } from 'linlab/porcupine/internal/text';
 import type { VariationSearch } from '../../lab/replay/search.ts';
@@ -11,10 +12,12 @@ import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { narrateRun } from '../../builtin/reports.ts';
 import { exportFor, findSystem } from '../../builtin/systems.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { CliError } from '../../runner/errors.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
+import { checkOutput } from '../../runner/own-output.ts';
 
 /** Number of times that the test runs the scenario on a nondeterministic host. */
 const RUNS = 10;
@@ -28,6 +31,8 @@ const REPLAY_MS_MAX = 300_000;
 const SECRETS_CHECK = String.raw`  expect(JSON.stringify(scenario.clients).match(/\*{3}[A-Za-z_][\w.:]*\*{3}/g), 'set these environment variables').toBeNull();`;
 
 export interface TestOptions extends Pick<VariationSearch, 'statesMax' | 'stepsMax'> {
+  /** The scenario that the user gave, which a nearby failure may differ from. */
+  readonly source: Scenario;
   /** The value of `--system`. */
   readonly module: string | undefined;
   /**
@@ -203,7 +208,30 @@ function searchLines(
   ];
 }
 
+const CHECKSUM_LINE = /^\/\/ linlab checksum: (\w+)\s*$/m;
+
+/**
+ * Covers the scenario too, so that the test of one failure does not replace that of another.
+ * Ignores white space, which Git may convert.
+ */
+function checksumOf({ expected: _, ...scenario }: Scenario, code: string): string {
+  const text = formatScenario(scenario) + code.replace(/\s/g, '');
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
+/** Throws CliError if `out` holds anything but an unedited test of `scenario`. */
+export function checkTestPath(io: Io, out: string, scenario: Scenario): void {
+  const isOwn = (_head: string, readAll: () => string): boolean => {
+    const text = readAll();
+    return CHECKSUM_LINE.exec(text)?.[1] === checksumOf(scenario, text.replace(CHECKSUM_LINE, ''));
+  };
+  const name = 'an unedited test that linlab generated from this scenario';
+  checkOutput(io, out, { name, isOwn }, '--emit-test');
+}
+
 /** Writes the regression test to `out`. Throws CliError. */
 export function emitTest(io: Io, out: string, record: RunRecord, options: TestOptions): void {
-  writeText(io, out, generateTestSource(io, out, record, options));
+  const code = generateTestSource(io, out, record, options);
+  checkTestPath(io, out, options.source);
+  writeText(io, out, `${code}\n// linlab checksum: ${checksumOf(options.source, code)}\n`);
 }

@@ -1,7 +1,7 @@
 // Access control and security headers for `linlab serve`. Every request's Host header must name
 // this server, which prevents DNS rebinding attacks. A request that deletes files or runs a
-// scenario must have the same origin and include the CSRF token. If other machines can reach the
-// server, every request also needs the access token.
+// scenario must have the same origin and include the CSRF token. Every user of this machine can
+// connect, so every request also needs the access token, unless the user has turned that off.
 
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';

@@ -65,7 +65,8 @@ function checkAccessToken(c: RequestContext, { token }: Guard, host: string): Re
   if (tokensMatch(getCookie(c, cookie), token)) return null;
   const queryToken = c.req.query('token');
   if (c.req.method === 'GET' && tokensMatch(queryToken, token)) {
-    setCookie(c, cookie, token, { httpOnly: true, sameSite: 'Strict', path: '/' });
+    // With `Strict`, the links of a sandboxed report would arrive without the cookie.
+    setCookie(c, cookie, token, { httpOnly: true, sameSite: 'Lax', path: '/' });
     return redirect(c, '/');
   }
   const why =
