@@ -109,9 +109,10 @@ describe.each(RELEASES)('files written by release %s', (release) => {
 
   it('replays a shrunk scenario to its failure', async () => {
     const file = releasePath(release, 'files/shrunk.json');
-    const result = await run('replay', file, '--host', 'sim', '--json');
-    // The first two releases saved no expected result.
+    // The first two releases saved neither the system nor the expected result.
     const hasExpected = 'expected' in JSON.parse(readFileSync(file, 'utf8'));
+    const system = hasExpected ? [] : ['--system', 'kvpaxos:no-dedup'];
+    const result = await run('replay', file, ...system, '--host', 'sim', '--json');
     expect(result.code, result.stderr).toBe(1);
     expect(JSON.parse(result.stdout)).toMatchObject({
       verdict: 'violation',

@@ -47,14 +47,14 @@ const on = (page: string, ...runs: Run[]): Run[] => runs.map((run) => ({ ...run,
 
 export const RUNS: readonly Run[] = [
   finds('cache.ts', 'findings/01-'),
-  finds('cluster.ts', 'stale-read'),
+  finds('cluster.ts', 'non-monotonic-reads'),
   finds('hasty-store.ts', 'findings/01-'),
   finds('jobs.ts', '01-lost'),
   finds('my-system.ts', 'findings/01-', '--cases 1000 --host sim'),
   finds('orders.ts', 'a canceled order costs nothing', '--cases 100 --seed 2'),
   finds('sync.ts', 'findings/01-'),
   // These two tests come from `--emit-test`.
-  prints('vitest run failing.test', 1, 'Returned a stale value'),
+  prints('vitest run failing.test', 1, 'saw that the key was absent'),
   prints('vitest run passing.test', 0, '1 passed'),
   passes('http-store.ts'),
   passes('mended-cache.ts'),

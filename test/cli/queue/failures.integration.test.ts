@@ -214,7 +214,10 @@ describe.skipIf(missing('redis'))('incompatible workers', () => {
   });
 
   it('the campaign fails when three workers in a row cannot load the system', async () => {
-    cli.write('mine.ts', `import { kvpaxos } from '${SOURCES}'; export const system = kvpaxos({ name: 'mine' });`);
+    cli.write(
+      'mine.ts',
+      `import { kvpaxos } from '${SOURCES}'; export const system = kvpaxos({ name: 'mine' });`,
+    );
     const argv = [...RUN, '--system', 'mine.ts', '--backend', redis.url, '--out', 'alone'];
     const running = cli.run(...argv);
     for (let index = 0; index < 3; index++) await remoteCli.run(...workerArgs('--idle', '20'));
