@@ -137,8 +137,10 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
     );
     const imports = examples.map(({ path }) => `await import('./${path}');`);
     project.write('print.mjs', imports.join('\n'));
-    const shown = examples.flatMap(
-      ({ text }) => text.match(/(?<=^console.log.*; \/\/ ).*/gm) ?? [],
+    const shown = examples.flatMap(({ text }) =>
+      [...text.matchAll(/^console.log.*?;(?: \/\/ (.*))?$/gm)].map(
+        ([, comment]) => comment ?? expect.any(String),
+      ),
     );
     expect(shown.length).toBeGreaterThan(10);
     expect((await project.run('node print.mjs')).trim().split('\n')).toEqual(shown);
