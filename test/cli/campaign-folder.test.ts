@@ -6,11 +6,13 @@ import { PassThrough } from 'node:stream';
 import { afterAll, describe, expect, it } from 'vitest';
 import { expectationOf } from '../../src/cli/scenario/update-expected.ts';
 import type { FolderOptions } from '../../src/runner/campaign/folder.ts';
+import { markdownWithChecksum } from '../../src/runner/own-output.ts';
 import {
   addFinding,
   campaignOutput,
   findingOutputs,
   openFolder,
+  reopenFolder,
 } from '../../src/runner/campaign/folder.ts';
 import { closeFolder } from '../../src/runner/campaign/close-folder.ts';
 import { loadFinding } from '../../src/runner/campaign/state.ts';
@@ -102,6 +104,14 @@ describe('campaign directory', () => {
     const scenarioText = cli.read('out/findings/01-crash.json');
     expect(parseScenario(scenarioText, 'x.json')).toEqual(finding.scenario);
     expect(cli.read('out/runs/01-crash.run.json')).toContain('linlab/run@1');
+  });
+
+  it('keeps an edited summary when the campaign resumes', () => {
+    mkdirSync(join(cli.folder, 'noted'));
+    const edited = `${markdownWithChecksum('## summary\n')}my note\n`;
+    cli.write('noted/summary.md', edited);
+    reopenFolder({ ...io, stderr: new PassThrough() }, folderOptions('noted'), [], []);
+    expect(cli.read('noted/previous/1/summary.md')).toBe(edited);
   });
 
   it('keeps an interrupted campaign, and says how to resume it', async () => {

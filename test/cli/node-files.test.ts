@@ -1,6 +1,6 @@
 // Tests the copies of a node's files in `nodes/` of a campaign's directory.
 
-import { statSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
@@ -24,4 +24,20 @@ it("only the owner can read the copies of a node's log and data", () => {
   );
   expect(modes).toEqual([0o700, 0o700, 0o700, 0o600, 0o600]);
   expect(read('nodes/a/n0/keys/node.key')).toBe('key');
+});
+
+it("saving a case again replaces the node's files and keeps the user's", () => {
+  const { folder, clear, read, write } = createCliHarness();
+  onTestFinished(clear);
+  const save = (path: string): void =>
+    saveNodeFiles({ cwd: folder } as Workspace, 'unknown/case-1.json', {
+      nodeFiles: [{ path, size: 0, base64: '' }],
+    } as unknown as RunRecord);
+  mkdirSync(join(folder, 'runs'));
+  write('runs/case-1.run.json', '{"format":"linlab/run@1"}');
+  save('n0/old');
+  write('nodes/case-1/n0/notes.txt', 'mine');
+  save('n0/new');
+  expect(existsSync(join(folder, 'nodes/case-1/n0/old'))).toBe(false);
+  expect(read('nodes/case-1/n0/notes.txt')).toBe('mine');
 });

@@ -2,7 +2,7 @@
 
 import { chmodSync, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { testSystem } from 'linlab';
+import { formatScenario, parseScenario, testSystem } from 'linlab';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCliHarness } from './cli-harness.ts';
 import { system } from './fixtures/fails-in-several-ways.ts';
@@ -13,6 +13,7 @@ afterAll(cli.clear);
 
 const SYSTEM = ['--system', join(import.meta.dirname, 'fixtures/fails-in-several-ways.ts')];
 const RUN = ['run', ...SYSTEM, '--seed', '1', '--workers', '1', '--findings', '1'];
+const PASS = 'run --host sim --cases 3 --seed 1 --workers 1'.split(' ');
 const MINE = '{ "notes": "mine" }\n';
 
 function plant(path: string, text = MINE): string {
@@ -59,6 +60,19 @@ describe("a campaign in a directory with a user's files", () => {
     for (let run = 0; run < 2; run++)
       expect((await cli.run(...RUN, '--out', 'shared')).code).toBe(1);
     expect(names.map((name) => cli.read(`shared/${name}`))).toEqual(names.map(() => MINE));
+  });
+
+  it('a rerun moves a passing campaign to previous/ only if its summary was edited', async () => {
+    const run = async (): Promise<number> => (await cli.run(...PASS, '--out', 'pass')).code;
+    expect([await run(), await run()]).toEqual([0, 0]);
+    expect(existsSync(join(cli.folder, 'pass/previous'))).toBe(false);
+    const summary = cli.read('pass/summary.md');
+    expect(summary).toMatch(/^## [^]*\n\n<!-- linlab checksum: \w+ -->\n$/);
+    for (const [index, edited] of [`${summary}my note\n`, `my note\n${summary}`].entries()) {
+      plant('pass/summary.md', edited);
+      expect(await run()).toBe(0);
+      expect(cli.read(`pass/previous/${String(index + 1)}/summary.md`)).toBe(edited);
+    }
   });
 
   it('testSystem replaces its own files, and reports the failure without replacing others', async () => {
@@ -119,6 +133,34 @@ describe('an output flag', () => {
     plant('bug.test.ts', test);
     plant('reused.json', cli.read('other.json'));
     expect(await emit()).toBe(254);
+  });
+
+  it('--emit-test does not announce a failing test after a passing replay', async () => {
+    const scenario = join(import.meta.dirname, '../../scenarios/mutants/no-dedup.json');
+    const argv = [
+      'replay',
+      scenario,
+      '--system',
+      'kvpaxos',
+      '--exact',
+      '--emit-test',
+      'ok.test.ts',
+    ];
+    expect(await cli.run(...argv)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('ok.test.ts passes now'),
+    });
+  });
+
+  it('shrink --out keeps a saved scenario, the result for another input, and an edited result', async () => {
+    const shrink = async (input: string, out: string): Promise<number> =>
+      (await cli.run('shrink', input, ...SYSTEM, '--out', out)).code;
+    expect(await shrink('bug.json', 'other.json')).toBe(254);
+    expect(await shrink('bug.json', 'small.json')).toBe(1);
+    expect(await shrink('other.json', 'small.json')).toBe(254);
+    const edited = formatScenario({ ...parseScenario(cli.read('small.json'), ''), name: 'mine' });
+    expect(await shrink('bug.json', plant('small.json', edited))).toBe(254);
+    expect(cli.read('small.json')).toBe(edited);
   });
 
   it('shrink --out keeps its input', async () => {

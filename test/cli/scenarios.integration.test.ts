@@ -253,7 +253,7 @@ describe('shrink', () => {
     cli.write('notes.txt', 'mine');
     const result = await cli.run('shrink', 'twice.json', '--out', 'notes.txt');
     expect(result.code).toBe(254);
-    expect(result.stderr).toContain('is not a scenario');
+    expect(result.stderr).toContain('would be overwritten');
     expect(cli.read('notes.txt')).toBe('mine');
   });
 

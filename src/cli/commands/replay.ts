@@ -213,7 +213,16 @@ async function printNearby(replay: Replay, { nearby, unapplied }: ReplayResult):
   print(io, `to save the failing schedule, run this command again with --update${instead}`);
 }
 
-function writeTest({ io, flags, scenario, host }: Replay, out: string, record: RunRecord): void {
+function describeTest(verdict: ReplayResult['verdict'], host: HostName): string {
+  if (verdict === 'unknown') return 'was written, but the replay was inconclusive';
+  if (verdict !== 'violation') return 'passes now, and fails if the scenario finds a violation';
+  return host === 'live'
+    ? 'fails whenever a run reproduces the bug'
+    : 'fails until the bug is fixed';
+}
+
+function writeTest({ io, flags, scenario, host }: Replay, out: string, result: ReplayResult): void {
+  const { record } = result;
   const { verdict, signature } = record.judgement;
   const needsFaults =
     verdict === 'violation' ||
@@ -241,9 +250,7 @@ function writeTest({ io, flags, scenario, host }: Replay, out: string, record: R
       search: needsFaults ? (flags.exact === true ? substitutesOnly : search) : null,
     },
   );
-  const description =
-    host === 'live' ? 'fails whenever a run reproduces the bug' : 'fails until the bug is fixed';
-  printStderr(io, `${out} ${description}`);
+  printStderr(io, `${out} ${describeTest(result.verdict, host)}`);
 }
 
 /**
@@ -379,7 +386,7 @@ export async function replayCommand(
       flags,
     );
   const output = await finishReplay(replay, result);
-  if (flags.emitTest !== undefined) writeTest(replay, flags.emitTest, result.record);
+  if (flags.emitTest !== undefined) writeTest(replay, flags.emitTest, result);
   const code =
     flags.expected === true ? exitCodeOfExpectation(output) : exitCodeOfVerdict(result.verdict);
   setExitCode(signal.aborted ? EXIT.interrupted : code);

@@ -9,7 +9,6 @@ import { isSavedFailure } from '../../lab/replay/search.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import { defaultHost } from '../../lab/run/system.ts';
-import { formatScenario } from '../../builtin/formats.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
@@ -38,7 +37,12 @@ import { printJson, printStderr } from '../io/io.ts';
 import { loadScenario, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { describeSize } from '../output/format.ts';
 import { printFinding } from '../output/print-run.ts';
-import { checkOutput, isReplaceable, SCENARIO } from '../../runner/own-output.ts';
+import {
+  checkOutput,
+  isReplaceable,
+  scenarioWithChecksum,
+  shrunkFrom,
+} from '../../runner/own-output.ts';
 
 export interface ShrinkFlags {
   readonly system?: string;
@@ -65,17 +69,18 @@ function siblingStem(file: string, suffix: string): string {
 function saveResult(
   io: Io,
   file: string,
+  original: Scenario,
   out: string,
   finding: Finding,
   others: readonly OtherFailure[],
 ): ShrinkOutput {
   const save = (path: string, scenario: Scenario): string => {
-    writeText(io, path, formatScenario(scenario));
+    writeText(io, path, scenarioWithChecksum(scenario, original));
     return displayPath(io, resolve(io.cwd, path));
   };
   const pathOf = ({ signature }: OtherFailure): string =>
     firstFreePath(siblingStem(file, fileNameFor(signature)), (path) =>
-      isReplaceable(io, path, SCENARIO),
+      isReplaceable(io, path, shrunkFrom(original)),
     );
   const { signature, anomaly, scenario, shrinkRuns, confirmed, rate, parting, shrunkToTheEnd } =
     finding;
@@ -102,13 +107,13 @@ function earlyInterruptError(file: string): CliError {
   return new CliError('interrupted', text, null, EXIT.interrupted);
 }
 
-/** Throws CliError if `out` is the input, or holds anything but a scenario that linlab wrote. */
-function checkOutputPath(io: Io, file: string, out: string): void {
+/** Throws CliError if `out` is the input, or holds anything but an unedited result of shrinking it. */
+function checkOutputPath(io: Io, file: string, original: Scenario, out: string): void {
   if (file !== '-' && isSameFile(io, file, out)) {
     const text = `the shrunk scenario would overwrite its input, ${file}. Choose another path with --out`;
     throw new CliError('arguments', text, '--out');
   }
-  checkOutput(io, out, SCENARIO, '--out');
+  checkOutput(io, out, shrunkFrom(original), '--out');
 }
 
 const describeRunLimit = (runs: number, out: string): string =>
@@ -175,7 +180,7 @@ export async function shrinkCommand(
     rawFlags.host === undefined ? defaultHost(system) : selectHost(system, rawFlags.host);
   const flags = { ...rawFlags, host };
   const { times, budget, out = `${siblingStem(file, 'shrunk')}.json` } = flags;
-  checkOutputPath(io, file, out);
+  checkOutputPath(io, file, original, out);
   if (flags.json !== true) printStderr(io, `shrinking ${describeSize(original)}`);
   const signal = io.listenForInterrupt();
   const { findings, others } = await attend(
@@ -200,7 +205,7 @@ export async function shrinkCommand(
     throw signal.aborted
       ? earlyInterruptError(file)
       : nothingToShrinkError(file, original, system, flags);
-  const output = saveResult(io, file, out, finding, others);
+  const output = saveResult(io, file, original, out, finding, others);
   if (finding.parting !== null && flags.json === true)
     printStderr(io, `${system.name} is not deterministic: ${finding.parting}`);
   if (finding.rate === null && !finding.shrunkToTheEnd && finding.shrinkRuns > 0 && !signal.aborted)

@@ -13,7 +13,7 @@ import { quoteArgument } from '../../runner/replay-command.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print } from '../io/io.ts';
 import { colorVerdict } from '../output/format.ts';
-import { checkOutput, jsonOfFormat } from '../../runner/own-output.ts';
+import { pathForCopy } from '../../runner/own-output.ts';
 
 type Judgement = Pick<RunCheckResult, 'verdict' | 'explanation'>;
 
@@ -50,9 +50,9 @@ export async function testDeployed(
 ): Promise<DeployedResult[]> {
   const results: DeployedResult[] = [];
   for (const test of SMOKE_TESTS) {
-    const scenario = displayPath(io, resolve(io.cwd, out, `${test.host}.json`));
-    checkOutput(io, scenario, jsonOfFormat(test.scenario.format), '--out');
-    writeText(io, scenario, formatScenario(test.scenario));
+    const text = formatScenario(test.scenario);
+    const scenario = displayPath(io, pathForCopy(io, resolve(io.cwd, out, test.host), text));
+    writeText(io, scenario, text);
     const { verdict, explanation } = await judge(test);
     const result: DeployedResult = { host: test.host, scenario, verdict, explanation };
     results.push(result);

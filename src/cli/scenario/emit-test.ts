@@ -1,7 +1,6 @@
 // Generates a self-contained vitest regression test from a scenario. The test fails with the
 // checker's explanation until the bug is fixed.
 
-import { createHash } from 'node:crypto';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { withPlaceholders } from 'linlab/porcupine/internal/text';
 import type { VariationSearch } from '../../lab/replay/search.ts';
@@ -17,7 +16,7 @@ import { CliError } from '../../runner/errors.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
-import { checkOutput } from '../../runner/own-output.ts';
+import { checkOutput, codeWithChecksum, isUnedited } from '../../runner/own-output.ts';
 
 /** Number of times that the test runs the scenario on a nondeterministic host. */
 const RUNS = 10;
@@ -208,23 +207,9 @@ function searchLines(
   ];
 }
 
-const CHECKSUM_LINE = /^\/\/ linlab checksum: (\w+)\s*$/m;
-
-/**
- * Covers the scenario too, so that the test of one failure does not replace that of another.
- * Ignores white space, which Git may convert.
- */
-function checksumOf({ expected: _, ...scenario }: Scenario, code: string): string {
-  const text = formatScenario(scenario) + code.replace(/\s/g, '');
-  return createHash('sha256').update(text).digest('hex').slice(0, 16);
-}
-
 /** Throws CliError if `out` holds anything but an unedited test of `scenario`. */
 export function checkTestPath(io: Io, out: string, scenario: Scenario): void {
-  const isOwn = (_head: string, readAll: () => string): boolean => {
-    const text = readAll();
-    return CHECKSUM_LINE.exec(text)?.[1] === checksumOf(scenario, text.replace(CHECKSUM_LINE, ''));
-  };
+  const isOwn = (_head: string, readAll: () => string): boolean => isUnedited(readAll(), scenario);
   const name = 'an unedited test that linlab generated from this scenario';
   checkOutput(io, out, { name, isOwn }, '--emit-test');
 }
@@ -233,5 +218,5 @@ export function checkTestPath(io: Io, out: string, scenario: Scenario): void {
 export function emitTest(io: Io, out: string, record: RunRecord, options: TestOptions): void {
   const code = generateTestSource(io, out, record, options);
   checkTestPath(io, out, options.source);
-  writeText(io, out, `${code}\n// linlab checksum: ${checksumOf(options.source, code)}\n`);
+  writeText(io, out, codeWithChecksum(code, options.source));
 }

@@ -250,4 +250,6 @@ export interface Scenario<Op extends Operation = Operation> {
   readonly expected?: Expectation;
   /** The campaign and case that produced the scenario. Default: none. */
   readonly provenance?: Provenance;
+  /** Lets `linlab shrink` recognize its own unedited output. Default: none. */
+  readonly checksum?: string;
 }

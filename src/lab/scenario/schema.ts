@@ -246,6 +246,11 @@ export const createScenarioSchema = <
     ...endFields,
     expected: z.exactOptional(expectationSchema),
     provenance: provenanceSchema,
+    checksum: z
+      .exactOptional(z.string())
+      .describe(
+        'Lets `linlab shrink` recognize its own unedited output. This does not affect execution.',
+      ),
   });
 
 /** Checks that the triggers of operations refer only to replicas that exist. */

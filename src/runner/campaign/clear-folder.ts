@@ -9,7 +9,7 @@ import { quoteArgument } from '../replay-command.ts';
 import type { Workspace } from '../workspace.ts';
 import { warn } from '../workspace.ts';
 import type { Entry } from './layout.ts';
-import { listEntries, PREVIOUS_FOLDER, PROGRESS_FILE } from './layout.ts';
+import { listEntries, PREVIOUS_FOLDER, PROGRESS_FILE, SUMMARY_FILE } from './layout.ts';
 
 /** Throws CliError if a campaign on `system` could overwrite a file that linlab did not write. */
 export function checkFolder(io: Workspace, path: string, system: string): void {
@@ -64,7 +64,8 @@ function moveToPrevious(folder: string, entries: readonly Entry[]): string {
 
 /**
  * Removes the earlier campaign from `path`. A rerun may not meet a failing or undecided case again,
- * so a campaign that has one moves to `previous/N`. So does an interrupted one. Throws CliError.
+ * so a campaign that has one moves to `previous/N`. So does an interrupted one, and one whose
+ * summary was edited. Throws CliError.
  */
 export function clearFolder(io: Workspace, path: string): void {
   const folder = resolve(io.cwd, path);
@@ -73,7 +74,7 @@ export function clearFolder(io: Workspace, path: string): void {
   );
   const isResumable = entries.some(({ name }) => name === PROGRESS_FILE);
   try {
-    if (isResumable || entries.some(({ role }) => role === 'case')) {
+    if (isResumable || entries.some(({ role }) => role === 'case' || role === 'edited')) {
       const target = displayPath(io, moveToPrevious(folder, entries));
       const hint = `; to continue it: ${io.command} run --resume ${quoteArgument(target)}`;
       warn(io, `the previous campaign is now in ${target}${isResumable ? hint : ''}`);
@@ -87,10 +88,26 @@ export function clearFolder(io: Workspace, path: string): void {
   }
 }
 
-/** Deletes everything that campaigns wrote in `folder`, which is an absolute path. */
-export function deleteCampaignFiles(folder: string): void {
+/** Moves an edited summary to `previous/N`, because a resumed campaign writes a new one. Throws CliError. */
+export function keepEditedSummary(io: Workspace, path: string): void {
+  const folder = resolve(io.cwd, path);
+  const entries = listEntries(folder).filter(
+    ({ name, role }) => name === SUMMARY_FILE && role === 'edited',
+  );
+  if (entries.length === 0) return;
+  try {
+    warn(io, `the previous summary is now in ${displayPath(io, moveToPrevious(folder, entries))}`);
+  } catch (error) {
+    throw fileError('keep the summary in', path, error);
+  }
+}
+
+/** Deletes what campaigns wrote in `folder`, which is an absolute path, if its name starts with `prefix`. */
+export function deleteCampaignFiles(folder: string, prefix = ''): void {
   remove(
     folder,
-    listEntries(folder).filter(({ owner }) => owner === 'campaign'),
+    listEntries(folder).filter(
+      ({ owner, name }) => owner === 'campaign' && name.startsWith(prefix),
+    ),
   );
 }

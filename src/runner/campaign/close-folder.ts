@@ -12,6 +12,7 @@ import { formatRun } from '../../schemas/run.ts';
 import { withCommit } from '../commit.ts';
 import { CliError } from '../errors.ts';
 import { displayPath, writeText } from '../files.ts';
+import { markdownWithChecksum } from '../own-output.ts';
 import type { Workspace } from '../workspace.ts';
 import { warnOfOmission } from '../workspace.ts';
 import type { CampaignFolder } from './folder.ts';
@@ -141,9 +142,10 @@ async function writeReports(
   const records = findings.map(({ record }) => withCommit(io, record));
   const page = { campaign, counts, records, example, rerunCommand, systemGiven };
   const data = buildReportData(io, page);
-  const formats = { [SUMMARY_FILE]: formatCampaignMarkdown, [JUNIT_FILE]: formatJUnit };
-  for (const [name, format] of Object.entries(formats))
-    await files.write(join(path, name), () => renderReport(io, name, data, format));
+  await files.write(join(path, SUMMARY_FILE), async () =>
+    markdownWithChecksum(await renderReport(io, SUMMARY_FILE, data, formatCampaignMarkdown)),
+  );
+  await files.write(join(path, JUNIT_FILE), () => renderReport(io, JUNIT_FILE, data, formatJUnit));
   const report = join(path, REPORT_FILE);
   const isWritten = await files.write(report, () => renderCampaignPage(io, page, data));
   const what = 'the annotations';

@@ -35,7 +35,7 @@ import { makeFolder, numberedName, readText, displayPath, writeText } from '../f
 import { withCommit } from '../commit.ts';
 import { saveNodeFiles } from './node-files.ts';
 import { otherFailureOutputs } from './other-failures.ts';
-import { checkFolder, clearFolder } from './clear-folder.ts';
+import { checkFolder, clearFolder, keepEditedSummary } from './clear-folder.ts';
 import { campaignStatus, savedResult } from './status.ts';
 import { saveUnknown, unknownOutputs } from './unknown-cases.ts';
 import type { UnshrunkFiles } from './unshrunk.ts';
@@ -108,6 +108,7 @@ export function reopenFolder(
   unknowns: readonly UnknownCase[],
 ): CampaignFolder {
   checkFolder(io, path, system);
+  keepEditedSummary(io, path);
   for (const name of FIRST_FOLDERS) makeFolder(io, join(path, name));
   return {
     path,

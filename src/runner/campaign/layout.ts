@@ -2,12 +2,12 @@
 // same name. A rerun, and the downloads and deletions of `linlab serve`, all work from `listEntries`.
 
 import type { Stats } from 'node:fs';
-import { lstatSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { headOfFile } from 'linlab/porcupine/internal/text';
 import { HISTORY_FILE, LOGS_FOLDER } from '../../lab/run/outcome.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
-import { isReportPage } from '../own-output.ts';
+import { hasChecksum, isReportPage, isUnedited } from '../own-output.ts';
 
 export const REPORT_FILE = 'report.html';
 export const SUMMARY_FILE = 'summary.md';
@@ -25,6 +25,8 @@ export const PROGRESS_FILE = 'progress.json';
 export const LIVE_FILE = 'live.json';
 /** The run that the report of a campaign without a violation shows. */
 export const EXAMPLE_FILE = 'passing.run.json';
+/** Lists the paths that the campaign wrote in the directory of a case's nodes. */
+export const NODE_LIST_FILE = 'linlab-files.json';
 
 const RUNS_FOLDER = 'runs';
 const NODES_FOLDER = 'nodes';
@@ -75,18 +77,20 @@ export interface Entry {
   readonly stats: Stats;
   /**
    * - `campaign`: the campaign wrote it.
-   * - `unlisted`: a scenario that is named like a saved case, but is not one, such as a user's copy.
+   * - `unlisted`: a user's file among the saved cases, such as a copy of a scenario or a note beside
+   *   a node's log. It moves with them, and is never deleted.
    * - `user`: anything else that is in a place where a campaign writes.
    */
   readonly owner: 'campaign' | 'unlisted' | 'user';
   /**
    * - `case`: a failing or undecided case, or its evidence, which a rerun may not produce again.
+   * - `edited`: a summary that does not match its checksum, or has none.
    * - `result`: a file that every rerun produces anew.
    * - `artifact`: a result that only Maelstrom campaigns have.
    * - `lasting`: a file or directory that a rerun leaves in place.
    * - `folder`: any other directory that holds such files.
    */
-  readonly role: 'case' | 'result' | 'artifact' | 'lasting' | 'folder';
+  readonly role: 'case' | 'edited' | 'result' | 'artifact' | 'lasting' | 'folder';
 }
 
 type Mark = (head: string) => boolean;
@@ -123,7 +127,7 @@ const LEFTOVER = new RegExp(`^(${CASE_FOLDERS.broken}|${CASE_FOLDERS.others})/[^
 const UNSHRUNK_NAME = /^seed-.+-case-.+\.json$/;
 const HOST_NAME = /^(sim|zeromq|live)$/;
 /** The demo saves the scenarios of the deployed store in the directory of the stages. */
-const DEMO_NAME = /^(sim|zeromq|live)\.json$/;
+const DEMO_NAME = /^(sim|zeromq|live)(-\d+)?\.json$/;
 
 /** Returns `fallback` if a file is missing, unreadable or damaged. */
 function attempt<T>(read: () => T, fallback: T): T {
@@ -149,7 +153,10 @@ class Listing {
 
   constructor(folder: string) {
     this.#folder = folder;
-    for (const [name, mark] of Object.entries(RESULTS)) this.#addFile(name, 'result', mark);
+    for (const [name, mark] of Object.entries(RESULTS)) {
+      if (name === SUMMARY_FILE) this.#addSummary(mark);
+      else this.#addFile(name, 'result', mark);
+    }
     for (const { name, owner } of this.entries)
       if (owner === 'campaign' && (name === RESULT_FILE || name === LIVE_FILE))
         attempt(() => this.#readRecord(name), undefined);
@@ -166,9 +173,21 @@ class Listing {
       if (/^\d+$/.test(basename(name))) this.#addCampaign(name, 'lasting');
   }
 
+  #read(name: string): string {
+    return readFileSync(join(this.#folder, name), 'utf8');
+  }
+
+  /** People add notes to a summary, also above its heading. */
+  #addSummary(mark: Mark): void {
+    const isFile = attempt(() => lstatSync(join(this.#folder, SUMMARY_FILE)).isFile(), false);
+    const text = isFile ? attempt(() => this.#read(SUMMARY_FILE), '') : '';
+    const role = text === '' || isUnedited(text) ? 'result' : 'edited';
+    this.#addFile(SUMMARY_FILE, role, (head) => mark(head) || hasChecksum(text));
+  }
+
   /** Skips the schema, so that it also understands a record that this version cannot load. */
   #readRecord(name: string): void {
-    const record = JSON.parse(readFileSync(join(this.#folder, name), 'utf8')) as SavedRecord;
+    const record = JSON.parse(this.#read(name)) as SavedRecord;
     this.#system = record.system ?? '';
     for (const kind of Object.keys(CASE_FOLDERS) as CaseKind[])
       for (const { scenario } of record[kind] ?? []) this.#cases.add(caseFileOf(kind, scenario));
@@ -193,7 +212,7 @@ class Listing {
         this.#addFile(name, 'case', isScenario, LEFTOVER.test(name) ? 'campaign' : 'unlisted');
     }
     for (const name of this.#open(NODES_FOLDER)) {
-      if (this.#hasCase(basename(name))) this.#addTree(name);
+      if (this.#hasCase(basename(name))) this.#addNodes(name);
       else if (CASE_NAME.test(basename(name))) this.#add(name, 'case', () => 'user');
     }
   }
@@ -261,10 +280,25 @@ class Listing {
     return entry?.owner === 'campaign' ? this.#namesIn(name) : [];
   }
 
-  /** Adds the files of a case's nodes, which can have any name and content. */
-  #addTree(name: string): void {
-    if (this.#add(name, 'case', () => 'campaign')?.stats.isDirectory())
-      for (const child of this.#namesIn(name)) this.#addTree(child);
+  /**
+   * Adds the files of a case's nodes, which can have any name and content. Releases up to 0.8.0 wrote
+   * no list, so a directory without one counts as a whole.
+   */
+  #addNodes(root: string): void {
+    const list = `${root}/${NODE_LIST_FILE}`;
+    const hasList = existsSync(join(this.#folder, list));
+    const own = new Set([root, list]);
+    const paths = attempt(() => (JSON.parse(this.#read(list)) as unknown[]).map(String), []);
+    for (const path of paths) {
+      let name = root;
+      for (const part of path.split('/')) own.add((name += `/${part}`));
+    }
+    const addTree = (name: string): void => {
+      const owner = !hasList || own.has(name) ? 'campaign' : 'unlisted';
+      if (this.#add(name, 'case', () => owner)?.stats.isDirectory())
+        for (const child of this.#namesIn(name)) addTree(child);
+    };
+    addTree(root);
   }
 
   #addCampaign(name: string, role?: Entry['role']): void {

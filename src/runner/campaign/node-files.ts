@@ -1,11 +1,12 @@
 // Saves the logs and data directories of a failure's servers, in `nodes/` of a campaign's directory.
 
-import { existsSync, mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { fileError } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
-import { nodesOf } from './layout.ts';
+import { deleteCampaignFiles } from './clear-folder.ts';
+import { NODE_LIST_FILE, nodesOf } from './layout.ts';
 
 /** Returns the directory for the scenario in `findings/` or `unknown/` of a campaign's directory. */
 const nodeFolderOf = (scenarioPath: string): string =>
@@ -16,11 +17,20 @@ const nodeFolderOf = (scenarioPath: string): string =>
  * CliError.
  */
 export function saveNodeFiles(io: Workspace, scenarioPath: string, { nodeFiles }: RunRecord): void {
-  if (nodeFiles === undefined) return;
+  if (nodeFiles === undefined || nodeFiles.length === 0) return;
   const folder = resolve(io.cwd, nodeFolderOf(scenarioPath));
   try {
-    rmSync(folder, { recursive: true, force: true });
+    // A resumed campaign may save a case again.
+    if (existsSync(folder))
+      deleteCampaignFiles(dirname(dirname(folder)), `${nodesOf(scenarioPath)}/`);
     mkdirSync(dirname(folder), { recursive: true });
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    const list = JSON.stringify(
+      nodeFiles.map(({ path }) => path),
+      null,
+      2,
+    );
+    writeFileSync(join(folder, NODE_LIST_FILE), `${list}\n`, { mode: 0o600 });
     for (const { path, size, base64 } of nodeFiles) {
       const file = resolve(folder, path);
       // The files may come from a remote worker.
@@ -39,6 +49,7 @@ export function saveNodeFiles(io: Workspace, scenarioPath: string, { nodeFiles }
 export function listNodeFiles(io: Workspace, scenarioPath: string): string[] {
   const folder = resolve(io.cwd, nodeFolderOf(scenarioPath));
   return (existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [])
+    .filter(({ name }) => name !== NODE_LIST_FILE)
     .map((entry) => `${nodesOf(scenarioPath)}/${entry.name}${entry.isDirectory() ? '/' : ''}`)
     .sort();
 }

@@ -5,10 +5,9 @@ import { resolve } from 'node:path';
 import { formatScenario } from '../../builtin/formats.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { CliError } from '../errors.ts';
-import { displayPath, firstFreePath, writeText } from '../files.ts';
+import { displayPath, writeText } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
-import type { OutputKind } from '../own-output.ts';
-import { isReplaceable } from '../own-output.ts';
+import { pathForCopy } from '../own-output.ts';
 import { UNSHRUNK_FOLDER } from './layout.ts';
 
 export interface UnshrunkFiles {
@@ -26,11 +25,10 @@ export function addUnshrunk(io: Workspace, folder: UnshrunkFiles, scenario: Scen
   const { seed, case: index } = scenario.provenance ?? {};
   const name = `seed-${String(seed)}-case-${String(index)}`;
   const text = formatScenario(scenario);
-  // A killed campaign on another system may have left a case with the same seed and number.
-  const sameCase: OutputKind = { name: 'this case', isOwn: (_, readAll) => readAll() === text };
   try {
     const stem = resolve(io.cwd, folder.path, UNSHRUNK_FOLDER, name);
-    const path = firstFreePath(stem, (candidate) => isReplaceable(io, candidate, sameCase));
+    // A killed campaign on another system may have left a case with the same seed and number.
+    const path = pathForCopy(io, stem, text);
     writeText(io, path, text);
     (folder.unshrunk ??= []).push(path);
     return `saved until the campaign ends: ${displayPath(io, path)}`;

@@ -1,5 +1,6 @@
 // Tests that a rerun and `linlab serve` know every file that each kind of campaign writes.
 
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { missing } from '../../setup/prerequisites.ts';
@@ -38,6 +39,21 @@ it.each([
   ],
 ])('keeps, zips and deletes every file of the %s campaign', async (out, flags, paths) => {
   await expectKeptAndServed(out, [...SIM, ...flags], paths);
+});
+
+it("moves a user's notes among the files of the nodes, and neither zips nor deletes them", async () => {
+  const argv = [...SIM, '--cases', '1', '--no-shrink', '--system', fixture('misread-server.ts')];
+  await cli.run(...argv, '--out', 'notes');
+  const [name] = readdirSync(join(cli.folder, 'notes/nodes'));
+  const notes = ['notes.txt', 'n0/notes.txt'].map((path) => `nodes/${String(name)}/${path}`);
+  for (const path of notes) cli.write(`notes/${path}`, 'mine');
+  await expectServedWhole(cli, 'notes', notes);
+  expect((await cli.run(...argv, '--out', 'notes')).code).toBe(1);
+  await expectServedWhole(
+    cli,
+    'notes',
+    notes.map((path) => `previous/1/${path}`),
+  );
 });
 
 it.skipIf(missing('proc'))(

@@ -18,12 +18,19 @@ export function filesIn(folder: string): Record<string, string> {
 
 /**
  * Serves a copy of the campaign in `out`. Expects that it is listed once, that every link of its
- * report works, that the zip has every file, and that Delete leaves none. Returns the files' paths.
+ * report works, that the zip has every file, and that Delete leaves none. `foreign` has the paths
+ * of the user's files, which neither may touch. Returns the paths of the others.
  */
-export async function expectServedWhole(cli: CliHarness, out: string): Promise<string[]> {
+export async function expectServedWhole(
+  cli: CliHarness,
+  out: string,
+  foreign: readonly string[] = [],
+): Promise<string[]> {
   const root = mkdtempSync(join(cli.folder, 'served-'));
   cpSync(join(cli.folder, out), join(root, 'copy'), { recursive: true });
   const files = filesIn(root);
+  const kept = foreign.map((name) => `copy/${name}`);
+  for (const name of kept) delete files[name];
   const { url, port, stop } = await startTestServer(cli, root);
   try {
     const list = await (await fetch(url)).text();
@@ -46,7 +53,8 @@ export async function expectServedWhole(cli: CliHarness, out: string): Promise<s
 
     const word = await fetchCsrfToken(`${url}campaign/delete?name=copy`);
     await postForm(port, '/campaign/delete', { word, name: 'copy' });
-    expect(readdirSync(root, { recursive: true })).toEqual([]);
+    expect(Object.keys(filesIn(root)).sort()).toEqual(kept.sort());
+    expect(readdirSync(root)).toEqual(kept.length === 0 ? [] : ['copy']);
   } finally {
     await stop();
   }
