@@ -1,13 +1,14 @@
 // Plants made-up secrets in systems that fail, and searches every output for them.
 // @module-tag own-process
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { testSystem, ViolationError } from '../../src/index.ts';
-import { maskNodeFile, withoutSecrets } from '../../src/lab/run/secrets.ts';
+import { maskNodeFile, maskSecrets, withoutSecrets } from '../../src/lab/run/secrets.ts';
+import { Program } from '../../src/systems/real/program.ts';
 import type { CliHarness } from './cli-harness.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 import { system as vault, vaultThat } from './fixtures/leaky-vault.ts';
@@ -45,12 +46,26 @@ const fileIn = (folder: string): string =>
 it('keeps the secrets of servers out of every output of a campaign and of its replay', async () => {
   const system = ['--system', fixture('leaky-system.ts')];
   const limits = '--host sim --seed 1 --cases 20 --findings 1 --no-shrink'.split(' ');
+  const interrupt = { listenForInterrupt: () => AbortSignal.abort() };
+  const cut = await cli.runWith(
+    interrupt,
+    'run',
+    ...system,
+    ...limits,
+    '--workers',
+    '1',
+    '--out',
+    'out',
+  );
+  expect(cut.code, cut.stderr).toBe(130);
+  expect(cli.read('out/progress.json')).not.toMatch(PLANTED);
   // Only the worker starts nodes, so this process has to learn their secrets from it.
-  const run = await cli.run('run', ...system, ...limits, '--workers', '2', '--out', 'out');
+  const run = await cli.run('run', '--resume', 'out', '--workers', '2');
   expect(run.code, run.stderr).toBe(1);
   expect(filesWithSecrets()).toEqual([]);
   const record = readFileSync(fileIn('runs'), 'utf8');
   expect(record).toContain('connecting to postgres://app:***@db.invalid/shop as ***');
+  expect(record).toContain('paying with *** and ***.');
   expect(record).toContain('?t=*** Basic ***');
   expect(fileIn('nodes')).not.toBe('');
 
@@ -92,6 +107,37 @@ it('masks the error of a system that cannot start', async () => {
   expect(inspect(error)).toContain('cannot log in with ***');
   expect(inspect(error)).not.toMatch(PLANTED);
   expect(filesWithSecrets()).toEqual([]);
+});
+
+it('masks the secrets in the .env files that a real process may load', async () => {
+  for (const name of ['app/src', 'app/.env', 'other'])
+    mkdirSync(join(cli.folder, name), { recursive: true });
+  const files = ['.env', 'app/.env.local', 'app/src/.env', 'app/settings', 'other/.env'];
+  const values = files.map((_, index) => `v${String(index)}-Fz`.repeat(2));
+  for (const [index, file] of files.entries())
+    cli.write(file, `export DB_PASS="${values[index] ?? ''}"\n`);
+  const program = new Program({
+    command: () => 'cd app && true --env-file=settings src/main.py',
+    commandPrefix: [],
+    cwd: cli.folder,
+    environment: () => ({}),
+    onChange: () => undefined,
+  });
+  program.start();
+  await vi.waitUntil(() => program.ending, { timeout: 20_000 });
+  expect(values.map(maskSecrets)).toEqual(['***', '***', '***', '***', values[4]]);
+});
+
+it('overwrites the credentials in a text file of a node, and keeps its offsets', () => {
+  const log = (secret: string): Buffer =>
+    Buffer.from(`é→ {"password":"${secret}","url":"/é?api_key=${secret}","x-api-key":"${secret}"}`);
+  const { length: size } = log('k9Xw2mPq');
+  const masked = maskNodeFile({
+    path: 'n0/app.log',
+    size,
+    base64: log('k9Xw2mPq').toString('base64'),
+  });
+  expect(Buffer.from(masked.base64, 'base64').toString()).toBe(log('********').toString());
 });
 
 it('keeps the bytes of a binary data file, which may have a checksum', () => {

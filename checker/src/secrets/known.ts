@@ -1,6 +1,6 @@
 /** Lists the secrets whose values this process knows, and the forms in which a program may send them. */
 
-import { isSecretSetting, mayNameSecret, valuesInContext } from './recognize.ts';
+import { isSecretSetting, mayNameSecret, tokensInPath, valuesInContext } from './recognize.ts';
 import { isPlainData } from './strings.ts';
 
 export interface Secret {
@@ -45,11 +45,14 @@ function decodeUrlPart(text: string): string {
 }
 
 /** Returns the secrets inside a value, such as the password of a URL, both decoded and as written. */
-const partsOf = (value: string): string[] =>
-  valuesInContext(value).flatMap((part) => [decodeUrlPart(part), part]);
+const partsOf = (name: string, value: string): string[] =>
+  [...valuesInContext(value), ...tokensInPath(name, value)].flatMap((part) => [
+    decodeUrlPart(part),
+    part,
+  ]);
 
 function secretsOf(name: string, value: string): Secret[] {
-  const parts = partsOf(value).map((part, index) => ({
+  const parts = partsOf(name, value).map((part, index) => ({
     name: `${name}.${index + 1}`,
     value: part,
   }));
@@ -60,7 +63,7 @@ function secretsOf(name: string, value: string): Secret[] {
 export function lookUp(name: string): string | undefined {
   const [variable = '', part] = name.split('.');
   const value = process.env[variable] ?? '';
-  if (part !== undefined) return partsOf(value)[Number(part) - 1];
+  if (part !== undefined) return partsOf(variable, value)[Number(part) - 1];
   return mayNameSecret(variable) && value !== '' ? value : undefined;
 }
 
@@ -75,7 +78,7 @@ function valuesIn(settings: unknown, name: string, depth: number): string[] {
   if (!isPlainData(settings) || depth === 0) return [];
   // A flag and its value are separate arguments.
   if (Array.isArray(settings))
-    return partsOf(settings.filter((each) => typeof each === 'string').join(' '));
+    return partsOf(name, settings.filter((each) => typeof each === 'string').join(' '));
   return Object.entries(settings).flatMap(([key, each]) => valuesIn(each, key, depth - 1));
 }
 

@@ -78,7 +78,12 @@ class KnownValues {
     return spans;
   }
 
-  findOrdinaryWords(text: string): Span[] {
+  /** Also finds the values that their context marks as secrets. */
+  findAll(text: string): Span[] {
+    return [...this.findPieces(text), ...this.#findOrdinaryWords(text), ...findInContext(text)];
+  }
+
+  #findOrdinaryWords(text: string): Span[] {
     if (this.#ordinaryWords === null) return [];
     return [...text.matchAll(this.#ordinaryWords)].map(({ 0: match, 1: word = '', index }) => [
       index + match.length - word.length,
@@ -109,14 +114,7 @@ function replaceSpans(text: string, spans: Span[]): string {
 /** Returns `maskSecrets` for the secrets that are known now, which is faster for many texts. */
 export function createMasker(): (text: string) => string {
   const known = knownValues();
-  return (text) =>
-    text.length < CUT_LENGTH_MIN
-      ? text
-      : replaceSpans(text, [
-          ...known.findPieces(text),
-          ...known.findOrdinaryWords(text),
-          ...findInContext(text),
-        ]);
+  return (text) => (text.length < CUT_LENGTH_MIN ? text : replaceSpans(text, known.findAll(text)));
 }
 
 /** Masks the known secrets, and the values that their context marks as secrets. */
@@ -126,8 +124,18 @@ export const maskSecrets = (text: string): string => createMasker()(text);
 export const maskKnownSecrets = (text: string): string =>
   replaceSpans(text, knownValues().findPieces(text));
 
-/** Overwrites the known secrets in a data file with asterisks. All other bytes keep their offsets. */
+/** Overwrites the secrets in a UTF-8 file with asterisks. All other bytes keep their offsets. */
 export function overwriteSecrets(bytes: Buffer): void {
+  const text = bytes.toString();
+  const spans = knownValues().findAll(text);
+  let position = 0;
+  let offset = 0;
+  for (const [start, end] of spans.sort(([left], [right]) => left - right)) {
+    offset += Buffer.byteLength(text.slice(position, start));
+    position = start;
+    bytes.fill('*', offset, offset + Buffer.byteLength(text.slice(start, end)));
+  }
+  // A data file may have no separators, so a short secret also counts inside a word.
   const values = knownSecrets().map(({ value }) => value);
   for (const form of new Set(values.filter(isDistinctive).flatMap(formsOf)))
     for (let at = bytes.indexOf(form); at >= 0; at = bytes.indexOf(form, at + 1))

@@ -80,20 +80,63 @@ const CONTEXTS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
     Boolean,
   ],
   [/PRIVATE KEY-----(?:\s|\\+n)+([\w+/=][\w+/=\s\\]+)/g, isRandom],
+  [/cookie\(["'][\w.-]+["'], ?["']([^\s"'\\]+)/gi, isMixed],
 ];
 
+/** Returns the segments of a URL's path that grant access, as the last one of a webhook does. */
+export function tokensInPath(name: string, value: string): string[] {
+  const [, path = ''] = /^(?:http|ws)s?:\/\/[^/]*(\/[^?#]*)/.exec(value) ?? [];
+  const isWebhook = /hook/i.test(name + value);
+  // Elsewhere, a hexadecimal segment is more likely a commit or an ID.
+  const isToken = (segment: string): boolean =>
+    isWebhook || [/[a-z]/, /[A-Z]/, /\d/].every((kind) => kind.test(segment));
+  return path.split('/').filter((segment) => isRandom(segment) && isToken(segment));
+}
+
+/** Every name that `isSecretField` accepts has one of these parts. */
+const NAME_PART = String.raw`pass|secret|key|token|auth|cookie|credential|salt|pwd|pat(?![a-z])`;
+/** The groups are the name, a value in quotes, and a value without quotes. */
+const NAMED_VALUE = new RegExp(
+  String.raw`(?<![\w*-])(?=[\w-]{0,48}?(?:${NAME_PART}|hook))([\w-]{1,64})(?:${QUOTE})? ?(?:=>|[:=]) ?(?:${QUOTE}(?=(?![{…]|\$[{(])([^\s"'\\]+))|(?=${VALUE}))`,
+  'gi',
+);
+
+/** Applies the rule for settings to a field in a text, where keys and tokens are often test data. */
+function isSecretField(name: string, value: string, isQuoted: boolean): boolean {
+  // Without quotes, a value may be an expression in source code.
+  const isLiteral = isQuoted
+    ? isMixed(value) || value.length >= 16
+    : /\d/.test(value) && isMixed(value);
+  if (value.length < 6 || !isLiteral || /^keys?$/i.test(name)) return false;
+  const isVariable = !/[a-z]/.test(name);
+  const mayBeData = !isVariable && /(?:key|token)s?$/i.test(name);
+  return isSecretSetting(name, value) && (!mayBeData || (isRandom(value) && !UUID.test(value)));
+}
+
+const findInFields = (text: string): Span[] =>
+  [...text.matchAll(NAMED_VALUE)].flatMap((match) => {
+    const { 1: name = '', 2: quoted, 3: bare = '' } = match;
+    const value = quoted ?? bare;
+    const isSecret = isSecretField(name, value, quoted !== undefined);
+    return (isSecret ? [value] : tokensInPath(name, value)).map((secret): Span => {
+      const start = match.index + match[0].length + value.indexOf(secret);
+      return [start, start + secret.length];
+    });
+  });
+
 /** Most texts have none of these, and need no further search. */
-const HINT = /:\/\/|pass|secret|key|token|auth|bearer|basic|cookie|sig/i;
+const HINT = new RegExp(`://|bearer|basic|sig|${NAME_PART}`, 'i');
 
 /** Finds the values that their context marks as secrets, except those that are already masked. */
 export function findInContext(text: string): Span[] {
   if (!HINT.test(text)) return [];
-  return CONTEXTS.flatMap(([pattern, isSecret]) =>
+  const spans = CONTEXTS.flatMap(([pattern, isSecret]) =>
     [...text.matchAll(pattern)].flatMap(({ 0: match, 1: value = '', index }): Span[] => {
       const end = index + match.length;
-      return isSecret(value) && !value.startsWith(MASK) ? [[end - value.length, end]] : [];
+      return isSecret(value) ? [[end - value.length, end]] : [];
     }),
   );
+  return [...spans, ...findInFields(text)].filter(([start]) => !text.startsWith(MASK, start));
 }
 
 export const valuesInContext = (text: string): string[] =>

@@ -33,6 +33,11 @@ describe('maskSecrets', () => {
     ['authorization: Bearer eyJhb3.Gc9', 'authorization: Bearer ***'],
     ['{"apiKey":"k9Xw2mPq"}', '{"apiKey":"***"}'],
     ['set-cookie: sid=a81f', 'set-cookie: ***'],
+    ["r.cookie('sid', 'k9Xw2mPq')", "r.cookie('sid', '***')"],
+    ["{ DB_PASS: 'k9Xw&2m!x', PORT: 'p8080x' }", "{ DB_PASS: '***', PORT: 'p8080x' }"],
+    ['GITHUB_PAT=k9Xw2mPq', 'GITHUB_PAT=***'],
+    ['{"stripeKey":"sk_k9Xw2mPqj4Yv7nRs"}', '{"stripeKey":"***"}'],
+    ["HOOK_URL: 'https://h/T01/k9Xw2mPqj4Yv7nRs'", "HOOK_URL: 'https://h/T01/***'"],
   ])('turns %s into %s', (text, masked) => {
     expect(maskSecrets(text)).toBe(masked);
   });
@@ -41,14 +46,28 @@ describe('maskSecrets', () => {
     expect(maskSecrets(btoa(prefix + TOKEN))).toMatch(/^.{0,3}\*{3}.{0,3}$/);
   });
 
-  it.each(['put(key, 1) with token=17', 'http://127.0.0.1:8080/a@b', 'SORT_KEY is created_at'])(
-    'keeps %s',
-    (text) => {
-      vi.stubEnv('SORT_KEY', 'created_at');
-      vi.stubEnv('API_TOKEN', '1');
-      expect(maskSecrets(text)).toBe(text);
-    },
-  );
+  it.each([
+    'put(key, 1) with token=17',
+    'http://127.0.0.1:8080/a@b',
+    'SORT_KEY is created_at',
+    '{"key":"k9Xw2mPqj4Yv7nRs","lockToken":"client-17"}',
+    '{ DB_PASS: env.DB_PASS }',
+    '***STORE_TOKEN:json2***',
+  ])('keeps %s', (text) => {
+    vi.stubEnv('SORT_KEY', 'created_at');
+    vi.stubEnv('API_TOKEN', '1');
+    expect(maskSecrets(text)).toBe(text);
+  });
+
+  it("masks the token in a variable's URL, but not a commit", () => {
+    const commit = '3f9a1c07be52d4486a0f3f9a1c07be52d4486a0f';
+    vi.stubEnv('SLACK_WEBHOOK_URL', 'https://localhost/services/T01/B02/k9Xw2mPqj4Yv7nRs');
+    vi.stubEnv('BUILD_URL', `https://localhost/commit/${commit}`);
+    expect(maskSecrets(`POST /B02/k9Xw2mPqj4Yv7nRs at ${commit}`)).toBe(
+      `POST /B02/*** at ${commit}`,
+    );
+    expect(restoreSecrets(withPlaceholders('k9Xw2mPqj4Yv7nRs'))).toBe('k9Xw2mPqj4Yv7nRs');
+  });
 
   it('masks a password that is an ordinary word only where it is a credential', () => {
     vi.stubEnv('DATABASE_URL', 'postgres://test:test@localhost/test');

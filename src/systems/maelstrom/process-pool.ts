@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Watchdog } from '../../platform/watchdog.ts';
 import { createPipeSource } from './output-pipe.ts';
+import { rememberEnvFiles } from '../server/env-files.ts';
 import type { Command } from './program.ts';
 import { BusyError, Program, yieldToEventLoop } from './program.ts';
 
@@ -86,6 +87,7 @@ export class ProcessPool {
 
   constructor(command: Command) {
     this.#command = command;
+    rememberEnvFiles([command.file, ...command.args]);
   }
 
   /** Returns `size` sandboxes. If reuse is disabled, may also start the processes for the next run. */

@@ -10,6 +10,7 @@ import { removeSegments, segmentsCreatedBy } from './shared-memory.ts';
 import { Child, shellCommand } from '../../platform/child.ts';
 import type { Ending } from '../server/ending.ts';
 import { decodeStatus } from '../server/ending.ts';
+import { rememberEnvFiles } from '../server/env-files.ts';
 import { rememberSecrets } from '../../lab/run/secrets.ts';
 
 export interface ProgramOptions {
@@ -91,6 +92,7 @@ export class Program {
     const command = this.#options.command();
     this.#command = command;
     rememberSecrets(command);
+    rememberEnvFiles(command, cwd);
     const argv = typeof command === 'string' ? shellCommand(command) : command;
     const [file = '', ...args] = [...commandPrefix, ...argv];
     this.#startedAtMs = Date.now();

@@ -8,7 +8,7 @@ import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { loadAddon } from '../loader/addons.ts';
 import { refusingExports } from '../loader/builtins.ts';
-import { createEnv } from './environment-variables.ts';
+import { createEnv, watchEnvReplacement } from './environment-variables.ts';
 import type { EndingHandlers } from './endings.ts';
 import { createEndings } from './endings.ts';
 import { createGlobalObject } from './global-object.ts';
@@ -166,6 +166,7 @@ export function createGlobals(
     dlopen: (module: { exports: unknown }, file: string) =>
       void (module.exports = loadAddon(owner, file)),
   }) as unknown as NodeJS.Process;
+  watchEnvReplacement(own);
   const console = Object.assign(
     new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }),
     { Console },
