@@ -65,6 +65,7 @@ it('keeps the secrets of servers out of every output of a campaign and of its re
   expect(filesWithSecrets()).toEqual([]);
   const record = readFileSync(fileIn('runs'), 'utf8');
   expect(record).toContain('connecting to postgres://app:***@db.invalid/shop as ***');
+  expect(record).toContain('signing with ***.');
   expect(record).toContain('paying with *** and ***.');
   expect(record).toContain('?t=*** Basic ***');
   expect(fileIn('nodes')).not.toBe('');

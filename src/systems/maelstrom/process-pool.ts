@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Watchdog } from '../../platform/watchdog.ts';
 import { createPipeSource } from './output-pipe.ts';
-import { rememberEnvFiles } from '../server/env-files.ts';
+import { rememberEnvFiles } from '../shared/env-files.ts';
 import type { Command } from './program.ts';
 import { BusyError, Program, yieldToEventLoop } from './program.ts';
 

@@ -10,7 +10,7 @@ import { removeSegments, segmentsCreatedBy } from './shared-memory.ts';
 import { Child, shellCommand } from '../../platform/child.ts';
 import type { Ending } from '../server/ending.ts';
 import { decodeStatus } from '../server/ending.ts';
-import { rememberEnvFiles } from '../server/env-files.ts';
+import { rememberEnvFiles } from '../shared/env-files.ts';
 import { rememberSecrets } from '../../lab/run/secrets.ts';
 
 export interface ProgramOptions {
