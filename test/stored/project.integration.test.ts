@@ -55,6 +55,15 @@ function readsNewData(folder: string, { args }: RecordedCommand): boolean {
   return true;
 }
 
+/** A stale read counts as a lost write only after late reads, which records before 0.8.0 lack. */
+function withProvableAnomaly(folder: string, recorded: RecordedCommand): RecordedCommand {
+  const [command, path = ''] = recorded.args;
+  const [output] = recorded.outputs;
+  if (command !== 'recheck' || output?.['anomaly'] !== 'lost-write') return recorded;
+  if (readFileSync(join(folder, path), 'utf8').includes('"hasLateReads"')) return recorded;
+  return { ...recorded, outputs: [{ ...output, anomaly: 'stale-read' }] };
+}
+
 describe.each(PROJECTS)('%s.zip of %s', (archive, release) => {
   const cli = createCliHarness();
   afterAll(cli.clear);
@@ -70,7 +79,8 @@ describe.each(PROJECTS)('%s.zip of %s', (archive, release) => {
   for (const recorded of readTranscript(cwd).filter((each) => readsNewData(cwd, each))) {
     const { program, args } = recorded;
     it(`gets the same result from ${program} ${args.join(' ')}`, async () => {
-      expectSameResult(recorded, await (program === 'linlab' ? linlab : runInProcess)(args));
+      const result = await (program === 'linlab' ? linlab : runInProcess)(args);
+      expectSameResult(withProvableAnomaly(cwd, recorded), result);
     });
   }
 
@@ -89,12 +99,14 @@ describe.each(PROJECTS)('%s.zip of %s', (archive, release) => {
 
   const clusterRun = join(cwd, 'cluster/runs/01-stale-read.run.json');
   if (existsSync(clusterRun) && readFileSync(clusterRun, 'utf8').includes('"digests"')) {
-    it('explains a finding from its saved evidence, without further runs', async () => {
+    it('explains a finding, and reuses its saved evidence if the trace is the same', async () => {
       const command = 'replay cluster/findings/01-stale-read.json --system ./cluster-system.ts';
       const { code, stdout, stderr } = await linlab(command.split(' '));
       expect(code, stderr).toBe(1);
       expect(stdout).toMatch(/Passing run: .*\(cluster-server\.mjs:\d+\)/);
-      expect(stderr).not.toContain('looking for the cause');
+      const { traceHash } = JSON.parse((await linlab(`${command} --json`.split(' '))).stdout);
+      const isSameTrace = readFileSync(clusterRun, 'utf8').includes(traceHash);
+      expect(stderr.includes('looking for the cause')).toBe(!isSameTrace);
     });
   }
 

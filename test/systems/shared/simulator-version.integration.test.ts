@@ -45,7 +45,7 @@ const register = () =>
     name: 'register',
     model: kvModel,
     operations: { put: { key: fc.constant('x'), value: fresh() }, get: { key: fc.constant('x') } },
-    create: () => new Map<string, unknown>(),
+    open: () => new Map<string, unknown>(),
     async perform(values: Map<string, unknown>, { kind, key, value }: Record<string, string>) {
       await new Promise((resume) => setTimeout(resume, 10 * Math.random()));
       return kind === 'put'
