@@ -34,7 +34,8 @@ for (const [name, , , result] of OUTCOMES)
   cli.write(
     `${name}.ts`,
     `import { mkdirSync } from 'node:fs';
-    import { defineSystem, fc, HostError } from ${JSON.stringify(join(ROOT, 'src/index.ts'))};
+    import { defineSystem, fc } from ${JSON.stringify(join(ROOT, 'src/index.ts'))};
+    import { HostError } from ${JSON.stringify(join(ROOT, 'src/lab/run/system.ts'))};
     const correct = defineSystem({
       name: '${name}',
       model: (await import(${JSON.stringify(join(ROOT, 'checker/src/index.ts'))})).counter,

@@ -125,7 +125,8 @@ export const maskKnownSecrets = (text: string): string =>
   replaceSpans(text, knownValues().findPieces(text));
 
 /** Overwrites the secrets in a UTF-8 file with asterisks. All other bytes keep their offsets. */
-export function overwriteSecrets(bytes: Buffer): void {
+export function overwriteSecrets(file: Uint8Array): void {
+  const bytes = Buffer.from(file.buffer, file.byteOffset, file.byteLength);
   const text = bytes.toString();
   const spans = knownValues().findAll(text);
   let position = 0;

@@ -50,6 +50,7 @@ describe('maskSecrets', () => {
     'put(key, 1) with token=17',
     'http://127.0.0.1:8080/a@b',
     'SORT_KEY is created_at',
+    '--no-token needs a loopback address',
     '{"key":"k9Xw2mPqj4Yv7nRs","lockToken":"client-17"}',
     '{ DB_PASS: env.DB_PASS }',
     '***STORE_TOKEN:json2***',

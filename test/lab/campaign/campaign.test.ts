@@ -15,7 +15,7 @@ import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { STORE_CASES } from '../../../src/kvpaxos/testing/generate/generator.ts';
 import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
-import { parseProgress } from '../../../src/builtin/formats.ts';
+import { roundTripState } from './saved-state.ts';
 import { CORRECT_STORE } from '../../../src/kvpaxos/testing/registry.ts';
 
 /** Without faults, coverage reaches a plateau after a few cases. */
@@ -55,25 +55,6 @@ const deterministicFields = ({
   interrupted: _stopped,
   ...rest
 }: CampaignResult) => rest;
-
-/** Serializes a campaign state as a progress file and parses it again. */
-function roundTripState({ sum, runningMs, knowledge }: CampaignState): CampaignState {
-  const shard = { index: 1, of: 1 };
-  const name = { system: 'x', systemGiven: 'x', host: 'sim' };
-  const request = { ...name, seed: SEED, replicas: 3, strategies: ['pct'], shard };
-  const limits = { casesMax: null, secondsMax: null, spentMs: 0 };
-  const state = { runningMs, sum, knowledge, findings: [] };
-  const file = { format: 'linlab/progress@1', ...request, ...limits, ...state };
-  const parsed = parseProgress(JSON.stringify(file), 'progress.json');
-  return {
-    sum: parsed.sum,
-    runningMs: parsed.runningMs,
-    findings: [],
-    others: [],
-    unknowns: [],
-    knowledge: parsed.knowledge,
-  };
-}
 
 describe('a campaign that stops at a coverage plateau', () => {
   test('stops at the same case for every batch size', async () => {

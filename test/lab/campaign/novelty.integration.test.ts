@@ -34,7 +34,7 @@ import type { Plan } from '../../../src/lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../../src/lab/generate/strategies.ts';
 import { CAMPAIGN_STRATEGIES, NOVELTY, PORTFOLIO } from '../../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
-import { parseProgress } from '../../../src/builtin/formats.ts';
+import { roundTripState } from './saved-state.ts';
 import { findSystem } from '../../../src/kvpaxos/testing/registry.ts';
 import { withStableCases } from '../../cli/fixtures/stable-cases.ts';
 
@@ -117,35 +117,6 @@ async function reversingBackend(width: number, plans: Map<number, Plan>): Promis
       last = last.then(() => new Promise((resume) => setImmediate(resume))).then(drain);
     });
   return { ...inner, width, ahead: width * 4, run };
-}
-
-/** Serializes a campaign state as a progress file and parses it again. */
-function roundTripState({ sum, runningMs, knowledge, findings }: CampaignState): CampaignState {
-  const request = {
-    system: 'x',
-    systemGiven: 'x',
-    host: 'sim',
-    seed: SEED,
-    replicas: 3,
-    strategies,
-  };
-  const stopConditions = {
-    shard: { index: 1, of: 1 },
-    casesMax: CASES,
-    secondsMax: null,
-    spentMs: 0,
-  };
-  const progress = { runningMs, sum, knowledge, findings: [] };
-  const file = { format: 'linlab/progress@1', ...request, ...stopConditions, ...progress };
-  const parsed = parseProgress(JSON.stringify(file), 'progress.json');
-  return {
-    sum: parsed.sum,
-    runningMs,
-    knowledge: parsed.knowledge,
-    findings,
-    others: [],
-    unknowns: [],
-  };
 }
 
 describe('a coverage-guided campaign', () => {
