@@ -60,7 +60,7 @@ describe.each(RELEASES)('files written by release %s', (release) => {
     });
   });
 
-  it.runIf(release === '0.8.0')('resumes a killed campaign that a rerun has moved', async () => {
+  it('resumes a killed campaign that a rerun has moved', async () => {
     const out = unpack(release, 'killed', join(cli.folder, 'rerun'));
     await run('run', '--host', 'sim', '--cases', '1', '--workers', '1', '--out', out);
     const moved = join(out, 'previous/1');

@@ -137,13 +137,11 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
     );
     const imports = examples.map(({ path }) => `await import('./${path}');`);
     project.write('print.mjs', imports.join('\n'));
-    const shown = examples.flatMap(({ text }) =>
-      [...text.matchAll(/^console.log.*?;(?: \/\/ (.*))?$/gm)].map(
-        ([, comment]) => comment ?? expect.any(String),
-      ),
+    const shown = examples.flatMap(
+      ({ text }) => text.match(/(?<=^console.log.*; \/\/ ).*/gm) ?? [],
     );
     expect(shown.length).toBeGreaterThan(10);
-    expect((await project.run('node print.mjs')).trim().split('\n')).toEqual(shown);
+    expect((await project.run('node print.mjs 2> race.log')).trim().split('\n')).toEqual(shown);
   });
 
   it('find the race in each faulty class, pass its fix, and load the other templates', async () => {

@@ -61,7 +61,10 @@ const CONTEXTS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
   [/:\/\/([\w-]{16,512})(?=:?@)/g, isRandom],
   [/\b(?:Bearer|Basic) ([\w+/.~=-]{8,})/g, isMixed],
   [new RegExp(`${FIELD}=${VALUE}`, 'gi'), Boolean],
-  [new RegExp(String.raw`--(?!no-)[\w-]{0,30}?(?:${FIELD}|token)[ =]['"]?(?!-)${VALUE}`, 'gi'), Boolean],
+  [
+    new RegExp(String.raw`--(?!no-)[\w-]{0,30}?(?:${FIELD}|token)[ =]['"]?(?!-)${VALUE}`, 'gi'),
+    Boolean,
+  ],
   [
     new RegExp(`${FIELD}(?:${QUOTE})? ?[:=] ?${QUOTE}${VALUE}`, 'gi'),
     (value) => value.length >= 6 && (isMixed(value) || value.length >= 16),

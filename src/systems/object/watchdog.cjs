@@ -93,14 +93,18 @@ function resolveLocation({ url, sourceMapURL = '' }, { lineNumber, columnNumber 
  */
 const HOOK_DISPATCHERS = ['emitInitNative', 'emitHook'];
 
+/** The simulator's promise hook runs between two callbacks, so its stack does not show the loop. */
+const PROMISE_HOOK = 'checkOwnership';
+
 const isInternalFrame = ({ url }) => url === '' || url.startsWith('node:');
 
 /**
- * Returns whether the stack is inside Node's internals. Terminating there is unsafe, because
+ * Returns whether the stack is inside Node's internals or a hook. Terminating there is unsafe, because
  * `finally` blocks do not run.
  */
 const isInNode = (calls) =>
   calls.slice(0, 1).every(isInternalFrame) ||
+  calls.some(({ name }) => name === PROMISE_HOOK) ||
   calls.some((call) => isInternalFrame(call) && HOOK_DISPATCHERS.includes(call.name));
 
 /**

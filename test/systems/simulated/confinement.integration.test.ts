@@ -154,9 +154,8 @@ describe('the adapter', () => {
     expectIntact();
   });
 
-  it.skipIf(SQLITE.length === 0)(
-    'cannot use a native library to change a file during a simulated run',
-    async () => {
+  if (SQLITE.length > 0)
+    it('cannot use a native library to change a file during a simulated run', async () => {
       const Database = createRequire(import.meta.url)('better-sqlite3') as new (
         path: string,
       ) => object;
@@ -166,8 +165,7 @@ describe('the adapter', () => {
       });
       await expect(runOnce(system, 'sim')).rejects.toThrow(`would change ${cwd}/new.db`);
       expectIntact();
-    },
-  );
+    });
 
   it.each(['sim', 'live'] as const)(
     'changes no file after its run on %s has ended',

@@ -79,7 +79,8 @@ function watchLeftOvers(): () => void {
 export function enforceOwnership(world: World): () => void {
   stopIdleHook?.();
   let hasAdopted = false;
-  const check = (work: object): void => {
+  // The watchdog knows this name.
+  const checkOwnership = (work: object): void => {
     const owner = Owned.ownerOf(work);
     if (owner === null && hasAdopted) {
       hasAdopted = false;
@@ -102,10 +103,10 @@ export function enforceOwnership(world: World): () => void {
   };
   const hook = createHook({
     init: (_id, _type, _trigger, resource) => Owned.assign(resource),
-    before: () => check(executionAsyncResource()),
+    before: () => checkOwnership(executionAsyncResource()),
   });
   enableWithoutPromises(hook);
-  const stopPromiseHook = promiseHooks.createHook({ init: Owned.assign, before: check });
+  const stopPromiseHook = promiseHooks.createHook({ init: Owned.assign, before: checkOwnership });
   return () => {
     hook.disable();
     stopPromiseHook();
