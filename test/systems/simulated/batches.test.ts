@@ -1,0 +1,26 @@
+// Tests how the event loop of a simulated cluster divides its events into batches.
+
+import { expect, it, vi } from 'vitest';
+import { runningActor, World } from '../../../src/systems/simulated/world.ts';
+
+it('fills its batches, however long a simulated process has been up', async () => {
+  vi.spyOn(process, 'uptime').mockImplementation(() => (runningActor() === null ? 1 : 3600));
+  const actor = {
+    pid: 1,
+    machine: { name: 'n0' },
+    isDead: false,
+    deferred: null,
+    enter() {},
+    leave() {},
+    onUncaught() {},
+  };
+  const world = new World(1, Infinity);
+  for (let atMs = 0; atMs < 1000; atMs++) world.schedule(atMs, actor, () => {});
+  let batches = 0;
+  await world.run(
+    () => false,
+    () => batches++,
+  );
+  expect(world.steps).toBe(1000);
+  expect(batches).toBeLessThan(20);
+});
