@@ -8,7 +8,7 @@ import { screenOf } from './builtin/reports.ts';
 import { KNOWN_FAULTS } from './builtin/systems.ts';
 import { withHandover } from './lab/run/handover.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
-import { campaignVerdict, describePartialPass, doubtsOf } from './lab/campaign/verdict.ts';
+import { campaignVerdict, describePartialPass } from './lab/campaign/verdict.ts';
 import { replayScenario } from './lab/replay/replay.ts';
 import { closeFolder } from './runner/campaign/close-folder.ts';
 import { addFinding, addUnknown, campaignOutput, openFolder } from './runner/campaign/folder.ts';
@@ -27,7 +27,6 @@ import {
   FAULT_LIST,
   InconclusiveError,
   libraryFrontEnd,
-  warnOfDoubts,
   withUndecidedCases,
 } from './lab/campaign/library.ts';
 import type { FaultKind } from './lab/faults/fault.ts';
@@ -282,13 +281,7 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
   checkScenarioNames(io, scenario, system);
   const print = (line: string): void => printLine(system, line);
   const attendance = { activity: 'replaying', print, interrupt: signal };
-  const {
-    verdict,
-    record,
-    nearby,
-    broken,
-    doubts = [],
-  } = await attend(attendance, async (attention) =>
+  const { verdict, record, nearby, broken } = await attend(attendance, async (attention) =>
     replayScenario({
       system: withAttention(system, attention),
       host,
@@ -313,7 +306,6 @@ async function replay(system: SystemUnderTest, file: string, options: TestOption
     throw new ViolationError(lines.join('\n'), record, resolve(file), null);
   }
   signal?.throwIfAborted();
-  warnOfDoubts(`testSystem: ${file}`, doubts);
   if (nearby?.warning !== undefined) emitWarning(`testSystem: ${file}: ${nearby.warning}`);
   if (verdict === 'unknown')
     throw new Error(
@@ -395,7 +387,6 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
   if (result.unknowns.length > 0) await saveUnknowns(result, options, destination, print);
   else removeUnshrunk(workspace(), destination);
   signal?.throwIfAborted();
-  warnOfDoubts(`testSystem: ${system.name}`, doubtsOf(result));
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));
   const partial = describePartialPass({ ...result, allowInconclusive: options.allowInconclusive });
   if (partial !== null)

@@ -3,7 +3,6 @@
 import * as z from 'zod';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { verdictSchema } from '../lab/scenario/schema.ts';
-import { doubtsSchema } from './doubts.ts';
 
 const runContextSchema = z.strictObject({
   commit: z.string().nullable().describe('Full commit hash, or null outside a git repository.'),
@@ -66,6 +65,5 @@ export const corpusSchema = z.strictObject({
     .describe('Host error that prevented the run from finishing. Absent if the run finished.'),
   status: corpusStatusSchema.optional(),
   unapplied: unappliedSchema.optional(),
-  doubts: doubtsSchema,
   nearby: nearbySchema.optional(),
 });

@@ -18,7 +18,6 @@ import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
-import { doubtsSchema } from './doubts.ts';
 import { migrateCampaign } from './migrations.ts';
 
 const host = z.enum(['sim', 'zeromq', 'live']);
@@ -243,7 +242,6 @@ export const replaySchema = z
     rate: rateSchema.optional(),
     signature: z.string().optional().describe('Failure signature, if it differs from `anomaly`.'),
     unapplied: unappliedSchema.optional(),
-    doubts: doubtsSchema,
     nearby: nearbySchema.optional(),
   })
   .meta({ title: 'linlab replay' });

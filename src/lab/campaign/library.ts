@@ -14,8 +14,6 @@ import {
   POSITIVE_INTEGER,
   POSITIVE_NUMBER,
 } from '../run/check-options.ts';
-import type { Doubt } from '../run/doubts.ts';
-import { describeDoubt } from '../run/doubts.ts';
 import { withHandover } from '../run/handover.ts';
 import { isSystem } from '../run/system.ts';
 import { ALL_GUARANTEES } from '../scenario/guarantee.ts';
@@ -25,7 +23,7 @@ import { describeErrors } from './findings/error-log.ts';
 import { describeGaps } from './inconclusive.ts';
 import type { CampaignOptions, FrontEnd } from './options.ts';
 import { resolveOptions } from './options.ts';
-import { campaignVerdict, doubtsOf } from './verdict.ts';
+import { campaignVerdict } from './verdict.ts';
 import { maskError, maskSecrets } from 'linlab/porcupine/internal/text';
 
 /**
@@ -70,11 +68,6 @@ export function withUndecidedCases(result: CampaignResult): CampaignResult {
 
 export const emitWarning = (text: string): void =>
   process.emitWarning(maskSecrets(text), 'LinlabWarning');
-
-/** Emits a process warning for each doubt. `owner` names the function and the system. */
-export function warnOfDoubts(owner: string, doubts: readonly Doubt[]): void {
-  for (const doubt of doubts) emitWarning(`${owner}: doubt: ${describeDoubt(doubt)}`);
-}
 
 /** Throws a TypeError unless `system` is a system under test. */
 export function checkIsSystem(owner: string, system: unknown): void {
@@ -155,7 +148,6 @@ async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> 
   checkIsSystem('runCampaign', options.system);
   const request = await resolveOptions(options, libraryFrontEnd('runCampaign', []));
   const result = await runCampaign(request);
-  warnOfDoubts(`runCampaign: ${result.system}`, doubtsOf(result));
   for (const finding of result.findings)
     for (const line of describeErrors(finding))
       emitWarning(`runCampaign: ${result.system}: ${finding.signature}: ${line}`);

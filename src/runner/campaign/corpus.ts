@@ -27,7 +27,6 @@ import { checkScenarioNames, loadScenario } from '../load/load-file.ts';
 import { loadSystem } from '../load/load-system.ts';
 import type { Attention } from '../../lab/run/watch.ts';
 import { withAttention } from '../../lab/run/watch.ts';
-import { mergeDoubts } from '../../lab/run/doubts.ts';
 
 const SCENARIO_EXTENSION = /\.(json|ya?ml)$/;
 
@@ -142,14 +141,13 @@ async function replayAll(
       results.push({ verdict: 'unknown', signature: null, broken: { code, message } });
       continue;
     }
-    const { exact, nearby, unapplied, doubts } = await searchNearby({ ...request, msMax }, replay);
+    const { exact, nearby, unapplied } = await searchNearby({ ...request, msMax }, replay);
     const { verdict, signature } = exact.judgement;
     results.push({
       verdict,
       signature,
       ...(unapplied.length > 0 && { unapplied: [...unapplied] }),
       ...(nearby && { nearby }),
-      ...(doubts && { doubts }),
     });
   }
   return results;
@@ -168,10 +166,7 @@ export function mergeCorpusResults(all: readonly CorpusOutput[]): CorpusOutput[]
     )
       joined.set(result.scenario, result);
   }
-  return [...joined.values()].map((result) => ({
-    ...result,
-    ...mergeDoubts(...all.filter(({ scenario }) => scenario === result.scenario)),
-  }));
+  return [...joined.values()];
 }
 
 type Target = Pick<CorpusRequest, 'system' | 'host'>;
