@@ -6,33 +6,14 @@ import type { RunRecord } from '../lab/run/record.ts';
 import { escapeInvisible } from './view/format.ts';
 import { ISOLATION_PREFIX } from '../lab/narrative/transactions.ts';
 import { startsWithName } from '../lab/narrative/names.ts';
-import type { Doubt } from '../lab/run/doubts.ts';
-import { describeDoubt } from '../lab/run/doubts.ts';
-import { pluralize } from '../base/numbers.ts';
 
 /** Symbols that distinguish the verdicts without relying on color. */
-const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
+export const VERDICT_SYMBOLS: Readonly<Record<Verdict, string>> = {
   linearizable: '✓',
   holds: '✓',
   violation: '✗',
   unknown: '?',
 };
-
-interface VerdictMark {
-  readonly sign: string;
-  /** The verdict whose color applies. */
-  readonly tone: Verdict;
-  /** Ends the headline, as in `, but 2 doubts`. */
-  readonly suffix: string;
-}
-
-/** A pass with a doubt gets a warning in place of its check mark. */
-export const markOf = (verdict: Verdict, doubts: readonly Doubt[] = []): VerdictMark =>
-  doubts.length === 0 || verdict === 'violation' || verdict === 'unknown'
-    ? { sign: VERDICT_SYMBOLS[verdict], tone: verdict, suffix: '' }
-    : { sign: '!', tone: 'unknown', suffix: `, but ${pluralize(doubts.length, 'doubt')}` };
-
-export const doubtSentence = (doubt: Doubt): string => asSentence(`doubt: ${describeDoubt(doubt)}`);
 
 const ANOMALY_EXPLANATIONS: Readonly<Record<string, string>> = {
   'stale-read':

@@ -4,7 +4,6 @@
 import * as z from 'zod';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { planCoverageSchema } from './plan.ts';
-import { doubtsSchema } from './doubts.ts';
 
 const counts = z.record(z.string(), count('Count.'));
 const messages = z.record(z.string(), z.string());
@@ -46,7 +45,6 @@ export const evidenceSchema = z
       })
       .optional()
       .describe('Present on the zeromq host.'),
-    doubts: doubtsSchema,
     uncaughtError: z.string().nullable().describe('An error that the adapter left uncaught.'),
   })
   .optional()

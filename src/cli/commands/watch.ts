@@ -5,7 +5,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
+import { describeGaps } from '../../lab/campaign/inconclusive.ts';
+import { campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { CliError } from '../../runner/errors.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { LiveOutput, WatchOutput } from '../../schemas/live.ts';
@@ -24,7 +25,7 @@ import { isFolder, displayPath } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor, print, printJson, printStderr } from '../io/io.ts';
 import { newProgressView } from '../output/progress.ts';
-import { colorVerdict, describeCounts, doubtLines } from '../output/format.ts';
+import { colorVerdict, describeCounts } from '../output/format.ts';
 
 const POLL_INTERVAL_MS = 250;
 
@@ -86,9 +87,8 @@ function exitCodeOf(status: FinalStatus, folder: string): ExitCode {
 function printResult(io: Io, folder: string, campaign: CampaignOutput, exitCode: ExitCode): void {
   const verdict = campaignVerdict(campaign);
   const colors = colorsFor(io, io.stdout);
-  const doubts = doubtsOf(campaign);
-  print(io, colorVerdict(colors, verdict, describeCounts(campaign), doubts));
-  for (const line of doubtLines(colors, doubts)) print(io, line);
+  print(io, colorVerdict(colors, verdict, describeCounts(campaign)));
+  for (const gap of describeGaps(campaign)) print(io, `  ${gap}`);
   if (exitCode === EXIT.interrupted)
     print(io, `  the campaign was interrupted${resumeHint(io, folder)}`);
   print(io, `report: ${displayPath(io, resolve(io.cwd, folder, REPORT_FILE))}`);

@@ -17,11 +17,10 @@ import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { Colors } from '../io/io.ts';
 import { formatDecimal, formatPercent, formatShare, pluralize } from '../../base/numbers.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/findings/confirm-live.ts';
-import type { Doubt } from '../../lab/run/doubts.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { describeStoppedStage, subjectOf } from '../../report/campaign/stages.ts';
 import { describeGuarantee } from '../../report/outputs/screen.ts';
-import { doubtSentence, markOf } from '../../report/verdict.ts';
+import { VERDICT_SYMBOLS } from '../../report/verdict.ts';
 
 export function describeSize(scenario: Scenario): string {
   const { operations, faults, overrides, replicas, clients } = shrunkSize(scenario);
@@ -69,21 +68,11 @@ export function describeCounts(campaign: CampaignOutput): string {
   return `${name}: ${counts}; ${pluralize(campaign.findings.length, 'finding')}`;
 }
 
-export const doubtLines = (colors: Colors, doubts: readonly Doubt[] = []): string[] =>
-  doubts.map((doubt) => colors.yellow(`  ${doubtSentence(doubt)}`));
-
 export const inTone = (colors: Colors, tone: Verdict, line: string): string =>
   colors[tone === 'violation' ? 'red' : tone === 'unknown' ? 'yellow' : 'green'](line);
 
-export function colorVerdict(
-  colors: Colors,
-  verdict: Verdict,
-  text: string,
-  doubts?: readonly Doubt[],
-): string {
-  const { sign, tone, suffix } = markOf(verdict, doubts);
-  return inTone(colors, tone, `${sign} ${text}${suffix}`);
-}
+export const colorVerdict = (colors: Colors, verdict: Verdict, text: string): string =>
+  inTone(colors, verdict, `${VERDICT_SYMBOLS[verdict]} ${text}`);
 
 /** Formats one line with the result of each guarantee. */
 export const formatGuaranteeResults = (

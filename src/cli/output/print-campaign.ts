@@ -6,7 +6,6 @@ import {
   corpusResultsWith,
   campaignVerdict,
   describePartialPass,
-  doubtsOf,
 } from '../../lab/campaign/verdict.ts';
 import {
   describeMeasurements,
@@ -53,7 +52,7 @@ import { describeEvidence } from '../../lab/campaign/statistics/evidence.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/findings/confirm-live.ts';
 import { withoutOrigin } from '../../lab/run/signature.ts';
-import { doubtSentence, markOf } from '../../report/verdict.ts';
+import { VERDICT_SYMBOLS } from '../../report/verdict.ts';
 
 /** The story of each finding after the first has at most this many lines. */
 const FURTHER_STORY_LINES = 12;
@@ -215,14 +214,11 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
   const totals = `${pluralize(operations, 'operation')}, ${formatDuration(virtualMs)} ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
   const headline = findingCount === 0 ? describeCounts(finished.output) : failureLine(finished);
   const partial = describePartialPass(finished.output);
-  const doubts = doubtsOf(finished.output);
-  const { sign, tone, suffix } = markOf(verdict, doubts);
   say(
     io,
-    `${sign} ${headline}${suffix}${partial === null ? '' : `; ${partial}`}`,
-    partial === null ? tone : 'unknown',
+    `${VERDICT_SYMBOLS[verdict]} ${headline}${partial === null ? '' : `; ${partial}`}`,
+    partial === null ? verdict : 'unknown',
   );
-  for (const doubt of doubts) say(io, `  ${doubtSentence(doubt)}`, 'unknown');
   const rule = findingCount === 0 ? null : describeMutantBug(system);
   if (rule !== null) say(io, `  ${rule}`, 'violation');
   printFindings(io, finished);

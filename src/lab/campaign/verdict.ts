@@ -5,15 +5,13 @@ import type { Verdict } from '../run/check-run.ts';
 import type { StoredAssessment } from './inconclusive.ts';
 import { missingIn } from './statistics/reach.ts';
 import { describePlanShare, describeTimeLeft, isPlanFinished } from '../plan/coverage.ts';
-import type { Doubt, Doubts } from '../run/doubts.ts';
-import { mergeDoubts } from '../run/doubts.ts';
 
 interface ScenarioVerdict {
   readonly verdict: Verdict;
   readonly signature: string | null;
 }
 
-interface CorpusVerdict extends ScenarioVerdict, Doubts {
+interface CorpusVerdict extends ScenarioVerdict {
   readonly nearby?: ScenarioVerdict | undefined;
 }
 
@@ -72,13 +70,6 @@ export function campaignVerdict(
   if (!allowsChance && count('unknown') + missingShards.length > 0) return 'unknown';
   const hasGap = inconclusive.some(({ mayBeChance }) => !(allowsChance && mayBeChance));
   return hasGap && allowInconclusive !== true ? 'unknown' : 'linearizable';
-}
-
-/** Lists the doubts of a campaign. It has none after a violation, which may have caused them. */
-export function doubtsOf(campaign: CampaignFacts): Doubt[] {
-  if (campaignVerdict(campaign) === 'violation') return [];
-  const { evidence, corpus = [], deployed = [] } = campaign;
-  return mergeDoubts(evidence, ...corpus, ...deployed.map((stage) => stage.evidence)).doubts ?? [];
 }
 
 /**

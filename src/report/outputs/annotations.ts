@@ -4,7 +4,6 @@ import {
   corpusResultsWith,
   campaignVerdict,
   describePartialPass,
-  doubtsOf,
 } from '../../lab/campaign/verdict.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign/summary.ts';
 import { escapeInvisible } from '../view/format.ts';
@@ -15,7 +14,6 @@ import {
 } from './campaign-text.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { formatScreen } from './screen.ts';
-import { doubtSentence } from '../verdict.ts';
 
 /** Escapes the characters that have a special meaning in a workflow command. */
 function escapeMessage(text: string): string {
@@ -27,8 +25,8 @@ function escapeProperty(text: string): string {
 }
 
 /**
- * Returns an error for each finding and failed corpus scenario, and a warning for each doubt and
- * each reason why the campaign is inconclusive.
+ * Returns an error for each finding and failed corpus scenario, and a warning for each
+ * reason why the campaign is inconclusive.
  */
 export function formatGitHubAnnotations(
   campaign: CampaignSummary,
@@ -46,13 +44,12 @@ export function formatGitHubAnnotations(
           });
     return `::error title=${title}::${escapeMessage(lines.map(escapeInvisible).join('\n'))}`;
   });
-  const warnings = [
-    ...doubtsOf(campaign).map(doubtSentence),
-    ...describeGaps(campaign).map((reason) => `inconclusive: ${reason}`),
-  ].map((text) => {
-    const title = escapeProperty(formatCampaignHeadline(campaign));
-    return `::warning title=${title}::${escapeMessage(text)}`;
-  });
+  const warnings = [...describeGaps(campaign).map((reason) => `inconclusive: ${reason}`)].map(
+    (text) => {
+      const title = escapeProperty(formatCampaignHeadline(campaign));
+      return `::warning title=${title}::${escapeMessage(text)}`;
+    },
+  );
   const corpusErrors = corpusResultsWith('violation', campaign).map(({ scenario, signature }) => {
     const title = escapeProperty(escapeInvisible(`${campaign.system}: ${signature ?? ''}`));
     return `::error title=${title}::${escapeMessage(escapeInvisible(`${scenario} fails again`))}`;

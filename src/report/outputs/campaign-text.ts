@@ -11,9 +11,9 @@ import type {
 import { sortFindings } from '../campaign/findings.ts';
 import { describeStoppedStage, subjectOf } from '../campaign/stages.ts';
 import { describeCorpusResults } from '../sections/campaign.ts';
-import { formatSummarySentence, markOf } from '../verdict.ts';
+import { formatSummarySentence } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
-import { describePartialPass, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
+import { describePartialPass } from '../../lab/campaign/verdict.ts';
 
 /** A finding paired with its saved run. */
 export interface FindingWithReport {
@@ -40,8 +40,7 @@ export function formatCampaignHeadline(campaign: CampaignTotals): string {
   const corpus = campaign.corpus === undefined ? '' : `; ${describeCorpusResults(campaign)}`;
   const subject = `${escapeInvisible(system)}${host === null ? '' : ` over ${host}`}, seed ${String(seed)}`;
   const partial = describePartialPass(campaign);
-  const { suffix } = markOf(campaignVerdict(campaign), doubtsOf(campaign));
-  return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${suffix}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
+  return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
 }
 
 export function explainFinding({ finding, report }: FindingWithReport): string {

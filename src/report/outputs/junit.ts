@@ -2,12 +2,7 @@
 // reason why the campaign is inconclusive becomes a test case. All passing cases share one test
 // case.
 
-import {
-  campaignVerdict,
-  describePartialPass,
-  overallResult,
-  doubtsOf,
-} from '../../lab/campaign/verdict.ts';
+import { campaignVerdict, describePartialPass, overallResult } from '../../lab/campaign/verdict.ts';
 import type { CampaignSummary, CampaignTotals, ReportedFinding } from '../campaign/summary.ts';
 import { countPassedCases, sourceOf } from '../campaign/stages.ts';
 import type { CorpusSummary } from '../sections/corpus.ts';
@@ -20,7 +15,6 @@ import {
 } from './campaign-text.ts';
 import { formatScreen } from './screen.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
-import { doubtSentence } from '../verdict.ts';
 
 const escapeLines = (lines: readonly string[]): string => lines.map(xmlText).join('\n');
 
@@ -79,10 +73,6 @@ function testsOf(campaign: CampaignTotals, findings: readonly FindingWithReport[
   return [
     ...details,
     { name: passedTestName, outcome: lacksFailure ? failure : '' },
-    ...doubtsOf(campaign).map((doubt) => ({
-      name: `no doubt about ${doubt.id}`,
-      outcome: `<skipped message="${xmlText(doubtSentence(doubt))}"/>`,
-    })),
     ...(partial === null
       ? []
       : [{ name: 'every planned case ran', outcome: `<skipped message="${partial}"/>` }]),

@@ -2,7 +2,7 @@
 
 import { printable } from 'linlab/porcupine/internal';
 import { describeExits, describeUncovered } from '../../lab/campaign/statistics/reach.ts';
-import { corpusResultsWith, campaignVerdict, doubtsOf } from '../../lab/campaign/verdict.ts';
+import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { formatFindingSize } from '../campaign/findings.ts';
 import { describeScope } from '../campaign/scope.ts';
@@ -20,7 +20,7 @@ import {
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { describeErrors } from '../../lab/campaign/findings/error-log.ts';
 import { describeEvidence } from '../../lab/campaign/statistics/evidence.ts';
-import { doubtSentence, markOf } from '../verdict.ts';
+import { VERDICT_SYMBOLS } from '../verdict.ts';
 
 /**
  * Escapes Markdown and HTML syntax and collapses whitespace, so the text is safe in a sentence or a
@@ -118,12 +118,10 @@ export function formatCampaignMarkdown(
   const { evidence, others = [] } = campaign;
   const corpusFailures = corpusResultsWith('violation', campaign);
   const corpusUnknowns = corpusResultsWith('unknown', campaign);
-  const doubts = doubtsOf(campaign);
-  const { sign } = markOf(campaignVerdict(campaign), doubts);
+  const sign = VERDICT_SYMBOLS[campaignVerdict(campaign)];
   const lines = [
     `## ${sign} ${escapeMarkdown(formatCampaignHeadline(campaign))}`,
     '',
-    ...doubts.map((doubt) => `> ${escapeMarkdown(doubtSentence(doubt))}\n`),
     ...(sign === '✗' || evidence === undefined
       ? []
       : [

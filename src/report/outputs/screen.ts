@@ -13,7 +13,7 @@ import type { Verdict } from '../../lab/run/check-run.ts';
 import { verdictLabel } from '../../lab/run/check-run.ts';
 import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
-import { doubtSentence, formatSummarySentence, introduceAnomaly, markOf } from '../verdict.ts';
+import { formatSummarySentence, introduceAnomaly, VERDICT_SYMBOLS } from '../verdict.ts';
 import { formatStates } from './states-text.ts';
 import { escapeInvisible } from '../view/format.ts';
 
@@ -47,7 +47,7 @@ export const describeGuarantee = ({
   verdict,
   explanation,
 }: Omit<GuaranteeResult, 'core'>): string =>
-  `${markOf(verdict).sign} ${guarantee} ${GUARANTEE_LABELS[verdict]}${verdict === 'holds' ? '' : `: ${explanation}`}`;
+  `${VERDICT_SYMBOLS[verdict]} ${guarantee} ${GUARANTEE_LABELS[verdict]}${verdict === 'holds' ? '' : `: ${explanation}`}`;
 
 function verdictLines(
   record: NarratedRun,
@@ -57,14 +57,16 @@ function verdictLines(
   block: Block,
 ): string[] {
   const { verdict, anomaly, guarantees = [] } = record.judgement;
-  const { sign, tone, suffix } = markOf(verdict, account.doubts);
   const label = verdictLabel(verdict, record.property) + (anomaly === null ? '' : `: ${anomaly}`);
   // The gist already explains the violation of a single guarantee.
   const results = verdict === 'violation' && guarantees.length === 1 ? [] : guarantees;
   const introduction = verdict === 'violation' ? introduceAnomaly(anomaly ?? '') : '';
   return [
-    ...block(`${sign} `, `${label}${suffix} (${describeTally(account.tally)}${remark})`, tone),
-    ...account.doubts.flatMap((doubt) => block(INDENT, doubtSentence(doubt), 'unknown')),
+    ...block(
+      `${VERDICT_SYMBOLS[verdict]} `,
+      `${label} (${describeTally(account.tally)}${remark})`,
+      verdict,
+    ),
     ...block(INDENT, formatSummarySentence(introduction + account.gist)),
     ...account.details.map((line) => INDENT + line),
     ...(account.states ? formatStates(account.states, width - INDENT.length) : []).map(
@@ -134,7 +136,7 @@ export function formatBareScreen(
   const label = verdictLabel(verdict, property) + (anomaly === null ? '' : `: ${anomaly}`);
   const omission = `omitted the story after an exception: ${String(error)}`;
   return [
-    `${markOf(verdict).sign} ${label}`,
+    `${VERDICT_SYMBOLS[verdict]} ${label}`,
     ...[explanation, omission, ...(options.warnings ?? [])].map((line) => INDENT + line),
     ...commandLines(options),
   ];

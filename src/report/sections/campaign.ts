@@ -6,7 +6,6 @@ import {
   corpusResultsWith,
   campaignVerdict,
   describePartialPass,
-  doubtsOf,
 } from '../../lab/campaign/verdict.ts';
 import { describeMeasurements } from '../measurements.ts';
 import type { IndexedFinding } from '../campaign/findings.ts';
@@ -33,20 +32,13 @@ import type { Markup } from '../markup.ts';
 import { html, NOTHING, withCode } from '../markup.ts';
 import type { Fact, RunReportOptions } from './run.ts';
 import { formatFindingSize } from '../campaign/findings.ts';
-import {
-  describeRunSize,
-  historySection,
-  commandBox,
-  factList,
-  runSection,
-  renderDoubts,
-} from './run.ts';
+import { describeRunSize, historySection, commandBox, factList, runSection } from './run.ts';
 import {
   formatSummarySentence,
   explainAnomaly,
   extractRuleDescription,
   systemTitle,
-  markOf,
+  VERDICT_SYMBOLS,
 } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
 import { describeErrors } from '../../lab/campaign/findings/error-log.ts';
@@ -90,8 +82,6 @@ function renderHeadline(
   const { system, cases, verdicts } = subjectOf(campaign);
   const stopped = describeStoppedStage(campaign);
   const kind = campaignVerdict(campaign);
-  const doubts = doubtsOf(campaign);
-  const { sign, tone, suffix } = markOf(kind, doubts);
   const findingCount = pluralize(findings.length, 'finding');
   const partial = describePartialPass(campaign);
   const badge =
@@ -102,7 +92,7 @@ function renderHeadline(
           ? pluralize(verdicts.violation, 'violation')
           : describeCorpusResults(campaign)
       : kind === 'linearizable'
-        ? `no findings${suffix || (partial === null ? '' : ', but partial')}`
+        ? `no findings${partial === null ? '' : ', but partial'}`
         : inconclusive.length > 0
           ? 'no findings, but low coverage'
           : 'no violations, but inconclusive';
@@ -115,10 +105,10 @@ function renderHeadline(
     verdicts.violation > 0
       ? `${systemTitle(system)} failed in ${formatDecimal(verdicts.violation)} of ${pluralize(cases, 'case')}${distinctSuffix}.`
       : `${systemTitle(system)} passed ${formatDecimal(countPassedCases({ verdicts }))} of ${pluralize(cases, 'case')}.`;
-  return html`<header class="verdict ${tone}">
-    <p class="badge ${tone}"><span aria-hidden="true">${sign}</span> ${badge}</p>
+  return html`<header class="verdict ${kind}">
+    <p class="badge ${kind}"><span aria-hidden="true">${VERDICT_SYMBOLS[kind]}</span> ${badge}</p>
     <h1>${stopped === null ? sentence : withCode(escapeInvisible(`${stopped}.`))}</h1>
-    ${renderDoubts(doubts)}${partial === null ? NOTHING : html`<p class="gist">This is a ${partial}.</p>`}
+    ${partial === null ? NOTHING : html`<p class="gist">This is a ${partial}.</p>`}
     ${rule === null ? NOTHING : html`<p class="gist">${causePrefix}${rule}.</p>`}
   </header>`;
 }

@@ -7,7 +7,6 @@ import type { Verdict } from '../../lab/run/check-run.ts';
 import type { Markup } from '../markup.ts';
 import { html, NOTHING } from '../markup.ts';
 import { escapeInvisible } from '../view/format.ts';
-import type { Doubts } from '../../lab/run/doubts.ts';
 
 interface Revision {
   /** The commit hash, or null outside a git repository. */
@@ -25,7 +24,7 @@ export interface StatusSummary {
   readonly passesSince: number;
 }
 
-export interface CorpusSummary extends Doubts {
+export interface CorpusSummary {
   readonly scenario: string;
   readonly verdict: Verdict;
   readonly signature: string | null;

@@ -15,13 +15,7 @@ import type { Markup } from '../markup.ts';
 import { html, NOTHING, withCode } from '../markup.ts';
 import { violatedRuleSection, divergenceSection } from './divergence.ts';
 import { renderRunTables } from '../tables/timeline.ts';
-import {
-  asSentence,
-  formatSummarySentence,
-  verdictSentence,
-  doubtSentence,
-  markOf,
-} from '../verdict.ts';
+import { asSentence, formatSummarySentence, verdictSentence, VERDICT_SYMBOLS } from '../verdict.ts';
 import type { ReplicaStateSource } from '../run-views.ts';
 import { buildRunViews } from '../run-views.ts';
 import type { RunView } from '../view/run-view.ts';
@@ -35,7 +29,6 @@ import { renderAccount } from './account.ts';
 import { violatedMsOf } from '../../lab/run/violation-time.ts';
 import { renderLoggedErrors, renderPrograms, renderStates } from './observations.ts';
 import { linkTo, storyLinker } from '../view/story-links.ts';
-import type { Doubt } from '../../lab/run/doubts.ts';
 
 /** Information that a run report displays in addition to the run record. */
 export interface RunReportOptions {
@@ -223,12 +216,9 @@ function describeFaults(record: RunRecord, view: RunView): string {
   return `${causes.length === 1 ? 'Fault' : 'Faults'}: ${causes.slice(0, NAMED_FAULTS_MAX).join('; ')}${more}.`;
 }
 
-export const renderDoubts = (doubts: readonly Doubt[]): Markup[] =>
-  doubts.map((doubt) => html`<p class="gist">${withCode(doubtSentence(doubt))}</p>`);
-
 function verdictMarkup(
   record: ReportedRun,
-  { gist, details, doubts, tally, states }: Account,
+  { gist, details, tally, states }: Account,
   headingLevel: HeadingLevel,
 ): Markup {
   const { verdict, anomaly, explanation } = record.judgement;
@@ -243,16 +233,15 @@ function verdictMarkup(
       ({ kind, atMs, detail }) =>
         html`<p class="explanation">Also, ${kind} at ${atMs} ms: ${asSentence(detail)}</p>`,
     );
-  const { sign, tone, suffix } = markOf(verdict, record.doubts);
-  return html`<p class="badge ${tone}">
-      <span aria-hidden="true">${sign}</span>
-      ${verdictLabel(verdict, record.property)}${suffix}${name}
+  return html`<p class="badge ${verdict}">
+      <span aria-hidden="true">${VERDICT_SYMBOLS[verdict]}</span>
+      ${verdictLabel(verdict, record.property)}${name}
     </p>
     <span class="tally">${describeTally(tally)}</span>
     ${headingLevel === 'h1' ? html`<h1>${sentence}</h1>` : html`<h3>${sentence}</h3>`} ${meaning}
     <p class="gist">${withCode(formatSummarySentence(gist))}</p>
     ${details.length === 0 ? NOTHING : html`<pre class="script">${details.join('\n')}</pre>`}
-    ${renderStates(states)} ${otherFailures}${renderDoubts(doubts)}`;
+    ${renderStates(states)} ${otherFailures}`;
 }
 
 /**
@@ -359,7 +348,7 @@ function renderBaselineRun(
     <summary>
       The same scenario on <code>${escapeInvisible(baseline.system)}</code>:
       <span class="badge ${baseline.judgement.verdict}"
-        ><span aria-hidden="true">${markOf(baseline.judgement.verdict).sign}</span>
+        ><span aria-hidden="true">${VERDICT_SYMBOLS[baseline.judgement.verdict]}</span>
         ${baseline.judgement.verdict}</span
       >
     </summary>
@@ -431,8 +420,7 @@ export function runSection(
     ${commandBox(extra.command)} ${nodeFileLinks(extra.nodeFiles)} ${renderPrograms(record)}`;
   const beside = html`${renderLoggedErrors(account.errors)}${ruleMarkup(record, extra, views, run)}`;
   const linkOf = storyLinker(view, run);
-  const { tone } = markOf(record.judgement.verdict, record.doubts);
-  const markup = html`<header class="verdict ${tone}">
+  const markup = html`<header class="verdict ${record.judgement.verdict}">
       ${verdictMarkup(record, account, headingLevel)} ${renderBudgetAdvice(record, extra.command)}
     </header>
     ${renderAccount(record, account, run, { below, beside, linkOf })}

@@ -18,7 +18,7 @@ export const CAUSE_STYLE = `
 .sequence td:last-child a{float:right;margin-left:10px;font-size:12px}.sequence .reply{color:var(--dim)}
 .sequence .route{display:none}.sequence .more td:last-child{color:var(--dim);padding-left:1.4em}
 .troubled :is(.track,strong){color:var(--bad)}.decisive{font-weight:650}
-.cause .injected{background:var(--doubt-fill)}.cause .only-failure{background:var(--bad-fill)}.cause .stepped{background:var(--lane)}
+.cause .injected{background:var(--warn-fill)}.cause .only-failure{background:var(--bad-fill)}.cause .stepped{background:var(--lane)}
 .listing{margin:0 0 10px;border:1px solid var(--rule);border-radius:7px;background:var(--card);overflow:hidden;font-size:13px}
 .listing figcaption{max-width:none;padding:3px 10px;border-bottom:1px solid var(--rule);font-weight:650;overflow-wrap:anywhere}
 .listing ol{margin:0;padding:0}.listing li{display:flex;gap:10px;padding-right:8px;align-items:baseline}
@@ -26,6 +26,6 @@ export const CAUSE_STYLE = `
 .listing code{flex:1;white-space:pre-wrap}.listing em{font-size:11px}
 .listing pre{margin:0;padding:4px 10px;white-space:pre-wrap;overflow-wrap:anywhere}.servers code{overflow-wrap:anywhere}
 .states{width:auto;margin:8px 0;border-collapse:collapse;font-size:13px}.states caption{caption-side:bottom;text-align:left;color:var(--dim)}
-.states :is(td,th){position:static;padding:2px 10px;text-align:left;white-space:normal}.states code{overflow-wrap:anywhere}.states .differs{background:var(--doubt-fill)}
+.states :is(td,th){position:static;padding:2px 10px;text-align:left;white-space:normal}.states code{overflow-wrap:anywhere}.states .differs{background:var(--warn-fill)}
 .listing .resumed{border-top:1px dashed var(--life)}.listing :target{outline:2px solid var(--accent);outline-offset:-2px}
 @media (max-width:900px){.cause,.evidence{grid-template-columns:minmax(0,1fr)}.sequence td:last-child a{float:none;margin:0 6px 0 0}.sequence :is(.node,.track){display:none}.sequence .route{display:inline}.sequence .at{white-space:normal;min-width:5em}}`;

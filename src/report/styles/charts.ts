@@ -8,7 +8,7 @@ export const CHART_STYLE = `
 td.drawn,th.drawn{min-width:110px;width:22%;white-space:nowrap;font-weight:400}td.drawn{vertical-align:middle}
 .strip{display:block;width:100%;height:12px;border-radius:2px}
 .length{fill:var(--accent);opacity:.55}
-.share.ok{fill:var(--good);opacity:.75}.share.fail{fill:var(--none);opacity:.6}.share.info{fill:var(--doubt);opacity:.75}
+.share.ok{fill:var(--good);opacity:.75}.share.fail{fill:var(--none);opacity:.6}.share.info{fill:var(--warn);opacity:.75}
 .band{fill:var(--accent);opacity:.3}.band.near{opacity:.45}.band.far{opacity:.4}.middle{fill:var(--accent)}
 .columns{columns:400px 4;column-gap:16px}.counted{break-inside:avoid}.counted th,.counted td{padding:4px 9px}
 .counted td.drawn,.counted th.drawn{min-width:48px;width:26%;padding-left:0}.counted th[scope=row]{white-space:normal}
@@ -26,10 +26,10 @@ figcaption{font-size:13.5px;color:var(--dim);margin-top:6px;max-width:60ch}figca
 .sides{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,340px),1fr));gap:0 48px}
 h1,.badge,summary,.note{overflow-wrap:anywhere}.badge{max-width:100%}
 details.latency{margin-top:22px}details.latency+.tables{margin-top:8px}.latency .chart{padding:0 14px 12px}.latency svg{height:190px}
-.latency circle{fill:var(--good)}.latency .fail{fill:var(--none)}.latency .info,.latency .open{fill:var(--doubt)}.latency .conflict{fill:var(--bad)}
+.latency circle{fill:var(--good)}.latency .fail{fill:var(--none)}.latency .info,.latency .open{fill:var(--warn)}.latency .conflict{fill:var(--bad)}
 .latency a:hover circle{stroke:var(--ink);stroke-width:2}.latency .shade{opacity:.1}.latency .quantile{stroke:var(--accent);stroke-dasharray:5 3}
 .latency text{paint-order:stroke;stroke:var(--card);stroke-width:3px}
-.rare{color:var(--doubt)}
+.rare{color:var(--warn)}
 .zoo{max-width:980px;margin-top:10px;padding:6px 10px;background:var(--card);border:1px solid var(--rule);border-radius:10px}
 .bug{display:grid;grid-template-columns:minmax(0,18em) minmax(0,1fr);gap:10px;align-items:center;padding:1px 0;font-size:12px;line-height:1.25;--own:var(--good)}
 .bug span{text-align:right;color:var(--dim);overflow-wrap:anywhere}.bug.worse span{color:var(--bad);font-weight:700}

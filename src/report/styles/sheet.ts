@@ -8,12 +8,12 @@ import { CAUSE_STYLE } from './cause.ts';
 
 const COLORS = `
 :root{--paper:#faf9f6;--card:#fff;--ink:#1b1f24;--dim:#5b6169;--rule:#e2dfd7;--lane:#f4f2ec;--life:#c9c6bd;
---accent:#1f55c4;--good:#1a6d33;--good-fill:#d9efdd;--bad:#b3261e;--bad-fill:#fde0db;--doubt:#8a5a00;--doubt-fill:#fdecc4;
+--accent:#1f55c4;--good:#1a6d33;--good-fill:#d9efdd;--bad:#b3261e;--bad-fill:#fde0db;--warn:#8a5a00;--warn-fill:#fdecc4;
 --none:#6d737b;--none-fill:#e9e9e6;--partition:#7a4fc9;--crash:#c0392b;--pause:#b7791f;--link:#127e93;
 --client-message:#626a75;--phase1:#9a3fb8;--phase2:#1f5fd0;--refusal:#c0261c;--learn:#0b7d6d;--beat:#9ca1a8;--lead:#d99a1c}
 @media screen and (prefers-color-scheme:dark){:root{--paper:#14161a;--card:#1c1f25;--ink:#e8e6e1;--dim:#a3a9b2;--rule:#33373f;
 --lane:#191c21;--life:#474c55;--accent:#8ab0ff;--good:#6fd08a;--good-fill:#1f4029;--bad:#ff8d80;--bad-fill:#56211d;
---doubt:#f0c05a;--doubt-fill:#453510;--none:#a3a9b2;--none-fill:#2b2f36;--partition:#b698ff;--crash:#ff8d80;--pause:#f0b95a;
+--warn:#f0c05a;--warn-fill:#453510;--none:#a3a9b2;--none-fill:#2b2f36;--partition:#b698ff;--crash:#ff8d80;--pause:#f0b95a;
 --link:#5cc7da;--client-message:#a9b1bd;--phase1:#d893f0;--phase2:#86b2ff;--refusal:#ff8d80;--learn:#52d0bb;--beat:#6d737b;--lead:#e8b64c}}`;
 
 const TEXT = `
@@ -31,10 +31,10 @@ code,pre,.number{font-family:ui-monospace,"SF Mono",Menlo,"DejaVu Sans Mono",mon
 p,dd,li,code{overflow-wrap:anywhere}td code{overflow-wrap:break-word}
 .patterns{position:absolute}
 .verdict{border-left:5px solid var(--none);padding:2px 0 2px 20px}
-.verdict.violation{border-color:var(--bad)}.verdict.linearizable,.verdict.holds{border-color:var(--good)}.verdict.unknown{border-color:var(--doubt)}
+.verdict.violation{border-color:var(--bad)}.verdict.linearizable,.verdict.holds{border-color:var(--good)}.verdict.unknown{border-color:var(--warn)}
 .badge{display:inline-block;margin:0;padding:2px 11px;border-radius:99px;font-weight:650;font-size:13px;border:1px solid currentColor}
 .badge.violation{color:var(--bad);background:var(--bad-fill)}.badge.linearizable,.badge.holds{color:var(--good);background:var(--good-fill)}
-.badge.unknown{color:var(--doubt);background:var(--doubt-fill)}
+.badge.unknown{color:var(--warn);background:var(--warn-fill)}
 .badge .anomaly{font-weight:400}
 .badge .anomaly::before{content:"· "}
 .meaning{font-size:16.5px;max-width:75ch}
@@ -101,15 +101,15 @@ button:disabled{opacity:.5;cursor:default}button:disabled:hover{border-color:var
 .key{display:inline-block;width:20px;height:12px;border-radius:3px;border:1.3px solid var(--none);flex:none}
 .key.ok,.key.linearizable,.key.holds{background:var(--good-fill);border-color:var(--good)}
 .key.fail{background:linear-gradient(transparent 5px,var(--none) 5px,var(--none) 6px,transparent 6px),var(--none-fill)}
-.key.unknown{background:var(--doubt-fill);border-color:var(--doubt);border-right-style:dotted}
-.key.info,.key.open{border:0;border-radius:0;background:var(--doubt)}.key.info{clip-path:polygon(0 0,100% 0,80% 25%,100% 50%,80% 75%,100% 100%,0 100%)}
+.key.unknown{background:var(--warn-fill);border-color:var(--warn);border-right-style:dotted}
+.key.info,.key.open{border:0;border-radius:0;background:var(--warn)}.key.info{clip-path:polygon(0 0,100% 0,80% 25%,100% 50%,80% 75%,100% 100%,0 100%)}
 .key.open{clip-path:polygon(0 0,65% 0,100% 50%,65% 100%,0 100%,0 84%,60% 84%,86% 50%,60% 16%,10% 16%,10% 84%,0 84%)}
 .key.conflict,.key.violation{background:var(--bad-fill);border:2px solid var(--bad)}
 .key.point{width:9px;height:9px;border-radius:0;transform:rotate(45deg);background:var(--ink);border-color:var(--card)}
 .key.begin{width:13px;height:13px;border-radius:9px;border:1.4px solid var(--ink);font:700 9px/10px ui-monospace,monospace;text-align:center;color:var(--ink)}.key.begin::before{content:"1"}
 .key.stuck{width:13px;height:13px;border-radius:9px;border:0;background:linear-gradient(transparent 5px,var(--card) 5px,var(--card) 8px,transparent 8px) center/8px 13px no-repeat,var(--bad)}
 .key.decide{width:9px;height:9px;background:var(--learn);border-color:var(--card);border-radius:0}
-.key.mark{width:0;height:0;border:5px solid transparent;border-bottom:8px solid var(--doubt);border-top:0;border-radius:0}
+.key.mark{width:0;height:0;border:5px solid transparent;border-bottom:8px solid var(--warn);border-top:0;border-radius:0}
 .key.life{width:10px;height:10px;border-radius:9px;border:2px solid var(--crash)}.key.snapshot{width:10px;height:4px;border:0;background:var(--learn)}
 .key.configure{width:9px;height:9px;border-radius:0;transform:rotate(45deg);border:2px solid var(--learn)}
 .key.log{width:0;height:12px;border:0;border-left:2px solid var(--dim)}
@@ -150,8 +150,8 @@ ${FAULTS}
 .bar{stroke-width:1.3}
 .bar.ok{fill:var(--good-fill);stroke:var(--good)}
 .bar.fail{fill:var(--none-fill);stroke:var(--none)}.strike{stroke:var(--none);stroke-width:1.3}
-.bar.info{fill:var(--doubt-fill);stroke:var(--doubt);stroke-dasharray:4 2}.bar.open{fill:var(--card);stroke:var(--doubt)}
-.give-up{stroke:var(--doubt);stroke-width:2}
+.bar.info{fill:var(--warn-fill);stroke:var(--warn);stroke-dasharray:4 2}.bar.open{fill:var(--card);stroke:var(--warn)}
+.give-up{stroke:var(--warn);stroke-width:2}
 .bar.merged{fill:var(--good-fill);stroke:var(--good);stroke-width:.6}
 .bar.conflict{fill:var(--bad-fill);stroke:var(--bad);stroke-width:2.2}
 .probe .bar{fill:var(--none-fill);stroke:var(--none)}
@@ -177,7 +177,7 @@ ${FAULTS}
 .moment.unsaved{fill:none;stroke:var(--bad);stroke-width:3}
 .moment.life{fill:none;stroke:var(--crash);stroke-width:2.4}.moment.snapshot{fill:var(--learn);stroke:none}
 .moment.configure{fill:var(--card);stroke:var(--learn);stroke-width:2.4}.moment.operator{fill:var(--learn);stroke:none}
-.moment.mark{fill:var(--doubt);stroke:none}.moment.follow{stroke:var(--lead);stroke-width:3}
+.moment.mark{fill:var(--warn);stroke:none}.moment.follow{stroke:var(--lead);stroke-width:3}
 .moment.log{stroke:var(--dim);stroke-width:1.6}.plot .log-text{fill:var(--dim);font-size:10.5px;paint-order:stroke;stroke:var(--card);stroke-width:3px;pointer-events:none}
 .moment.broken{fill:var(--bad);stroke:var(--card)}
 .plot .broken-label{fill:var(--card);font-weight:800;text-anchor:middle;font-size:13px}
@@ -238,7 +238,7 @@ th .sort{font:inherit;color:inherit;background:none;border:0;border-radius:3px;p
 th[aria-sort] .sort{color:var(--ink)}th[aria-sort=ascending] .sort::after{content:" ▲"}th[aria-sort=descending] .sort::after{content:" ▼"}
 tr.conflict td{background:var(--bad-fill)}
 .shares{width:100%;height:14px;border-radius:7px;margin-top:14px;display:block}
-.share.linearizable,.share.holds{fill:var(--good)}.share.violation{fill:var(--bad)}.share.unknown{fill:var(--doubt)}
+.share.linearizable,.share.holds{fill:var(--good)}.share.violation{fill:var(--bad)}.share.unknown{fill:var(--warn)}
 .broken-page{color:var(--bad)}`;
 
 const NARROW = `

@@ -27,7 +27,7 @@ const STEPS = `
 .scrub .place{font-variant-numeric:tabular-nums;font-weight:600;min-width:13.5em;text-align:right}
 .steps .controls{justify-content:space-between;margin:8px 0 0}.jumps{flex-wrap:wrap}.options{display:flex;flex-wrap:wrap;gap:4px 16px}
 .whole-run{flex:1 1 100%;width:100%;min-width:0;display:block;cursor:pointer;touch-action:pan-y;background:var(--lane);border-radius:4px}
-.thin{fill:var(--life)}.thin.ok{fill:var(--good)}.thin.info,.thin.open{fill:var(--doubt)}.thin.leads{fill:var(--lead)}.thin.down,.thin.broken,.thin.conflict{fill:var(--bad)}.thin.paused,.thin.failing{fill:var(--pause)}.thin.fault{fill-opacity:.6;stroke:none}
+.thin{fill:var(--life)}.thin.ok{fill:var(--good)}.thin.info,.thin.open{fill:var(--warn)}.thin.leads{fill:var(--lead)}.thin.down,.thin.broken,.thin.conflict{fill:var(--bad)}.thin.paused,.thin.failing{fill:var(--pause)}.thin.fault{fill-opacity:.6;stroke:none}
 .whole-run .sight{fill:var(--accent);fill-opacity:.09;stroke:var(--accent);stroke-width:1}.whole-run .now{stroke:var(--accent);stroke-width:2}
 .cursor-edge{pointer-events:none}.edge-ground{fill:var(--accent)}.plot .edge-label{fill:var(--card);font-weight:700}
 .scenery{border-top:1px solid var(--rule);margin-top:12px;padding-top:10px}
@@ -53,7 +53,7 @@ const STEPS = `
 .replica td.changed{font-weight:650}
 .was,.other{display:block;font-weight:400;font-size:12px;color:var(--dim)}
 .other{color:var(--bad)}.other::before{content:"≠ "}
-td.unsynced{color:var(--doubt)}
+td.unsynced{color:var(--warn)}
 .replica td.more{color:var(--dim);padding-left:12px}
 .cursor{stroke:var(--accent);stroke-width:1.6;stroke-dasharray:5 3;pointer-events:none}.cursor-head{fill:var(--accent);pointer-events:none}
 @media (max-width:900px){.replica th{width:40%}.parting{padding:12px 14px}.steps{padding:10px 10px 12px}.sides{grid-template-columns:minmax(0,1fr)}.scrub .place{min-width:0}.scrubber{flex-basis:100%;order:3}.steps button{min-height:38px}.scene{min-height:0}}

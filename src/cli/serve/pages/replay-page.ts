@@ -4,7 +4,7 @@ import { formatDuration } from '../../../base/numbers.ts';
 import { overallResult } from '../../../lab/campaign/verdict.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
-import { markOf } from '../../../report/verdict.ts';
+import { VERDICT_SYMBOLS } from '../../../report/verdict.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { ReplayOutput } from '../../../schemas/output.ts';
 import { describeNearby } from '../../output/nearby.ts';
@@ -43,10 +43,9 @@ function headlineOf({ request, state }: Replay): Markup {
         signature: output.anomaly,
       });
       const anomalySuffix = anomaly === null ? '' : `: ${escapeInvisible(anomaly)}`;
-      const { sign, tone, suffix } = markOf(verdict, output.doubts);
-      return html`<header class="verdict replayed ${tone}" id="headline">
-        <p class="badge ${tone}">
-          <span aria-hidden="true">${sign}</span> ${verdict}${suffix}${anomalySuffix}
+      return html`<header class="verdict replayed ${verdict}" id="headline">
+        <p class="badge ${verdict}">
+          <span aria-hidden="true">${VERDICT_SYMBOLS[verdict]}</span> ${verdict}${anomalySuffix}
         </p>
         <h1>Replayed ${request.file}${hostLabel}.</h1>
         <p class="meaning">${expectedText(state.output)}</p>

@@ -8,10 +8,10 @@ main.serve{max-width:1080px}
 .trail ol{list-style:none;display:flex;flex-wrap:wrap;gap:2px 8px;margin:0;padding:0}
 .trail li{overflow-wrap:anywhere}.trail li+li::before{content:"/";margin-right:8px;color:var(--life)}
 .trail a{text-decoration:none}.trail a:hover{text-decoration:underline}
-.lost{max-width:1024px;margin:14px auto 0;padding:8px 14px;border-radius:8px;background:var(--doubt-fill);color:var(--doubt);font-size:14px}
+.lost{max-width:1024px;margin:14px auto 0;padding:8px 14px;border-radius:8px;background:var(--warn-fill);color:var(--warn);font-size:14px}
 .badge{white-space:nowrap}
-.badge.running{color:var(--running);background:var(--running-fill)}.badge.died,.badge.failed,.badge.unreadable{color:var(--doubt);background:var(--doubt-fill)}
-.verdict.running{border-color:var(--running)}.verdict.died,.verdict.failed,.verdict.unreadable{border-color:var(--doubt)}
+.badge.running{color:var(--running);background:var(--running-fill)}.badge.died,.badge.failed,.badge.unreadable{color:var(--warn);background:var(--warn-fill)}
+.verdict.running{border-color:var(--running)}.verdict.died,.verdict.failed,.verdict.unreadable{border-color:var(--warn)}
 .unseen{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%);white-space:nowrap;margin:0}
 .filter-campaigns{display:flex;flex-wrap:wrap;gap:10px 12px;align-items:end;margin:18px 0 22px}
 .filter-campaigns label{display:grid;gap:3px;font-size:12px;color:var(--dim);flex:0 1 170px}.filter-campaigns label.wide{flex:1 1 240px}

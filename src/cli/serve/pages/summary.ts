@@ -5,13 +5,11 @@ import {
   corpusResultsWith,
   campaignVerdict,
   describePartialPass,
-  doubtsOf,
 } from '../../../lab/campaign/verdict.ts';
 import { describeStoppedStage, subjectOf } from '../../../report/campaign/stages.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { FindingOutput } from '../../../schemas/output.ts';
 import type { Campaign } from '../campaigns.ts';
-import { markOf } from '../../../report/verdict.ts';
 
 /** The status categories that determine a campaign's color and which filters it matches. */
 export const KINDS = [
@@ -171,13 +169,6 @@ const isFailing = ({ status }: Campaign): boolean =>
 
 export function summaryOf(campaign: Campaign): Summary {
   const base = baseSummaryOf(campaign);
-  const { status } = campaign;
-  const { sign, suffix } = markOf(
-    'linearizable',
-    status.kind === 'ended' ? doubtsOf(status.campaign) : [],
-  );
-  if (base.kind === 'linearizable' && suffix)
-    return { ...base, label: `no findings${suffix}`, tone: 'unknown', sign };
   const tone = isFailing(campaign) ? 'violation' : base.kind;
   return { ...base, tone, sign: SYMBOLS[tone] };
 }

@@ -2,7 +2,6 @@
 // the full wait has a verdict. That wait is expensive, so the first run to get it is the shrunk one.
 
 import { checkVerdict } from '../../run/check-run.ts';
-import { mergeDoubts } from '../../run/doubts.ts';
 import { sessionMapping } from '../../run/guarantees.ts';
 import type { RunOptions } from '../../run/outcome.ts';
 import type { RunningSystem } from '../../run/system.ts';
@@ -108,11 +107,10 @@ function withVerdict(
   const { case: index } = suspect;
   const { signature, verdict } = judgement;
   const sum = reviseVerdict(batch.sum, index, suspect.judgement, judgement);
-  const evidence = sum.evidence && { ...sum.evidence, ...mergeDoubts(sum.evidence, run?.outcome) };
   const others = batch.undecided.filter((each) => each !== suspect);
   return {
     ...batch,
-    sum: { ...sum, evidence },
+    sum,
     failing:
       signature === null
         ? batch.failing

@@ -13,8 +13,6 @@ import type { Reach } from './reach.ts';
 import { reachOf, addReach, describeReach } from './reach.ts';
 import type { PlanCoverage } from '../../plan/coverage.ts';
 import { addPlanCoverage } from '../../plan/coverage.ts';
-import type { Doubts } from '../../run/doubts.ts';
-import { mergeDoubts } from '../../run/doubts.ts';
 
 type Messages = Readonly<Record<string, string>>;
 
@@ -22,7 +20,7 @@ type Messages = Readonly<Record<string, string>>;
  * Counts that show whether a campaign exercised the system enough to pass. They are serializable
  * and can be merged in any order.
  */
-export interface Evidence extends Doubts {
+export interface Evidence {
   /** The number of cases that these counts cover. */
   readonly cases: number;
   /**
@@ -133,7 +131,6 @@ export function evidenceOf(scenario: Scenario, outcome: RunOutcome): Evidence {
   return {
     ...(reach && { reach }),
     ...(outcome.zeromq && { zeromq: outcome.zeromq }),
-    ...mergeDoubts(outcome),
     cases: 1,
     declaresOperations: false,
     completed,
@@ -193,7 +190,6 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
     ...(plan && { plan }),
     ...(reach && { reach }),
     ...(requiredMarks === undefined ? {} : { requiredMarks }),
-    ...mergeDoubts(left, right),
     cases: left.cases + right.cases,
     declaresOperations: left.declaresOperations || right.declaresOperations,
     completed,
