@@ -18,7 +18,7 @@ import { verdictLabel } from '../lab/run/check-run.ts';
 export { describeStatus } from './sections/corpus.ts';
 export type { ComparedCampaign } from './sections/compare.ts';
 export { formatSettingsWarning, describeCampaignDifferences } from './sections/compare.ts';
-export type { Comparison } from './campaign/comparison.ts';
+export type { ComparableCampaign, Comparison } from './campaign/comparison.ts';
 export { compareCampaigns } from './campaign/comparison.ts';
 export { describeFailingCases, sortFindings } from './campaign/findings.ts';
 export type { IndexedFinding } from './campaign/findings.ts';

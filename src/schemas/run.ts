@@ -37,8 +37,14 @@ const invariantId = z
   .describe('ID of the violated invariant.') as unknown as z.ZodType<InvariantId>;
 
 const origin = z
-  .exactOptional(z.strictObject({ error: z.string(), site: z.exactOptional(z.string()) }))
-  .describe('The error and the file:line that tell one crash from another.');
+  .exactOptional(
+    z.strictObject({
+      error: z.string(),
+      site: z.exactOptional(z.string()),
+      code: z.exactOptional(z.string()),
+    }),
+  )
+  .describe('The error, the file:line and a hash of that line, which tell one crash from another.');
 
 const subject = z
   .exactOptional(

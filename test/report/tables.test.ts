@@ -147,6 +147,7 @@ describe('table export', () => {
       const base = withAllSections(await getPassingCampaign(20, 2));
       const withCrashes = (...lines: number[]) => ({
         ...base,
+        crashCodes: new Map(lines.map((line) => [`crash: Error @ a.js:${line}`, 'same'])),
         findings: lines.map(
           (line) =>
             ({

@@ -7,6 +7,8 @@ export interface CrashOrigin {
   readonly error: string;
   /** The `file:line` that raised the error, without its directory. */
   readonly site?: string;
+  /** A hash of the source text of that line, if the file could be read. */
+  readonly code?: string;
 }
 
 /** Later words are more often data. In other languages, the site may be a logger that all errors share. */
@@ -43,12 +45,17 @@ export const withoutOrigin = (signature: string): string =>
 const withoutSite = (signature: string): string =>
   WITH_ORIGIN.test(signature) ? signature.replace(/ @ .*/, '') : signature;
 
+const siteOf = (signature: string): string => signature.slice(withoutSite(signature).length);
+
+/** A stored signature may end at the lowest limit of words, where today's goes on. */
 const continues = (longer: string, start: string): boolean =>
-  WITH_ORIGIN.test(start) && longer.startsWith(`${withoutSite(start)} `);
+  withoutSite(start).split(' ').length === 1 + WORDS_MAX.javascript &&
+  longer.startsWith(`${withoutSite(start)} `) &&
+  siteOf(longer) === siteOf(start);
 
 /**
- * Compares signatures from different versions of a program. An edit can move the site of a crash. A
- * signature that has no origin, or only the first words of an error, matches every more specific one.
+ * Compares the signatures of one scenario on different versions of a program. An edit can move the site
+ * of a crash. A signature without an origin matches every more specific one.
  */
 export function isSameSignature(left: string | null, right: string | null): boolean {
   if (left === null || right === null) return left === right;
@@ -60,3 +67,18 @@ export function isSameSignature(left: string | null, right: string | null): bool
     left === withoutOrigin(right)
   );
 }
+
+/** A finding's signature, with the `code` of its origin. */
+interface Located {
+  readonly signature: string;
+  readonly code: string | undefined;
+}
+
+/**
+ * Compares failures of different scenarios, which one line cannot be assumed to cause. A crash has only
+ * moved if its error and the text of its line are the same.
+ */
+export const hasMoved = (before: Located, after: Located): boolean =>
+  before.code !== undefined &&
+  before.code === after.code &&
+  withoutSite(before.signature) === withoutSite(after.signature);

@@ -5,7 +5,12 @@ import { findDifferingSettings } from './differing-settings.ts';
 import { campaignTables } from './tables.ts';
 import type { CampaignSummary } from './summary.ts';
 import type { Cell, DataTable } from '../tables/data-table.ts';
-import { isSameSignature } from '../../lab/run/signature.ts';
+import { hasMoved } from '../../lab/run/signature.ts';
+
+export interface ComparableCampaign extends CampaignSummary {
+  /** The `code` of each crash's origin, by signature. Default: none is known. */
+  readonly crashCodes?: ReadonlyMap<string, string>;
+}
 
 /**
  * The members of two sets, grouped by whether they occur in the first set, the second set or both.
@@ -200,15 +205,23 @@ function coveragePointTable(
   };
 }
 
-/** Gives a finding of `later` the signature that it has in `first`, if an edit has changed that. */
-function withEarlierSignatures(first: CampaignSummary, later: CampaignSummary): CampaignSummary {
+/** Gives a finding of `later` the signature that it has in `first`, if an edit has moved its crash. */
+function withEarlierSignatures(
+  first: ComparableCampaign,
+  later: ComparableCampaign,
+): CampaignSummary {
   const lacks = ({ findings }: CampaignSummary, wanted: string): boolean =>
     findings.every(({ signature }) => signature !== wanted);
+  const locate = ({ crashCodes }: ComparableCampaign, signature: string) => ({
+    signature,
+    code: crashCodes?.get(signature),
+  });
   const unmatched = first.findings
     .map(({ signature }) => signature)
     .filter((each) => lacks(later, each));
   const findings = later.findings.map((finding) => {
-    const index = unmatched.findIndex((each) => isSameSignature(each, finding.signature));
+    const after = locate(later, finding.signature);
+    const index = unmatched.findIndex((each) => hasMoved(locate(first, each), after));
     const [signature = finding.signature] =
       index >= 0 && lacks(first, finding.signature) ? unmatched.splice(index, 1) : [];
     return { ...finding, signature };
@@ -216,10 +229,10 @@ function withEarlierSignatures(first: CampaignSummary, later: CampaignSummary): 
   return { ...later, findings };
 }
 
-export function compareCampaigns(first: CampaignSummary, later: CampaignSummary): Comparison {
+export function compareCampaigns(first: ComparableCampaign, later: ComparableCampaign): Comparison {
   const second = withEarlierSignatures(first, later);
-  const signatures = ({ findings }: CampaignSummary): string[] =>
-    findings.map(({ signature }) => signature);
+  const signatures = ({ findings, others = [] }: CampaignSummary): string[] =>
+    [...findings, ...others].map(({ signature }) => signature);
   const coveragePointsOf = ({ coverage }: CampaignSummary): string[] => Object.keys(coverage.marks);
   const marks = compareSets(coveragePointsOf(first), coveragePointsOf(second));
   const tables = [

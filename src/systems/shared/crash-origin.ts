@@ -1,13 +1,17 @@
 // Finds the error and the throw site of a crash in a stack trace or in a program's output.
 
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { DETAIL, EXCEPTION, FATAL, LAST_WORDS } from '../../lab/run/logged-errors.ts';
 import type { CrashOrigin } from '../../lab/run/signature.ts';
 
 const QUOTE_MAX = 300;
 
-const SITE = /([\w.-]+\.(?:[cm]?[jt]sx?|go|rs|[ch](?:c|pp)?|java|kt|scala|rb|zig)):(\d+)/;
-const PYTHON_SITE = /([\w.-]+\.py)", line (\d+)/;
+const SITE =
+  /((?:file:\/\/)?(?:[A-Z]:)?[\w./\\@%+~-]*[\w.-]\.(?:[cm]?[jt]sx?|go|rs|[ch](?:c|pp)?|java|kt|scala|rb|zig)):(\d+)/;
+const PYTHON_SITE = /"([^"]+\.py)", line (\d+)/;
 const RUNTIME_FRAME = /\bnode:|\/src\/runtime\/\w+\.go/;
 
 /** The site of an assertion is the caller of such a function. */
@@ -23,10 +27,24 @@ const linesOf = (text: string): string[] =>
     .filter((line) => line.trim() !== '')
     .map((line) => (line.length > QUOTE_MAX ? `${line.slice(0, QUOTE_MAX)}…` : line.trimEnd()));
 
-function siteIn(lines: readonly string[], pattern = SITE): Pick<CrashOrigin, 'site'> {
+/** The source of a compiled program may be on another machine. */
+function codeAt(file: string, line: number): Pick<CrashOrigin, 'code'> {
+  try {
+    const source = readFileSync(file.startsWith('file:') ? fileURLToPath(file) : file, 'utf8');
+    const text = source.split('\n')[line - 1]?.trim();
+    return text ? { code: createHash('sha256').update(text).digest('hex').slice(0, 16) } : {};
+  } catch {
+    return {};
+  }
+}
+
+function siteIn(lines: readonly string[], pattern = SITE): Omit<CrashOrigin, 'error'> {
   const frame = lines.find((line) => pattern.test(line) && !RUNTIME_FRAME.test(line));
   const [, file, line] = pattern.exec(frame ?? '') ?? [];
-  return file === undefined ? {} : { site: `${file}:${String(line)}` };
+  if (file === undefined) return {};
+  const path = framesOf(frame ?? '')[0]?.file ?? file;
+  const name = /[\w.-]+$/.exec(file)?.[0];
+  return { site: `${String(name)}:${String(line)}`, ...codeAt(path, Number(line)) };
 }
 
 interface Frame {

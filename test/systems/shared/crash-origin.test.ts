@@ -47,7 +47,16 @@ it.each([
   [signature('gap', 2), true],
   ['crash', true],
   [signature('overlap'), false],
+  [signature('gap found'), false],
+  ['crash: Error @ log.js:1', false],
   ['liveness', false],
 ])('a saved signature %s matches after an edit: %s', (saved, expected) => {
   expect(isSameSignature(signature('gap'), saved)).toBe(expected);
+});
+
+it.each([
+  ['crash: panic index is @ log.go:21', true],
+  ['crash: panic index is @ log.go:22', false],
+])('a stored signature %s with three words matches only at its own site: %s', (saved, expected) => {
+  expect(isSameSignature('crash: panic index is gone @ log.go:21', saved)).toBe(expected);
 });
