@@ -13,7 +13,6 @@ import type { ServerOutcome } from '../dead-nodes.ts';
 import type { ProcessDefinition } from '../definition.ts';
 import type { ServerOptions } from '../purpose.ts';
 import { finalWriteKindOf, finalWriteOf } from './demands.ts';
-import { SILENT_NODE_REMEDY } from './wait.ts';
 
 /** The parts of a scenario that a control run replaces. */
 type Control = Partial<Scenario>;
@@ -98,29 +97,54 @@ async function acceptsAllWrites(
 
 const READS_RESPONSE = 'It also fails without faults, so check how `perform` reads the response';
 
-const REJECTS_WRITE = `${READS_RESPONSE}. If the servers reject such a write on purpose, return the rejection as a result that your own model accepts`;
+const ON_PURPOSE =
+  'If the servers reject such a write on purpose, return the rejection as a result that your own model accepts';
+
+const SILENT_NODE =
+  'A node is also silent without faults. If a standby accepts no connections on purpose, catch that error in `connect` or `perform`, and throw `Refused`';
+
+type History = ServerOutcome['history'];
+type Unanswered = NonNullable<ServerOutcome['unanswered']>;
+
+/** Counts the different results that the runs have had for the operation that failed last in the first run. */
+function countResults(failing: History, ...others: readonly History[]): number {
+  const kind = pairEvents(failing).findLast(({ outcome }) => outcome !== 'ok')?.input.kind;
+  const results = [failing, ...others]
+    .flatMap((history) => pairEvents(history))
+    .filter(({ input, outcome }) => outcome === 'ok' && input.kind === kind);
+  return new Set(results.map(({ operation }) => JSON.stringify(operation?.output))).size;
+}
 
 /**
- * Lists the control runs that must succeed, each with the meaning of a failure. A guess needs only the run
- * without faults, which keeps the shrinker from removing the cause.
+ * Returns why a request may have failed in a control run although the servers are right, or null if the
+ * operation has worked well enough to rule that out. An adapter may throw for only one sort of response,
+ * such as that for an absent key, so a read that fails with an error must have had two different results.
+ */
+function otherExplanation({ kind, hasTimedOut }: Unanswered, results: number): string | null {
+  if (kind === 'node') return SILENT_NODE;
+  if (hasTimedOut) return results > 0 ? null : READS_RESPONSE;
+  if (kind === 'read') return results > 1 ? null : READS_RESPONSE;
+  const cause = results > 0 ? 'It also fails without faults' : READS_RESPONSE;
+  return `${cause}. ${ON_PURPOSE}`;
+}
+
+/**
+ * Lists the control runs for a request. A guess needs only the run without faults, which keeps the
+ * shrinker from removing the cause.
  */
 function controlsFor(
   scenario: Scenario,
   operations: Operations,
-  { kind, hasTimedOut }: NonNullable<ServerOutcome['unanswered']>,
+  { kind, hasTimedOut }: Unanswered,
   isGuess: boolean,
-): [Control, string][] {
+): Control[] {
   const empty = onEmptyServers(scenario, operations);
-  if (kind === 'node')
-    return isGuess ? [] : [[empty, `A node is also silent without faults. ${SILENT_NODE_REMEDY}`]];
+  if (kind === 'node') return isGuess ? [] : [empty];
   // A deadlock needs no fault, and an adapter that rejects a response causes no timeout.
   // After a quiet ending, the final write is sent even if the clients' writes have succeeded.
-  const withoutFaults: [Control, string] =
-    kind === 'overwrite'
-      ? [{ faults: [], quietMs: 1 }, REJECTS_WRITE]
-      : [{ faults: [] }, READS_RESPONSE];
+  const withoutFaults = { faults: [], ...(kind === 'overwrite' && { quietMs: 1 }) };
   const faultless = hasTimedOut ? [] : [withoutFaults];
-  return isGuess ? faultless : [[empty, READS_RESPONSE], ...faultless];
+  return isGuess ? faultless : [empty, ...faultless];
 }
 
 /** Turns a request that kept failing into a failure, unless a control run offers another explanation. */
@@ -138,8 +162,14 @@ export async function judgeUnanswered(
     const isFailure = await acceptsAllWrites(scenario, outcome, operations, run);
     return isFailure ? failed : { ...outcome, rejectsWrites: true };
   }
-  for (const [control, meaning] of controlsFor(scenario, operations, unanswered, isGuess)) {
-    if (hasEnded(await run({ ...scenario, ...control }))) continue;
+  if (otherExplanation(unanswered, countResults(outcome.history)) === null) return failed;
+  const histories: History[] = [];
+  for (const control of controlsFor(scenario, operations, unanswered, isGuess)) {
+    const result = await run({ ...scenario, ...control });
+    histories.push(result.history);
+    const meaning = otherExplanation(unanswered, countResults(outcome.history, ...histories));
+    if (meaning === null) break;
+    if (hasEnded(result)) continue;
     const reason = outcome.undecided?.replace(DAMAGE_ADVICE, '') ?? unanswered.failure.detail;
     return { ...outcome, undecided: `${reason}. ${meaning}` };
   }
