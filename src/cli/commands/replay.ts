@@ -72,7 +72,7 @@ interface Replay {
 function replayOutput(
   record: RunRecord,
   { expected }: Scenario,
-  { nearby, unapplied, doubts }: ReplayResult,
+  { nearby, unapplied }: ReplayResult,
 ): ReplayOutput {
   const { verdict, anomaly, signature } = record.judgement;
   const matches = expected === undefined ? null : describeMismatches(expected, record).length === 0;
@@ -95,7 +95,6 @@ function replayOutput(
     ...(isHashSkipped ? { hashCompared: false } : {}),
     ...(unapplied.length === 0 ? {} : { unapplied: [...unapplied] }),
     ...(nearby === null ? {} : { nearby }),
-    ...(doubts && { doubts }),
   };
 }
 
@@ -293,11 +292,7 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
     (flags.json === true ? printStderr : print)(io, line);
   if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });
   else {
-    printReplay(
-      replay,
-      { ...displayedRun, doubts: result.doubts },
-      updated ?? displayedRun.scenario,
-    );
+    printReplay(replay, displayedRun, updated ?? displayedRun.scenario);
     if (flags.times !== undefined) {
       // An interrupt may have ended the only run.
       if (rate.runs > 0) print(io, `reproduced in ${describeRate(rate)}`);
@@ -377,14 +372,7 @@ export async function replayCommand(
     replayScenario({ ...request, system: withAttention(request.system, attention) }),
   );
   if (flags.report !== undefined)
-    await writeReport(
-      io,
-      flags.report,
-      file,
-      { ...result.record, doubts: result.doubts },
-      system,
-      flags,
-    );
+    await writeReport(io, flags.report, file, result.record, system, flags);
   const output = await finishReplay(replay, result);
   if (flags.emitTest !== undefined) writeTest(replay, flags.emitTest, result);
   const code =

@@ -21,7 +21,7 @@ import { makeInterruptible } from '../../runner/event-loop-yield.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { ShrinkOutput } from '../../schemas/output.ts';
 import type { Context } from '../io/context.ts';
-import { guaranteesFor, withGuarantees } from '../../lab/replay/execute.ts';
+import { guaranteesFor, scenarioToRun } from '../../lab/replay/execute.ts';
 import { EXIT } from '../../runner/exit-codes.ts';
 import {
   fileNameFor,
@@ -189,7 +189,7 @@ export async function shrinkCommand(
       examineSavedFailure({
         system: withAttention(makeInterruptible(system), attention),
         host,
-        scenario: withGuarantees(system, original, flags.guarantee),
+        scenario: scenarioToRun(system, original, flags.guarantee),
         signal,
         guarantees: flags.guarantee ?? guaranteesFor(original, system),
         budget,

@@ -9,6 +9,7 @@ import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts'
 import type { Guarantee } from '../scenario/guarantee.ts';
 import { LINEARIZABLE } from '../scenario/guarantee.ts';
 import type { Expectation, Scenario } from '../scenario/scenario.ts';
+import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { guaranteesField } from '../run/system.ts';
 import { isSameSignature } from '../run/signature.ts';
 import { checkInterruptibly } from '../run/interruptible-check.ts';
@@ -38,14 +39,24 @@ export function guaranteesFor(
   return guarantees ?? expected?.guarantees ?? system?.guarantees ?? LINEARIZABLE;
 }
 
-/** Returns the scenario to execute so that its run can be checked for `guarantees`. */
-export function withGuarantees(
+/** The definition owns the liveness deadline. Only a hand-written scenario can add one of its own. */
+function deadlineFor(system: SystemUnderTest, scenario: Scenario): number | null {
+  const { format, faults, provenance, progressWithinMs: saved } = scenario;
+  if (format !== SYSTEM_SCENARIO_FORMAT) return saved;
+  // The writes of the liveness check could replace a damaged value before it is read.
+  if (saved === null && faults.some(({ kind }) => kind === 'damage')) return null;
+  return system.progressWithinMs ?? (provenance === undefined ? saved : null);
+}
+
+/** Adapts a saved scenario to the current definition, so that its run can be checked for `guarantees`. */
+export function scenarioToRun(
   system: SystemUnderTest,
   scenario: Scenario,
   guarantees: readonly Guarantee[] = guaranteesFor(scenario, system),
 ): Scenario {
   return {
     ...scenario,
+    progressWithinMs: deadlineFor(system, scenario),
     ...(scenario.guarantees ? { guarantees } : guaranteesField(system, guarantees)),
   };
 }
@@ -71,7 +82,7 @@ export async function executeOnce(
   statesMax: number | null = null,
   options: RunOptions = {},
 ): Promise<RunRecord> {
-  const scenario = withGuarantees(system, saved, guarantees);
+  const scenario = scenarioToRun(system, saved, guarantees);
   const outcome = await withSystem(system, host, (running) =>
     running.execute(scenario, { trace: true, ...options }),
   );

@@ -9,7 +9,7 @@ import { isReproduced, measureRate } from '../run/rate.ts';
 import type { RunRecord } from '../run/record.ts';
 import type { HostName, RunningSystem } from '../run/system.ts';
 import { capabilitiesOf, HostError, waitsToSettle } from '../run/system.ts';
-import { buildCheckedRecord, withSystem, withGuarantees, guaranteesFor } from './execute.ts';
+import { buildCheckedRecord, withSystem, scenarioToRun, guaranteesFor } from './execute.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { withFullFaults } from './full-faults.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
@@ -20,8 +20,6 @@ import { describeUnapplied } from '../narrative/unapplied.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { canExplain, withCause } from '../cause/explain.ts';
 import { isUnfinished } from '../run/watch.ts';
-import type { Doubts } from '../run/doubts.ts';
-import { mergeDoubts } from '../run/doubts.ts';
 import { describeMissingSecrets, restoreSecrets } from 'linlab/porcupine/internal/text';
 
 export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
@@ -44,12 +42,12 @@ export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
 }
 
 /** The result of searching the schedules near a saved failure. */
-export interface NearbyResult extends Omit<VariationResult, 'failure' | 'doubts'> {
+export interface NearbyResult extends Omit<VariationResult, 'failure'> {
   readonly verdict: Exclude<Verdict, 'linearizable'>;
   readonly signature: string | null;
 }
 
-export interface ReplayResult extends Doubts {
+export interface ReplayResult {
   readonly verdict: Verdict;
   /** The run to show: a failing variation if there is one, and otherwise `exact`. */
   readonly record: RunRecord;
@@ -126,7 +124,7 @@ export async function replayExactly(
   running: RunningSystem,
 ): Promise<ReplayResult> {
   const { system, guarantees, stepsMax, times = 1, signal } = request;
-  let scenario = withGuarantees(system, request.scenario, guarantees);
+  let scenario = scenarioToRun(system, request.scenario, guarantees);
   const options = {
     trace: request.needsTrace ?? times === 1,
     deviations: scenario.overrides.length > 0,
@@ -138,7 +136,6 @@ export async function replayExactly(
     Pick<ReplayResult, 'exact' | 'output' | 'unapplied'>
   >();
   const errors: HostError[] = [];
-  let seen: Doubts = {};
   const runOnce = async (): Promise<boolean | null> => {
     try {
       const { outcome, record } = await runInFull(request, running, scenario, options);
@@ -151,7 +148,6 @@ export async function replayExactly(
       if (unapplied.length < (firstRuns.get(kind)?.unapplied.length ?? Infinity))
         firstRuns.set(kind, { exact: record, output: outcome, unapplied });
       if (signature !== null) signatures.set(signature, (signatures.get(signature) ?? 0) + 1);
-      seen = mergeDoubts(seen, outcome);
       return !reproduced && isUnfinished(outcome) ? null : reproduced;
     } catch (error) {
       if (!(error instanceof HostError) || error.code === 'unsupported') throw error;
@@ -171,7 +167,6 @@ export async function replayExactly(
     broken > 0 && isPass(exact.judgement.verdict) ? 'unknown' : exact.judgement.verdict;
   return {
     ...first,
-    ...mergeDoubts(seen, exact),
     verdict,
     exact,
     record: exact,
@@ -222,11 +217,11 @@ function requireFaults(replay: ReplayResult): ReplayResult {
 
 /** After an edit, a saved location or seed may select something else, so its substitutes must pass too. */
 async function verifyFaults(request: ReplayRequest, replay: ReplayResult): Promise<ReplayResult> {
-  const isInDoubt =
+  const mayDiffer =
     replay.unapplied.length === 0 &&
     request.scenario.faults.some(mayStrikeElsewhere) &&
     needsSearch({ ...request, isExact: false }, replay);
-  if (!isInDoubt) return replay;
+  if (!mayDiffer) return replay;
   const { failure, undecided } = await runVariations({
     ...request,
     signature: null,
@@ -234,10 +229,10 @@ async function verifyFaults(request: ReplayRequest, replay: ReplayResult): Promi
   });
   const reason = failure === null ? undecided : 'a substitute for it fails';
   if (reason === undefined) return replay;
-  const doubt = request.scenario.faults.some(stopPointOf)
+  const change = request.scenario.faults.some(stopPointOf)
     ? 'the saved crash point may now name a different call'
     : 'the saved power loss may now discard different writes';
-  return { ...replay, unapplied: [`${doubt}, and ${reason}`] };
+  return { ...replay, unapplied: [`${change}, and ${reason}`] };
 }
 
 /** An interrupted search counts no variations. */
@@ -263,7 +258,7 @@ async function searchIfNeeded(request: ReplayRequest, replay: ReplayResult): Pro
     ...(undecided !== undefined && { undecided }),
     ...(verdict === 'holds' && warning !== undefined && { warning }),
   };
-  if (verdict === 'holds') return { ...replay, nearby, ...mergeDoubts(replay, found) };
+  if (verdict === 'holds') return { ...replay, nearby };
   const result = { ...requireFaults({ ...replay, nearby }), verdict } as const;
   return failure === null ? result : { ...result, record: failure, output: failure };
 }

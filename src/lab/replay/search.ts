@@ -17,7 +17,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { withoutProbes } from '../shrink/order.ts';
 import { spansOf } from '../shrink/times.ts';
-import { guaranteesFor, buildCheckedRecord, withGuarantees } from './execute.ts';
+import { guaranteesFor, buildCheckedRecord, scenarioToRun } from './execute.ts';
 import type { Baseline } from './variation.ts';
 import { variationOf } from './variation.ts';
 import { isDisarmed } from './points.ts';
@@ -26,8 +26,6 @@ import { unappliedFaults } from '../run/unapplied.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
 import { isSameSignature } from '../run/signature.ts';
-import type { Doubts } from '../run/doubts.ts';
-import { mergeDoubts } from '../run/doubts.ts';
 
 /** The options of `searchVariations`. */
 export interface VariationSearch {
@@ -84,7 +82,7 @@ const SEARCH_OPTIONS = optionNames<VariationSearch>({
 });
 
 /** The result of `searchVariations`. */
-export interface VariationResult extends Doubts {
+export interface VariationResult {
   /** The number of variations that ran, including those without a verdict. */
   readonly variations: number;
   /** The number of variations that passed. None counts if the search is `undecided`. */
@@ -217,7 +215,6 @@ function whyUndecided(attempt: Attempt): string | null {
 }
 
 class Search {
-  seen: Doubts = {};
   readonly #request: VariationSearch;
   readonly #host: HostName;
   #running: RunningSystem | null = null;
@@ -272,7 +269,7 @@ class Search {
   ): Promise<Attempt> {
     const { system, scenario: saved, statesMax = null, stepsMax } = this.#request;
     const { guarantees = guaranteesFor(saved, system) } = this.#request;
-    const scenario = withGuarantees(system, variation, guarantees);
+    const scenario = scenarioToRun(system, variation, guarantees);
     this.#running ??= await system.start(this.#host);
     try {
       const outcome = await this.#running.execute(scenario, {
@@ -306,7 +303,6 @@ class Search {
     if (attempt instanceof HostError) return;
     const { verdict, signature } = attempt.record.judgement;
     if (isPass(verdict) && hasEvidence(attempt.record)) this.#passed++;
-    this.seen = mergeDoubts(this.seen, attempt.record);
     if (signature === null) return;
     const { signature: wanted = this.#request.scenario.expected?.signature ?? null } =
       this.#request;
@@ -388,7 +384,7 @@ export async function searchVariations(search: VariationSearch): Promise<Variati
 export async function runVariations(search: VariationSearch): Promise<VariationResult> {
   const started = new Search(search);
   try {
-    return { ...(await started.result()), ...started.seen };
+    return await started.result();
   } finally {
     await started.stop();
   }

@@ -3,6 +3,7 @@
 
 import type { Fault } from '../faults/fault.ts';
 import type { ClientPlan, Noise, Override, Scenario } from '../scenario/scenario.ts';
+import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { minimize } from 'linlab/porcupine/internal';
 import type { Part } from './parts.ts';
 import {
@@ -337,7 +338,8 @@ const countFaultsAndOverrides = ({ faults, overrides }: Scenario): number =>
 /** Tries to remove the liveness check, the end-of-run options and the seed. */
 export async function resetRunOptions(state: ShrinkState): Promise<void> {
   const { endingAsUsual } = state.shrinking;
-  if (state.current.progressWithinMs !== null) {
+  // A replay would restore the deadline of a system's definition.
+  if (state.current.format !== SYSTEM_SCENARIO_FORMAT && state.current.progressWithinMs !== null) {
     await tryCandidate(state, { ...endingAsUsual(state.current), progressWithinMs: null });
   }
   const withDefaultEnd = endingAsUsual(state.current);
