@@ -18,7 +18,6 @@ import {
 import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
 import { causeSchema, leaderChangeSchema } from './cause.ts';
-import { doubtsSchema } from './doubts.ts';
 import { withoutSecrets } from '../lab/run/secrets.ts';
 
 const locationFields = {
@@ -184,7 +183,6 @@ const stateChangeSchema = z.strictObject({
 });
 
 const observationFields = {
-  doubts: doubtsSchema,
   nodeNames: z
     .exactOptional(z.array(z.string()))
     .describe('Name of each node, by its index in the scenario.'),

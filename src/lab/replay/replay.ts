@@ -11,6 +11,7 @@ import type { HostName, RunningSystem } from '../run/system.ts';
 import { capabilitiesOf, HostError, waitsToSettle } from '../run/system.ts';
 import { buildCheckedRecord, withSystem, scenarioToRun, guaranteesFor } from './execute.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { withFullFaults } from './full-faults.ts';
 import type { VariationSearch, VariationResult } from './search.ts';
 import { isSavedFailure, runVariations } from './search.ts';
@@ -263,13 +264,29 @@ async function searchIfNeeded(request: ReplayRequest, replay: ReplayResult): Pro
   return failure === null ? result : { ...result, record: failure, output: failure };
 }
 
-/** Completes a replay with a search, if it needs one. A run that lacked a secret cannot pass. */
+/** A saved failure is exempt, because its search needs a variation with a result. */
+function describeMissingResults(
+  { scenario, host, guarantees }: ReplayRequest,
+  { history }: RunRecord,
+): string | null {
+  const lacksResults =
+    scenario.format === SYSTEM_SCENARIO_FORMAT &&
+    history.length > 0 &&
+    history.every(({ type }) => type !== 'ok') &&
+    !isSavedFailure(scenario, host, guarantees);
+  return lacksResults
+    ? 'no operation succeeded, so the history had no result to check. End the faults earlier, or start an operation after them'
+    : null;
+}
+
+/** Completes a replay with a search, if it needs one. A run that lacked a secret or results cannot pass. */
 export async function searchNearby(
   request: ReplayRequest,
   replay: ReplayResult,
 ): Promise<ReplayResult> {
   const undecided = isPass(replay.verdict)
-    ? describeMissingSecrets(request.scenario.clients)
+    ? (describeMissingSecrets(request.scenario.clients) ??
+      describeMissingResults(request, replay.exact))
     : null;
   return undecided === null ? searchIfNeeded(request, replay) : withdrawPass(replay, undecided);
 }
