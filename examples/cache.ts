@@ -30,7 +30,6 @@ class Cache {
 const key = fc.constantFrom('x', 'y');
 export const system = defineSystem({
   name: 'cache',
-  strict: true,
   expected: 'violation',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },

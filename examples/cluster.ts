@@ -8,7 +8,6 @@ const key = fc.constantFrom('x', 'y');
 
 export const system = defineSystem({
   name: 'cluster',
-  strict: true,
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },
   nodes: 3,

@@ -22,7 +22,6 @@ async function migrate({ url }: { url: string }): Promise<void> {
 
 export const system = defineSystem({
   name: 'deployment',
-  strict: true,
   guarantees: ['at-least-once'],
   settleMs: 10_000,
   // `add` places an order, and `read` returns the announcements.

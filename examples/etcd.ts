@@ -48,7 +48,6 @@ const serializable = process.env['SERIALIZABLE'] === '1';
 
 export const system = defineSystem({
   name: serializable ? 'etcd-serializable' : 'etcd',
-  strict: true,
   expected: serializable ? 'violation' : 'linearizable',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },

@@ -7,7 +7,6 @@ const server = `${import.meta.dirname}/store-server.mjs`;
 
 export const system = httpSystem({
   name: 'hasty-store',
-  strict: true,
   expected: 'violation',
   command: ({ port, dir }) => ['node', server, String(port), dir, '--hasty'],
   operations: {

@@ -8,7 +8,6 @@ const flags = process.env.SYNCED === '1' ? ['--synced'] : [];
 
 export const system = httpSystem({
   name: 'http-store',
-  strict: true,
   command: ({ port, dir }) => ['node', server, String(port), dir, ...flags],
   operations: {
     get: { request: 'GET /{key}', answers: { 200: '{body}', 404: null } },

@@ -5,7 +5,6 @@ import { models } from 'linlab/porcupine';
 
 export const system = defineSystem({
   name: 'jobs',
-  strict: true,
   guarantees: ['at-least-once'],
   // `add` submits a job, and `read` returns one entry for each time that a job ran.
   model: models.setall,

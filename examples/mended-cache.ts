@@ -34,7 +34,6 @@ function createCache(database: Database) {
 const key = fc.constantFrom('x', 'y');
 export const system = defineSystem({
   name: 'mended-cache',
-  strict: true,
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },
   open: ({ slow }) => createCache(slow(new Database())),

@@ -45,7 +45,6 @@ const flags = '--no-defaults --datadir={dir}/data --innodb-log-file-size=8M --us
 
 export const system = defineSystem({
   name: `mariadb-${level.replace(' ', '-')}`,
-  strict: true,
   ...listAppend({ isolation, predicates: hasAllSteps, rollbacks: hasAllSteps }),
   command: `
     PATH="$PATH:/usr/sbin"

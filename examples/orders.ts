@@ -16,7 +16,6 @@ async function post(url: string, body = {}): Promise<Record<string, unknown>> {
 
 export const system = defineSystem({
   name: 'orders',
-  strict: true,
   node: program('server'),
   roles: { provider: { node: program('provider'), faults: ['partition', 'client-link'] } },
   operations: { place: { cart: fresh() }, cancel: { id: resultOf('place', 'id') } },

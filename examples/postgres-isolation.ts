@@ -43,7 +43,6 @@ const asNonRoot = process.getuid?.() === 0 ? 'unshare --map-user=1000 --' : '';
 
 export const system = defineSystem({
   name: `postgres-${level.replace(' ', '-')}`,
-  strict: true,
   ...listAppend({ isolation, predicates: hasAllSteps, rollbacks: hasAllSteps }),
   command: `
     PATH="$PATH:$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -1)"  # Debian's location

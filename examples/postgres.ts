@@ -101,7 +101,6 @@ const server = {
 const accounts = defineSystem({
   ...server,
   name: `postgres-${level.replace(' ', '-')}`,
-  strict: true,
   model: bank({ initial: { alice: 100, bob: 100 } }),
   operations: {
     read: {},
@@ -120,7 +119,6 @@ const accounts = defineSystem({
 const register = defineSystem({
   ...server,
   name: `postgres-register-${level.replace(' ', '-')}`,
-  strict: true,
   model: swapRegister({ initial: null }),
   operations: { read: {}, swap: { value: fresh() } },
   async perform({ client: db }, operation) {

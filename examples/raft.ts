@@ -21,7 +21,6 @@ const key = fc.constantFrom('x', 'y');
 
 export const system = defineSystem({
   name: 'raft',
-  strict: true,
   model: kvModel,
   // A later read shows whether an append was lost, repeated or reordered.
   operations: { get: { key }, put: { key, value: fresh() }, append: { key, value: fresh() } },

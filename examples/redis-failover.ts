@@ -24,7 +24,6 @@ const READ = `#!lua\nreturn redis.call('get', KEYS[1])`;
 
 export const system = defineSystem({
   name: 'redis-failover',
-  strict: true,
   expected: 'violation',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },

@@ -64,7 +64,6 @@ async function add(redis: Redis, amount: number): Promise<number> {
 
 export const system = defineSystem({
   name: isFenced ? 'redis-fenced-lock' : 'redis-lock',
-  strict: true,
   expected: isFenced ? 'linearizable' : 'violation',
   model: counter,
   operations: { add: { amount: fc.integer({ min: 1, max: 9 }) }, read: {} },

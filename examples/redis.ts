@@ -105,7 +105,6 @@ function startCommand({ id, dir, host, port, ports, nodes }: ProcessNode): strin
 
 export const system = defineSystem({
   name: isStandalone ? 'redis' : 'redis-sentinel',
-  strict: true,
   expected: isStandalone ? 'linearizable' : 'violation',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },

@@ -93,7 +93,6 @@ async function release(name: string): Promise<boolean> {
 
 export const system = defineSystem({
   name: isSynced ? 'redlock-synced' : 'redlock',
-  strict: true,
   expected: isSynced ? 'linearizable' : 'violation',
   model: mutex,
   operations: { acquire: { owner }, release: { owner } },

@@ -5,7 +5,6 @@ import { models } from 'linlab/porcupine';
 
 export const system = defineSystem({
   name: 'sync',
-  strict: true,
   guarantees: ['eventual'],
   model: models.setall,
   operations: { add: { element: fresh() }, read: {} },

@@ -33,7 +33,6 @@ async function syncFirstSnapshot(dir: string): Promise<void> {
 
 export const system = defineSystem({
   name: BARRIER ? 'zookeeper-barrier' : 'zookeeper',
-  strict: true,
   expected: BARRIER ? 'linearizable' : 'violation',
   model: kvModel,
   operations: { get: { key }, put: { key, value: fresh() } },

@@ -3,6 +3,8 @@
 
 import * as z from 'zod';
 import type { BatchResult } from '../lab/campaign/execution/batch.ts';
+import type { RunCheckResult } from '../lab/run/check-run.ts';
+import { downgradeToUnknown } from '../lab/run/check-run.ts';
 import type { RunRecord } from '../lab/run/record.ts';
 import { SYSTEM_RUN_FORMAT } from '../lab/run/record.ts';
 import { withSavedKeyOrder } from '../lab/scenario/key-order.ts';
@@ -60,13 +62,25 @@ export function formatScenario(scenario: Scenario): string {
   return layOutScenario(withPlaceholders(scenarioSchema.parse(scenario)));
 }
 
+/** Releases up to 0.8.0 list the reasons why a run is undecided in `doubts`, and call it a pass. */
+function migrateDoubts(file: unknown): unknown {
+  const { doubts, ...run } = Object(file) as { doubts?: unknown; judgement?: RunCheckResult };
+  if (!Array.isArray(doubts) || !run.judgement) return file;
+  const undecided = doubts
+    .map(
+      (entry: unknown) => `${String(Object(entry).observation)}. ${String(Object(entry).remedy)}`,
+    )
+    .join('. ');
+  return { undecided, ...run, judgement: downgradeToUnknown(run.judgement, undecided) };
+}
+
 /** Parses a run record. Throws `InputError` if it is invalid. */
 export function parseRun(text: string, fileName: string): RunRecord {
   // The cast is needed because the schema validates only the displayed fields of trace steps and
   // produces unbranded numbers.
   const isCustomSystem = declaredFormat(text, fileName) === SYSTEM_RUN_FORMAT;
   const record = parseWithSchema(
-    isCustomSystem ? systemRunSchema : runSchema,
+    z.preprocess(migrateDoubts, isCustomSystem ? systemRunSchema : runSchema),
     text,
     fileName,
   ) as unknown as RunRecord;

@@ -2,6 +2,7 @@
 
 import type { Arbitrary } from 'linlab/porcupine/race';
 import type { AnyModel, Operation } from '../lab/run/operations.ts';
+import type { Scenario } from '../lab/scenario/scenario.ts';
 
 /** Maps each argument name to the fast-check arbitrary that generates its values. */
 export type Arguments = Readonly<Record<string, Arbitrary<unknown>>>;
@@ -57,15 +58,25 @@ export interface Definition<A extends OperationGenerators> {
   readonly operations: A;
   /**
    * After all faults have ended, a read and a write must succeed within this many milliseconds.
-   * Default: no liveness check.
+   * Default: up to 20 minutes of virtual time.
    */
   readonly progressWithinMs?: number;
   /**
-   * Turns each doubt into a finding or an error. Servers must then keep their data when all of them
-   * restart, keep running during faults, and answer again afterward. Default: `false`.
+   * Whether the system must recover: after the faults, reads and writes must succeed again. `false` turns
+   * off no other check. Default: `true`.
    */
   readonly strict?: boolean;
 }
+
+/** A time limit for the recovery requires one, even with `strict: false`. */
+export const mustRecover = (
+  definition: {
+    readonly strict?: boolean | undefined;
+    readonly progressWithinMs?: number | undefined;
+  },
+  { progressWithinMs }: Pick<Scenario, 'progressWithinMs'>,
+): boolean =>
+  definition.strict !== false || (progressWithinMs ?? definition.progressWithinMs) !== undefined;
 
 /**
  * Throw this from `perform` if an operation certainly had no effect and must not be sent again, as

@@ -7,7 +7,6 @@ import { formatDuration, formatTime, pluralize } from '../../base/numbers.ts';
 import { joinWithAnd } from '../faults/describe.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import { RULE_PREFIX } from '../run/custom-violation.ts';
-import type { Doubt } from '../run/doubts.ts';
 import type { LoggedError } from '../run/logged-errors.ts';
 import type { StateTable } from '../run/observations.ts';
 import { isSameSignature } from '../run/signature.ts';
@@ -32,7 +31,6 @@ import { splitExplanation } from './transactions.ts';
 export interface Account {
   readonly tally: Tally;
   /** The observations that a result without a violation leaves open. */
-  readonly doubts: readonly Doubt[];
   /** The result, with the values involved. */
   readonly gist: string;
   /** Further lines of the gist, such as the statements of transactions. */
@@ -215,7 +213,7 @@ function quoteError(
 
 /** Events beyond `linesMax` lines of the story are replaced with a count. */
 export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Account {
-  const { judgement, doubts = [] } = record;
+  const { judgement } = record;
   const { core } = analyzeRun(record);
   const tally = tallyOf(record);
   const story = storyOf(record, linesMax);
@@ -223,7 +221,6 @@ export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Acco
   const listed = tally.operations.done > FEW_OPERATIONS ? core : [];
   return {
     tally,
-    doubts: judgement.verdict === 'violation' ? [] : doubts,
     gist: summarizeVerdict(record),
     details: splitExplanation(judgement).slice(1),
     about: scenarioDescription(record),

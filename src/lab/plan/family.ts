@@ -1,6 +1,5 @@
 // The interface between the planner and the families of cases that it chooses from.
 
-import type { Doubts } from '../run/doubts.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Durations } from './durations.ts';
 import type { CaseSettings, Entry, PlanSettings } from './entry.ts';
@@ -10,7 +9,7 @@ import type { QuietSettings } from './quiet.ts';
 import type { Tolerance } from './turns.ts';
 import type { FaultKind } from '../faults/fault.ts';
 
-export interface PlannerSettings extends CaseSettings, Doubts, Pick<PlanSettings, 'settles'> {
+export interface PlannerSettings extends CaseSettings, Pick<PlanSettings, 'settles'> {
   readonly seed: number;
   /** The number of the plan's first case. */
   readonly start: number;
@@ -19,8 +18,6 @@ export interface PlannerSettings extends CaseSettings, Doubts, Pick<PlanSettings
   readonly hasProbes: boolean;
   /** Whether the limits allow cases with dozens of faults. */
   readonly allowsDenseCases: boolean;
-  /** Whether a restart of all nodes needs a case of its own, because other cases could hide a loss. */
-  readonly needsOutage: boolean;
   readonly tolerances: readonly Tolerance[];
   /** The custom faults that have no `undo`. */
   readonly finalFaults: readonly FaultKind[];

@@ -4,11 +4,10 @@ import { newDice, randomSeed } from '../generate/dice.ts';
 import type { Generator } from '../generate/generate.ts';
 import { allowsDenseCases, DEFAULT_LIMITS, generateDraft } from '../generate/generate.ts';
 import { completeScenario } from '../generate/interpret.ts';
-import { stageOf, takesDown } from '../generate/stage.ts';
+import { stageOf } from '../generate/stage.ts';
 import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
 import { hasPlan, waitsToSettle } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
-import { minorityOf, tryOutage } from './durability.ts';
 import type { CaseSettings } from './entry.ts';
 import { FAMILIES } from './families.ts';
 import type { PlannerSettings } from './family.ts';
@@ -67,7 +66,7 @@ interface PlanRequest {
 export async function plannerFor(
   { system, host, seed, guarantees }: PlanRequest,
   generator: Generator,
-  running: RunningSystem,
+  _running: RunningSystem,
   start: number,
 ): Promise<Planner | null> {
   const { workload, faults, faultsMax, replicas, guarantees: field } = generator.settings;
@@ -76,7 +75,7 @@ export async function plannerFor(
   const stage = stageOf(workload, replicas, faults);
   // Storms exceed the default size of a case, but respect any smaller limits.
   const hasRoom = allowsDenseCases(generator.settings) && faultsMax >= DEFAULT_LIMITS.faultsMax;
-  let settings: CaseSettings = {
+  const settings: CaseSettings = {
     workload,
     stage,
     pollMs: Math.ceil(workload.failoverMs || UNIT_MS),
@@ -92,33 +91,18 @@ export async function plannerFor(
       ...(field && { guarantees: field }),
     }),
   };
-  const gaps: string[] = [];
-  const needsTrial =
-    workload.nodesDownMax === undefined && stage.servers > 1 && faults.some(takesDown);
-  const trial = needsTrial ? await tryOutage(running, settings, guarantees) : null;
-  if (trial?.isDurable === false) {
-    settings = { ...settings, stage: { ...stage, downMax: minorityOf(stage) } };
-    gaps.push(
-      `crashes of most nodes at once, because the cluster failed a trial restart of all nodes (set \`nodesDownMax\` to ${String(stage.servers)} if it must survive one, or to fewer if it keeps its data in memory)`,
-    );
-  }
   const planSeed = randomSeed(newDice(seed, 0x91a));
-  const settles = waitsToSettle(system, guarantees);
-  // If only the final state counts, the later writes of other cases can hide a loss.
-  const needsOutage = trial === null ? settles : trial.doubts !== undefined;
   return newPlanner({
     ...settings,
     seed: planSeed,
     start,
-    settles,
+    settles: waitsToSettle(system, guarantees),
     guarantees,
-    needsOutage,
     hasProbes: hasPlan(system, host, faults),
     allowsDenseCases: hasRoom && workload.hasServerFaults === true,
     finalFaults: system.finalFaults ?? [],
     tolerances: tolerancesOf(stage, system.toleratedFailures, system.toleratedFaults),
     quiet: quietSettingsOf(system, guarantees),
-    gaps,
-    doubts: trial?.doubts,
+    gaps: [],
   });
 }

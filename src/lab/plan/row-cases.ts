@@ -24,7 +24,8 @@ export function rowCases(context: Context): Cases {
     : SIMULATED_FIRST_ROWS;
   const opening = [
     ...rows.slice(0, firstCount),
-    ...(settings.needsOutage ? outageEntries(settings) : []),
+    // If only the final state counts, the later writes of other cases can hide a loss.
+    ...(settings.settles ? outageEntries(settings) : []),
     ...(workload.hasServerFaults
       ? [
           ...keylessEntries(settings, settings.seed),

@@ -200,7 +200,7 @@ export function failuresAt(settings: PlanSettings, step: Step, durations: Durati
   const { stage } = settings;
   const { node, request, point } = step;
   if (request === undefined || point.reply) return [];
-  // The client of a job has finished, so only a rival can act while the request is in doubt.
+  // The client of a job has finished, so only a rival can act while the outcome of the request is unknown.
   const isJob = isJobCall(stage, step);
   const ownServer = writesAgain(settings) && node < stage.servers ? node : undefined;
   const failure = (way: Outage, forMs: number, rank: number): Treatment[] => {

@@ -159,7 +159,7 @@ export function withLastingEnd(
 
 /**
  * Returns the cases that take each node of a healthy cluster out in turn, starting with a follower.
- * Without any statement, such a case can only raise a doubt.
+ * Without any statement, such a case can only leave the test undecided.
  */
 export function turnEntries(
   { workload, stage, complete, pollMs }: CaseSettings,

@@ -1,7 +1,5 @@
 // Facts about a run's nodes that a host can observe without knowing their protocol.
 
-import type { Doubts } from './doubts.ts';
-
 /** The fields of a node's state that changed, formatted for display. Null marks a removed field. */
 export interface StateChange {
   readonly atMs: number;
@@ -52,7 +50,7 @@ export interface FinalIsolation {
   readonly replicas: readonly number[];
 }
 
-export interface Observations extends Doubts {
+export interface Observations {
   /** The name of each node, by its index in the scenario. Default: `r0`, `r1` and so on. */
   readonly nodeNames?: readonly string[];
   /** The node that responded to each operation, in invocation order. Null if none responded. */
@@ -91,7 +89,6 @@ const FIELDS = [
   'programs',
   'serverVersion',
   'finalIsolation',
-  'doubts',
 ] as const;
 
 /** Copies the observations that an outcome has. */

@@ -5,8 +5,6 @@ import type { Guarantee } from '../scenario/guarantee.ts';
 export type RunPurpose =
   /** Gets the verdict of the whole run, with all of its waits. */
   | { readonly kind: 'verdict' }
-  /** Learns about the system. The verdict is not reported, and real servers are replaced unless it passes. */
-  | { readonly kind: 'trial' }
   /** Looks for a failure. Skips the long waits after an exception or a violation of the guarantees. */
   | { readonly kind: 'search'; readonly guarantees: readonly Guarantee[] }
   /** A search that also ends an expensive wait with `isSuspected`, if another run can have the full wait. */

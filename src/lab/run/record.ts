@@ -18,8 +18,6 @@ import { observationsOf } from './observations.ts';
 import { versionOf } from './system.ts';
 import { periodsWithEffect, unusedOverrides } from './unapplied.ts';
 import type { Cause } from './cause.ts';
-import type { Doubt } from './doubts.ts';
-import { mergeDoubts } from './doubts.ts';
 import { maskNodeFile } from './secrets.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
@@ -83,17 +81,6 @@ export interface RunEnvironment {
 const formatFor = ({ format }: Scenario): RunRecord['format'] =>
   format === SYSTEM_SCENARIO_FORMAT ? SYSTEM_RUN_FORMAT : 'linlab/run@1';
 
-const NO_RESULTS: Doubt = {
-  id: 'results',
-  observation: 'no operation succeeded, so the history had no result to check',
-  remedy: 'End the faults earlier, or start an operation after them',
-};
-
-const isPassWithoutResults = ({ history }: RunOutcome, { verdict }: RunCheckResult): boolean =>
-  (verdict === 'linearizable' || verdict === 'holds') &&
-  history.length > 0 &&
-  history.every(({ type }) => type !== 'ok');
-
 /** Only a violation ends a run early, so any other run is `full` without saying so. */
 function traceFieldsOf(
   {
@@ -151,7 +138,6 @@ export function runRecord(
         nodeFiles: nodeFiles.map(maskNodeFile),
       }),
     ...observationsOf(outcome),
-    ...(isPassWithoutResults(outcome, judgement) && mergeDoubts(outcome, { doubts: [NO_RESULTS] })),
     ...truncateRunLog(outcome, violatedMs),
     ...(loggedErrors.length > 0 && { loggedErrors }),
   };

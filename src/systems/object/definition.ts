@@ -67,6 +67,8 @@ export interface ObjectDefinition<
  * defined.
  */
 export interface AnyObject extends StateCheckOptions<[state: unknown, previous: unknown]> {
+  readonly strict?: boolean | undefined;
+  readonly progressWithinMs?: number | undefined;
   readonly state?: ((object: unknown) => unknown) | undefined;
   open(tools: Tools): unknown;
   perform(object: unknown, operation: Operation): unknown;

@@ -64,7 +64,7 @@ export class LatencySchedule implements Schedule {
   /** The scheduled outages, in order of their start. A trigger can add one during the run. */
   readonly outages: Outage[] = [];
   /** Random noise ends at this time. */
-  healedMs = Infinity;
+  #healedMs = Infinity;
   #nowMs = 0;
 
   /**
@@ -92,6 +92,11 @@ export class LatencySchedule implements Schedule {
       const key = keyOf(override);
       this.#overrides.set(key, [...(this.#overrides.get(key) ?? []), override]);
     }
+  }
+
+  /** Ends the random noise once the last outage is over, and returns that time. */
+  heal(nowMs: number): number {
+    return (this.#healedMs = Math.max(nowMs, ...this.outages.map(({ toMs }) => toMs)));
   }
 
   /** Chooses the event that is due first. Ties go to the event that was scheduled first. */
@@ -146,7 +151,7 @@ export class LatencySchedule implements Schedule {
     const address = this.#addressOf(turn);
     const random = (): number => this.#randomFor(turn, 'delay');
     let ms =
-      turn.sinceMs >= this.healedMs
+      turn.sinceMs >= this.#healedMs
         ? 0
         : noiseDelayMs(this.#scenario, address, turn.sinceMs, random);
     for (const override of this.#overrides.get(keyOf(address)) ?? []) {
@@ -162,7 +167,7 @@ export class LatencySchedule implements Schedule {
    */
   #chooseFault(turn: PendingEvent): RequestFault | null {
     const [first] = turn.mishaps;
-    if (first === undefined || turn.sinceMs >= this.healedMs) return null;
+    if (first === undefined || turn.sinceMs >= this.#healedMs) return null;
     if (this.outages.some((outage) => outage.isDown && isDuring(outage, this.#nowMs))) {
       return turn.mishaps.includes('refused') ? 'refused' : first;
     }

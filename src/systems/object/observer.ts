@@ -96,15 +96,15 @@ export class ProgressCheck {
   ): Promise<void> {
     const { progressWithinMs } = this.#scenario;
     if (progressWithinMs === null) return;
-    latency.healedMs = Math.max(world.nowMs, ...latency.outages.map(({ toMs }) => toMs));
-    this.#deadlineMs = latency.healedMs + progressWithinMs;
+    const healedMs = latency.heal(world.nowMs);
+    this.#deadlineMs = healedMs + progressWithinMs;
     const probes = [
       ...finalReadsFor(operationsIn(this.#scenario), operations),
       ...progressWritesFor(operations),
     ];
     const failure = await runProbes(driver, probes, {
       nodes: 1,
-      afterMs: latency.healedMs - world.nowMs,
+      afterMs: healedMs - world.nowMs,
       shouldRetry: () => world.nowMs < this.#deadlineMs,
     });
     if (failure !== null)

@@ -3,6 +3,7 @@
 import { inspect } from 'node:util';
 import type { Operation as HistoryOperation } from 'linlab/porcupine';
 import { operationsOf } from 'linlab/porcupine';
+import { pairEvents } from 'linlab/porcupine/internal';
 import type { Slow } from 'linlab/porcupine/race';
 import type { PendingEvent, World } from 'linlab/porcupine/internal/race';
 import { inVirtualTime, mayWait, detectRealIo } from 'linlab/porcupine/internal/race';
@@ -13,7 +14,7 @@ import { REPETITION_ALLOWANCE, StormDetector } from '../../lab/run/storm.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunFailure, RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
-import { formatOperationCall } from '../definition.ts';
+import { formatOperationCall, mustRecover } from '../definition.ts';
 import { SIMULATOR_VERSION } from '../shared/simulator-version.ts';
 import { Clients } from './clients.ts';
 import type { ClientEvent } from '../shared/clients.ts';
@@ -22,6 +23,8 @@ import { LatencySchedule } from './latency.ts';
 import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
 import { Endless, runWithWatchdog } from './watchdog.ts';
 import { ProgressCheck, StateObserver } from './observer.ts';
+import { controlsFor, lastFailedCalls, RecoveryCheck } from './recovery.ts';
+import { SETTLE_MS } from '../../lab/scenario/guarantee.ts';
 import { Triggers } from '../shared/triggers.ts';
 import { countPlannedOperations } from '../../lab/scenario/size.ts';
 import { originOfStack } from '../shared/crash-origin.ts';
@@ -29,6 +32,9 @@ import { originOfStack } from '../shared/crash-origin.ts';
 /** The default step limit of a run is a base amount plus an amount per operation. */
 const BASE_STEPS = 1_000;
 const STEPS_PER_OPERATION = 200;
+
+/** The further steps for the recovery, most of which an object's own timers may use. */
+const RECOVERY_STEPS = 50_000;
 
 /** The share of a run's requests that must be repetitions for the run to be a storm. */
 const REPEATED_SHARE_MIN = 0.8;
@@ -46,6 +52,8 @@ interface Execution {
   /** A violated invariant or a failed liveness check, which ends the run. */
   readonly violation: RunFailure | null;
   readonly hasFinished: boolean;
+  /** Present if a kind of operation has not succeeded again after the faults. */
+  readonly stuck?: { readonly check: RecoveryCheck; readonly hasFinished: boolean };
   /**
    * The error with which the watchdog stopped an infinite loop, or null if there was no such loop.
    */
@@ -55,11 +63,17 @@ interface Execution {
 const messageOf = (error: unknown): string =>
   error instanceof Error ? error.message : inspect(error);
 
+interface Attempt extends RunOptions {
+  readonly stepsMax: number;
+  /** The kinds of operation that need not succeed again after the faults. */
+  readonly exemptKinds: readonly string[];
+}
+
 async function run(
   subject: AnyObject,
   operations: Operations,
   scenario: Scenario,
-  { stepsMax, trace = false }: RunOptions & { readonly stepsMax: number },
+  { stepsMax, exemptKinds, trace = false }: Attempt,
 ): Promise<Execution> {
   const { perform } = subject;
   const open = async (slow: Slow): Promise<unknown> => {
@@ -96,24 +110,72 @@ async function run(
       return violation !== null || isCrashed() || (driver.activeCount === 0 && isIdle());
     };
     let loopError: Endless | null = null;
-    const steps = world.trace.length + stepsMax;
-    const hasFinished = await runWithWatchdog((isStopped) =>
-      world.run(latency, () => isStopped() || isDone(), steps),
-    ).catch((error: unknown) => {
-      if (!(error instanceof Endless)) throw error;
-      loopError = error;
-      return true;
-    });
-    return {
-      world,
-      clients,
-      latency,
-      checks: observer.checks,
-      violation,
-      hasFinished,
-      loopError,
+    const runUntil = (isOver: () => boolean, steps: number): Promise<boolean> => {
+      const lastStep = world.trace.length + steps;
+      return runWithWatchdog((isStopped) =>
+        world.run(latency, () => isStopped() || isOver(), lastStep),
+      ).catch((error: unknown) => {
+        if (!(error instanceof Endless)) throw error;
+        loopError = error;
+        return true;
+      });
     };
+    const hasFailed = (): boolean => (violation ?? loopError) !== null || isCrashed();
+    const hasFinished = await runUntil(isDone, stepsMax);
+    const execution = { world, clients, latency, checks: observer.checks, hasFinished };
+    const isDisturbed = latency.outages.length + latency.deviations.length > 0;
+    const failed =
+      isDisturbed && hasFinished && driver.activeCount === 0 && !hasFailed()
+        ? lastFailedCalls(driver.history).filter(({ kind }) => !exemptKinds.includes(kind))
+        : [];
+    if (failed.length === 0) return { ...execution, violation, loopError };
+    const limitMs = scenario.progressWithinMs ?? subject.progressWithinMs ?? SETTLE_MS.sim;
+    const check = new RecoveryCheck(driver, operations, limitMs);
+    check.start(failed, latency.heal(world.nowMs));
+    const hasEnded = await runUntil(() => isDone() || check.isOverdue, RECOVERY_STEPS);
+    const isStuck = check.awaited !== null && !hasFailed();
+    const stuck = isStuck && { stuck: { check, hasFinished: hasEnded } };
+    return { ...execution, violation, loopError, ...stuck };
   });
+}
+
+const stepsFor = (scenario: Scenario): number =>
+  BASE_STEPS +
+  STEPS_PER_OPERATION *
+    (countPlannedOperations(scenario) + Math.ceil((scenario.progressWithinMs ?? 0) / 100));
+
+/** Returns whether new objects accept every call of the stuck kind in the control runs. */
+async function acceptsWithoutFaults(
+  subject: AnyObject,
+  operations: Operations,
+  controls: readonly Scenario[],
+  { kind }: Operation,
+): Promise<boolean> {
+  for (const control of controls) {
+    const attempt = { stepsMax: stepsFor(control), exemptKinds: operations.kinds };
+    const { driver } = (await run(subject, operations, control, attempt)).clients;
+    const isRejected = pairEvents(driver.history).some(
+      ({ input, outcome }) => input.kind === kind && outcome !== 'ok',
+    );
+    if (isRejected || driver.activeCount > 0) return false;
+  }
+  return true;
+}
+
+/** Repeats the run without waiting for a kind of operation, if the object may reject it on purpose. */
+async function runWithControls(
+  subject: AnyObject,
+  operations: Operations,
+  scenario: Scenario,
+  attempt: Attempt,
+): Promise<Execution> {
+  const execution = await run(subject, operations, scenario, attempt);
+  const awaited = execution.stuck?.check.awaited ?? null;
+  if (awaited === null) return execution;
+  const controls = controlsFor(scenario, execution.clients.driver.history, operations, awaited);
+  if (await acceptsWithoutFaults(subject, operations, controls, awaited)) return execution;
+  const exemptKinds = [...attempt.exemptKinds, awaited.kind];
+  return runWithControls(subject, operations, scenario, { ...attempt, exemptKinds });
 }
 
 type HungOperation = HistoryOperation<Operation, unknown>;
@@ -161,6 +223,7 @@ function failuresOf(execution: Execution, model: AnyModel, scenario: Scenario): 
     violation,
     hasFinished,
     loopError,
+    stuck,
   } = execution;
   const { nowMs: atMs, trace, loose } = world;
   if (loopError !== null)
@@ -173,6 +236,7 @@ function failuresOf(execution: Execution, model: AnyModel, scenario: Scenario): 
     return [{ kind: 'crash', replica: 0, atMs, step: trace.length, detail, origin }];
   }
   if (violation !== null) return [violation];
+  if (stuck) return stuck.hasFinished ? [stuck.check.failure] : [];
   const hungOperation =
     (hasFinished || isStalled(execution, scenario)) && driver.activeCount > 0
       ? findHungOperation(driver.history, model)
@@ -236,13 +300,12 @@ export async function execute(
   scenario: Scenario,
   options: RunOptions = {},
 ): Promise<RunOutcome> {
-  const count =
-    countPlannedOperations(scenario) + Math.ceil((scenario.progressWithinMs ?? 0) / 100);
-  const { stepsMax = BASE_STEPS + STEPS_PER_OPERATION * count } = options;
+  const { stepsMax = stepsFor(scenario) } = options;
+  const exemptKinds = mustRecover(subject, scenario) ? [] : operations.kinds;
   const runOnce = (): Promise<Execution> =>
-    run(subject, operations, scenario, { ...options, stepsMax });
+    runWithControls(subject, operations, scenario, { ...options, stepsMax, exemptKinds });
   const execution = await runOnce();
-  const { world, clients, latency, hasFinished } = execution;
+  const { world, clients, latency, hasFinished, stuck } = execution;
   const failures = failuresOf(execution, model, scenario);
   const isDeadlocked =
     execution.loopError === null &&
@@ -274,6 +337,7 @@ export async function execute(
     failures,
     ...(storm && { complaint: storm }),
     ...(hasFinished ? {} : { isCutShort: true }),
+    ...(stuck?.hasFinished === false && { undecided: stuck.check.undecided }),
     ...(isSerialized ? { undecided: SERIALIZED } : {}),
     ...(usesDependency || faultPeriods.length === 0 ? {} : { ineffectiveFaults }),
     ...(hasOnlyErrors

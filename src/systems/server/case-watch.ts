@@ -107,10 +107,10 @@ export class CaseWatch {
   }
 
   #onStall({ sinceMs, failure, isRejection }: Stall, suspicion: string): EarlyEnd | null {
-    const { definition, scenario, cluster, options, behavior, answers } = this.#run;
+    const { scenario, cluster, options, behavior, answers } = this.#run;
     if (behavior.patience === 'short') {
       const kind = answers.awaited;
-      const hasControls = definition.strict === true && scenario.progressWithinMs === null;
+      const hasControls = scenario.progressWithinMs === null;
       const guess =
         hasControls && (isRejection || kind === 'write')
           ? { unanswered: { failure, kind, hasTimedOut: false } }

@@ -36,7 +36,7 @@ export interface ServerOutcome extends WatchedOutcome {
   readonly deadNode?: { readonly replica: number; readonly failure: RunFailure };
   /** A turn in which the remaining nodes did not serve. It still needs a control run. */
   readonly stalledTurn?: { readonly turn: number; readonly failure: RunFailure };
-  /** In a strict run, a request that kept failing for the whole wait. It still needs control runs. */
+  /** A request that kept failing for the whole wait. It still needs control runs. */
   readonly unanswered?: {
     readonly failure: RunFailure;
     /** An `overwrite` is valid in every state. A server may reject any other `write` for a good reason. */

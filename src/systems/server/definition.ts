@@ -318,14 +318,14 @@ export interface ProcessDefinition<
   readonly spares?: number;
   /**
    * The number of nodes of one role that may be down at once. A node that has crashed counts for the
-   * rest of its case, because it may still be recovering. Default: all nodes. Without `strict`, a
-   * cluster that fails a trial restart of all nodes gets a doubt, and most cases crash only a minority.
+   * rest of its case, because it may still be recovering. Lower it for a cluster that keeps its data in
+   * memory. Default: all nodes.
    */
   readonly nodesDownMax?: number;
   /**
    * The number of these nodes that may stay down, isolated or with a failing disk. The cluster must then
    * read and write within `progressWithinMs`, or else within at least a minute. Default: no such check, but three or more
-   * nodes that stop whenever one is out get a doubt.
+   * nodes that stop whenever one is out leave the test undecided.
    */
   readonly toleratedFailures?: number;
   /**
@@ -370,6 +370,12 @@ export interface ProcessDefinition<
   readonly network?: 'proxies' | 'namespaces';
   /** The working directory of `command`. Default: the current working directory. */
   readonly cwd?: string;
+  /**
+   * The files and directories outside `dir` whose loss is harmless, such as `['logs', '/tmp/app-*.pid']`.
+   * A path is relative to `cwd`, and `*` matches any part of a name. Disk faults reach only `dir`, so a
+   * node that changes any other file leaves the test undecided. Default: none.
+   */
+  readonly disposableFiles?: readonly string[];
   /**
    * An extra readiness check, run once the node's first port accepts connections. A path such as
    * `/health` must respond successfully to GET. A regular expression must match the node's output.
@@ -454,13 +460,12 @@ export interface ProcessDefinition<
   >;
   /**
    * After all faults have ended, a read and a write must succeed within this many milliseconds.
-   * Default: the much longer wait of a strict test, and no liveness check without `strict`.
+   * Default: at least a minute, and up to 20 minutes in the simulator.
    */
   readonly progressWithinMs?: number;
   /**
-   * Turns each doubt into a finding or an error. Servers must then keep their data when all of them
-   * restart, and keep running during faults. Afterward, every node must answer, and reads and writes must
-   * succeed again. Default: `false`.
+   * Whether the system must recover: after the faults, every node must answer, and reads and writes must
+   * succeed again. `false` turns off no other check. Default: `true`.
    */
   readonly strict?: boolean;
   /**

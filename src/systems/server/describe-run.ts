@@ -1,10 +1,10 @@
 // Builds the outcome of a run so far from its clients, faults and nodes.
 
-import { mergeDoubts } from '../../lab/run/doubts.ts';
 import { AT_STEP_LIMIT } from '../../lab/run/outcome.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import { exitFailures } from './dead-nodes.ts';
 import { describeNodes } from './describe-nodes.ts';
+import { mayStayDown } from './final-checks.ts';
 import { hasReadLate } from './late-reads.ts';
 import { propertyField } from './options.ts';
 import { describeCommand } from './start-command.ts';
@@ -15,17 +15,19 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
   const { definition, cluster, driver, observer, clock } = run;
   const { effects, periods } = run.faults;
   const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
-  const exits = exitFailures(nodes, effects.supervisors);
-  const dead = nodes.filter((_, index) => !isFinished || effects.supervisors[index]?.death);
+  const { failures, deadNode } = exitFailures(nodes, effects.supervisors);
+  // A node that may stay down still has to declare its exits.
+  const isExcused = deadNode?.failure.kind === 'liveness' && mayStayDown(run);
+  const dead = nodes.filter(
+    (_, index) => !isFinished || (!isExcused && effects.supervisors[index]?.death),
+  );
   const judged = cluster.exits.judge((ms) => clock.msAt(ms), dead);
-  const [crash] = [...exits.failures, ...judged.failures];
-  const observed = observer.outcome();
+  const [crash] = [...failures, ...judged];
   return {
-    ...exits,
+    ...(deadNode && !isExcused && { deadNode }),
     history: driver.history,
     failures: [crash ?? [], observer.checks.failure ?? []].flat(),
-    ...observed,
-    ...mergeDoubts(observed, judged),
+    ...observer.outcome(),
     ...describeNodes(cluster, effects.supervisors),
     ...(!cluster.isSimulated && {
       programs: nodes.map(({ program }) => describeCommand(program.commandLine)),
@@ -53,16 +55,14 @@ const IN_QUIET_ENDING = `${AT_STEP_LIMIT} while the cluster was left alone to re
 /** Includes the verdicts that the final checks have reached so far. */
 export function describeRun(run: Run): ServerOutcome {
   const { settling, rules, answers, turns } = run;
-  const events = describeEvents(run, true);
   return {
-    ...events,
+    ...describeEvents(run, true),
     ...(run.isQuiet && { undecided: IN_QUIET_ENDING }),
     ...turns?.outcome,
     ...settling?.outcome,
     ...rules?.outcome,
     ...answers.outcome,
     ...((settling ?? rules) && answers.writeCount > 0 && { endsUnsettled: true }),
-    ...mergeDoubts(events, rules?.outcome, turns?.outcome, answers.outcome),
   };
 }
 

@@ -1,12 +1,10 @@
-// Records the programs of a cluster that end by themselves, and classifies each exit as a failure,
-// a doubt, or the behavior that the definition states. Only the order of events matters, because a
-// program may give up at any time after a fault.
+// Records the programs of a cluster that end by themselves, and classifies each exit as a failure or
+// as the behavior that the definition states. Only the order of events matters, because a program may
+// give up at any time after a fault.
 
 import type { Fault } from '../../lab/faults/fault.ts';
-import type { Doubt } from '../../lab/run/doubts.ts';
-import { mergeDoubts } from '../../lab/run/doubts.ts';
 import { NO_REPLICA } from '../../lab/run/observations.ts';
-import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
+import type { RunFailure } from '../../lab/run/outcome.ts';
 import { originOfOutput, originOfStack, quoteError } from '../shared/crash-origin.ts';
 import type { Ending } from './ending.ts';
 import type { RunningNode } from './platform.ts';
@@ -59,15 +57,12 @@ function isCrash({ signal, stack, diskError, hadSlowDisk, isInStart, isRequested
   return stack !== null && diskError === undefined && !isInStart && !isRequested;
 }
 
-const describeCause = ({ causes, diskError }: Exit): string =>
-  `An earlier ${String(diskError ?? causes.at(-1))} fault may explain that`;
-
 function failureOf(exit: Exit, atMs: number): RunFailure {
-  const { causes, signal, stack, output } = exit;
+  const { causes, diskError, signal, stack, output } = exit;
   const meaning =
     causes.length === 0
       ? 'No fault can explain that, because none has occurred since this process started'
-      : `${describeCause(exit)}. ${declarationFor(exit)}`;
+      : `An earlier ${String(diskError ?? causes.at(-1))} fault may explain that. ${declarationFor(exit)}`;
   const origin = stack === null ? originOfOutput(output()) : originOfStack(stack);
   const summary =
     describe(exit) +
@@ -83,25 +78,12 @@ function failureOf(exit: Exit, atMs: number): RunFailure {
   };
 }
 
-const doubtOf = (exit: Exit): Doubt => ({
-  id: `exit:${exit.node.name.replace(/\d+$/, '')}`,
-  observation: `${describe(exit)}. ${describeCause(exit)}`,
-  remedy: `${declarationFor(exit)}. Otherwise, set \`strict: true\` to get a shrunk finding`,
-});
-
 export class ExitLog {
-  readonly #isStrict: boolean;
   /** Real processes serve several runs, so this includes the faults of earlier ones. */
   readonly #faults = new Set<BegunFault>();
   readonly #starting = new Set<RunningNode>();
   readonly #recorded = new WeakSet<Ending>();
   #exits: Exit[] = [];
-  /** Whether a program has ever ended by itself. */
-  hasExit = false;
-
-  constructor(isStrict: boolean) {
-    this.#isStrict = isStrict;
-  }
 
   get hasFaultBegun(): boolean {
     return this.#faults.size > 0;
@@ -156,7 +138,6 @@ export class ExitLog {
               exitsOnPurpose.some((listed) => listed === kind) &&
               (target === node || !DISK_ERRORS.includes(kind)),
           );
-    this.hasExit = true;
     this.#exits.push({
       ...ending,
       node,
@@ -184,18 +165,11 @@ export class ExitLog {
   }
 
   /** The failed starts of the `dead` nodes are left out, because a control run judges them. */
-  judge(
-    msAt: (ms: number) => number,
-    dead: readonly RunningNode[] = [],
-  ): Pick<RunOutcome, 'failures' | 'doubts'> {
+  judge(msAt: (ms: number) => number, dead: readonly RunningNode[] = []): RunFailure[] {
     const open = this.#exits.filter(
       (exit) => isCrash(exit) || !(exit.isDeclared || (exit.isInStart && dead.includes(exit.node))),
     );
-    const failed =
-      open.find((exit) => isCrash(exit) || exit.causes.length === 0) ??
-      (this.#isStrict ? open[0] : undefined);
-    return failed === undefined
-      ? { failures: [], ...mergeDoubts({ doubts: open.map(doubtOf) }) }
-      : { failures: [failureOf(failed, msAt(failed.atMs))] };
+    const failed = open.find((exit) => isCrash(exit) || exit.causes.length === 0) ?? open[0];
+    return failed === undefined ? [] : [failureOf(failed, msAt(failed.atMs))];
   }
 }

@@ -6,6 +6,7 @@ import type { FaultPeriod, RunOutcome, RunFailure } from '../../lab/run/outcome.
 import { EMPTY_OUTCOME } from '../../lab/run/outcome.ts';
 import { HostError } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { mustRecover } from '../definition.ts';
 import type { Cluster } from './cluster.ts';
 import { loseUnsyncedWrites } from './fault-effects.ts';
 import type { RunningNode } from './platform.ts';
@@ -23,11 +24,11 @@ export class FirstStart {
     readonly period: FaultPeriod & { readonly replica: number };
   }[] = [];
   #cluster: Cluster | null = null;
-  readonly #isStrict: boolean;
+  readonly #mustRecover: boolean;
   #stall: RunFailure | null = null;
 
-  constructor(scenario: Scenario, { strict = false }: ProcessDefinition) {
-    this.#isStrict = strict;
+  constructor(scenario: Scenario, definition: ProcessDefinition) {
+    this.#mustRecover = mustRecover(definition, scenario);
     this.#scenario = scenario;
   }
 
@@ -65,9 +66,7 @@ export class FirstStart {
       cluster.launch(node);
     }
     const hasCrashed = this.#crashes.some(({ name }) => name === node.name);
-    await (hasCrashed && (this.#isStrict || node.exitsOnPurpose)
-      ? this.#supervise(cluster, node)
-      : cluster.untilReady(node));
+    await (hasCrashed ? this.#supervise(cluster, node) : cluster.untilReady(node));
   };
 
   /** Gives a node the time to get past a stale lock, and restarts it if it exits on purpose. */
@@ -96,15 +95,16 @@ export class FirstStart {
     }
   }
 
-  /** Adds the crashes to the outcome of `run`. A cluster that cannot start after one never passes. */
+  /** Adds the crashes to the outcome of `run`. A cluster that must recover never passes unless it starts. */
   async record(run: Promise<RunOutcome>): Promise<RunOutcome> {
     const outcome = await run.catch((error: unknown): RunOutcome => {
       if (error instanceof Interruption) throw error;
       if (this.#crashes.length === 0 || !(error instanceof HostError)) throw error;
+      const exits = this.#cluster?.exits.judge(() => 0) ?? [];
+      if (this.#stall && !this.#mustRecover) return { ...EMPTY_OUTCOME, failures: exits };
       return {
         ...EMPTY_OUTCOME,
-        ...this.#cluster?.exits.judge(() => 0),
-        ...(this.#stall && { failures: [this.#stall] }),
+        failures: this.#stall ? [this.#stall] : exits,
         undecided: `after a crash in the first start: ${error.message}`,
         ...(error.code === 'process-died' && { hasExited: true }),
       };

@@ -55,7 +55,7 @@ export async function readLate(run: Run, reads: readonly Probe[]): Promise<void>
 
 /** A search, a shrinker or a guess needs only the signature, which is that of a stale read. */
 function isShown(options: ServerOptions): boolean {
-  if (isGuess(options) || options.purpose?.kind === 'trial' || options.hash === false) return false;
+  if (isGuess(options) || options.hash === false) return false;
   return options.trace === true || behaviorOf(options).endsAtViolationOf === null;
 }
 

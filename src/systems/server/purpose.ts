@@ -7,7 +7,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { Control } from './rules/control.ts';
 
-/** Adds the runs that decide a failure which one run leaves in doubt. `of` is the purpose of that run. */
+/** Adds the runs that decide a failure which one run leaves open. `of` is the purpose of that run. */
 export type ServerPurpose =
   | RunPurpose
   /** Checks one rule after operations that run one at a time. */
@@ -69,7 +69,6 @@ export function behaviorOf(options: ServerOptions): RunBehavior {
   const purpose = purposeOf(options);
   switch (purpose.kind) {
     case 'verdict':
-    case 'trial':
       return USUAL;
     case 'search':
       return { ...USUAL, endsAtViolationOf: purpose.guarantees };

@@ -4,7 +4,6 @@
 import { formatDuration } from '../../base/numbers.ts';
 import { joinWithAnd } from '../../lab/faults/describe.ts';
 import { silencesNode, turnOf } from '../../lab/faults/fault.ts';
-import { describeDoubt } from '../../lab/run/doubts.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { formatOperationCall } from '../definition.ts';
 import type { ClientDriver } from '../shared/clients.ts';
@@ -37,7 +36,7 @@ interface TurnParts {
 }
 
 export class Turns {
-  outcome: Pick<ServerOutcome, 'stalledTurn' | 'undecided' | 'doubts'> = {};
+  outcome: Pick<ServerOutcome, 'stalledTurn' | 'undecided'> = {};
   readonly #parts: TurnParts;
   readonly #restsFromTurn: number;
   /** The nodes whose absence alone has stopped the others. */
@@ -136,13 +135,11 @@ export class Turns {
     }
     if (this.#stall) this.outcome = { stalledTurn: this.#stall };
     if (isStated || this.#indispensable.size < cluster.memberCount) return;
-    const doubt = {
-      id: 'availability',
-      observation: `the cluster stopped serving for ${formatDuration(waits.turn)} whenever one of its ${String(cluster.memberCount)} nodes was out`,
-      remedy:
-        'If it must tolerate that, add `toleratedFailures: 1` to the definition. If it needs all nodes, add `toleratedFailures: 0`',
+    const remedy =
+      'If it must tolerate that, add `toleratedFailures: 1` to the definition. If it needs all nodes, add `toleratedFailures: 0`';
+    this.outcome = {
+      undecided: `the cluster stopped serving for ${formatDuration(waits.turn)} whenever one of its ${String(cluster.memberCount)} nodes was out. ${remedy}`,
     };
-    this.outcome = definition.strict ? { undecided: describeDoubt(doubt) } : { doubts: [doubt] };
   }
 
   get #hasDamage(): boolean {

@@ -53,7 +53,7 @@ const answerMs = ({ readyWithinMs, failoverMs, settleMs = 0 }: Settings): number
 
 const recoveryMs = ({ failoverMs }: Settings): number => Math.max(5 * SECOND, 5 * failoverMs);
 
-/** A doubt decides no verdict, so its wait is shorter. A shrunk scenario may have lost its own deadline. */
+/** Without `toleratedFailures`, a stall is no finding, so its wait is shorter. A shrunk scenario may have lost its own deadline. */
 const turnMs = (settings: Settings, { progressWithinMs }: Schedule): number =>
   progressWithinMs ??
   settings.progressWithinMs ??
@@ -84,7 +84,7 @@ export const WAITS = {
     phase: 'start',
     subject: 'a node that crashed in its first start',
     formula: '2 × `readyWithinMs`, at least 1 min',
-    atLimit: '`liveness`, with `strict` or `exitsOnPurpose`',
+    atLimit: '`liveness`',
     ms: ({ readyWithinMs }) => Math.max(MINUTE, 2 * readyWithinMs),
   },
   database: {
@@ -253,7 +253,7 @@ export const WAITS = {
     formula:
       '`progressWithinMs`. Otherwise 3 × `failoverMs`, at least 3 s, and twice the longest fault with `backgroundMs`',
     atLimit:
-      '`liveness` with `progressWithinMs`, the next wait with `strict`, and otherwise `unknown`',
+      '`liveness` with `progressWithinMs`, and otherwise the wait for the system to answer again',
     ms: ({ failoverMs }, schedule) =>
       schedule.progressWithinMs ?? Math.max(3 * SECOND, 3 * failoverMs, backoffMsOf(schedule)),
   },
@@ -271,16 +271,9 @@ export const WAITS = {
     atLimit: '`liveness`',
     ms: (_, { progressWithinMs }) => progressWithinMs ?? 0,
   },
-  silentNode: {
-    phase: 'check',
-    subject: 'each node to answer',
-    formula: '3 × `failoverMs`, at least 3 s. A strict test has the next wait instead.',
-    atLimit: 'A doubt',
-    ms: ({ failoverMs }) => Math.max(3 * SECOND, 3 * failoverMs),
-  },
   answer: {
     phase: 'check',
-    subject: 'a strict system to answer again',
+    subject: 'the system, and each of its nodes, to answer again',
     formula:
       'The longest of 1 min, 2 × `readyWithinMs`, 10 × `failoverMs` and `settleMs`. The simulator extends it to the default for settling, within its step limit.',
     atLimit: '`liveness`',
@@ -312,8 +305,9 @@ export const WAITS = {
     phase: 'turns',
     subject: 'the remaining nodes to serve',
     formula:
-      '`progressWithinMs`. Otherwise as for a strict system with `toleratedFailures`, or 5 × `failoverMs` and at least 5 s without',
-    atLimit: '`liveness` with `toleratedFailures` if it recurs after a rest, and otherwise a doubt',
+      '`progressWithinMs`. Otherwise the minimum for an answer with `toleratedFailures`, or 5 × `failoverMs` and at least 5 s without',
+    atLimit:
+      '`liveness` with `toleratedFailures` if it recurs after a rest, and otherwise `unknown`',
     ms: turnMs,
   },
   rest: {

@@ -18,7 +18,7 @@ interface CheckOptions {
 
 /**
  * Returns the fields that declare the checks to a campaign. Throws a TypeError if an option is
- * invalid. `hasLogs` is true if a coverage point may be a pattern for log lines.
+ * invalid. Only servers have logs for a pattern to match, and only objects repeat any failed call.
  */
 export function declareChecks(
   {
@@ -28,10 +28,10 @@ export function declareChecks(
     sometimes = {},
     rules = {},
     progressWithinMs,
-    strict = false,
+    strict = true,
   }: CheckOptions,
   operations: Operations,
-  hasLogs: boolean,
+  isServer: boolean,
 ): Pick<SystemUnderTest, 'marks' | 'vocabulary' | 'progressWithinMs'> {
   const fail = (text: string): never => {
     throw new TypeError(`${name}: ${text}`);
@@ -45,7 +45,7 @@ export function declareChecks(
       fail(
         `\`${option}\` must be an object that maps names to conditions, but is ${inspect(conditions)}`,
       );
-    const acceptsPatterns = hasLogs && option === 'sometimes';
+    const acceptsPatterns = isServer && option === 'sometimes';
     for (const [key, condition] of Object.entries(conditions)) {
       const label = `${option}["${key}"]`;
       if (acceptsPatterns && types.isRegExp(condition)) continue;
@@ -64,7 +64,11 @@ export function declareChecks(
   if (progressWithinMs === undefined) return declared;
   if (!Number.isInteger(progressWithinMs) || progressWithinMs <= 0)
     fail(`\`progressWithinMs\` must be a positive integer, but is ${inspect(progressWithinMs)}`);
-  if (readKindsOf(operations).length === 0 && progressWritesFor(operations).length === 0)
+  if (
+    isServer &&
+    readKindsOf(operations).length === 0 &&
+    progressWritesFor(operations).length === 0
+  )
     fail(
       '`progressWithinMs` needs a read-only operation or one that writes a fresh() value. Add one, or remove the option',
     );

@@ -3,8 +3,6 @@
 
 import type { AnyNode } from 'acorn';
 import { parseExpressionAt } from 'acorn';
-import type { Doubt } from '../../lab/run/doubts.ts';
-import { describeDoubt, mergeDoubts } from '../../lab/run/doubts.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 
 type Check = (...args: never) => unknown;
@@ -91,18 +89,18 @@ function reliesOnAssertions(check: Check): boolean {
 
 const examined = new WeakMap<Check, boolean>();
 
-/** Call this if `check` has returned `undefined`. Returns no doubt if its assertions explain that. */
-export function doubtsOfUndefined(kind: 'rule' | 'invariant', name: string, check: Check): Doubt[] {
-  if (!examined.has(check)) examined.set(check, reliesOnAssertions(check));
-  if (examined.get(check)) return [];
-  const observation = `the ${kind} "${name}" returned undefined, so it may have checked nothing`;
-  const remedy = `Make \`${kind}s["${name}"]\` return a boolean, as in \`return order?.isPaid === true\`. If a helper makes its assertions, end it with \`return true\``;
-  return [{ id: `${kind}:${name}`, observation, remedy }];
+/** Takes the checks that have returned `undefined`, by name. The run needs assertions to explain that. */
+export function judgeUndefined(
+  kind: 'rule' | 'invariant',
+  checks: Iterable<readonly [string, Check]>,
+): Pick<RunOutcome, 'undecided'> {
+  for (const [name, check] of checks) {
+    if (!examined.has(check)) examined.set(check, reliesOnAssertions(check));
+    if (examined.get(check)) continue;
+    const remedy = `Make \`${kind}s["${name}"]\` return a boolean, as in \`return order?.isPaid === true\`. If a helper makes its assertions, end it with \`return true\``;
+    return {
+      undecided: `the ${kind} "${name}" returned undefined, so it may have checked nothing. ${remedy}`,
+    };
+  }
+  return {};
 }
-
-/** In a strict test, such a doubt is a mistake, which leaves the run without a verdict. */
-export const judgeUndefined = (
-  doubts: readonly Doubt[],
-  isStrict = false,
-): Pick<RunOutcome, 'doubts' | 'undecided'> =>
-  isStrict && doubts[0] ? { undecided: describeDoubt(doubts[0]) } : mergeDoubts({ doubts });

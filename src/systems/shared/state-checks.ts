@@ -8,7 +8,7 @@ import type { RunFailure, RunOutcome } from '../../lab/run/outcome.ts';
 import type { NamedState } from './state-table.ts';
 import { entriesOf, tabulate } from './state-table.ts';
 import type { Triggers } from './triggers.ts';
-import { doubtsOfUndefined, judgeUndefined } from './missing-verdict.ts';
+import { judgeUndefined } from './missing-verdict.ts';
 
 /** A condition on the state. It can return a boolean, or use assertions and return nothing. */
 export type Condition<Args extends unknown[]> = (...args: Args) => boolean | void;
@@ -16,7 +16,6 @@ export type Condition<Args extends unknown[]> = (...args: Args) => boolean | voi
 export interface StateCheckOptions<Args extends unknown[]> {
   readonly invariants?: Readonly<Record<string, Condition<Args>>> | undefined;
   readonly sometimes?: Readonly<Record<string, RegExp | Condition<Args>>> | undefined;
-  readonly strict?: boolean | undefined;
 }
 
 const TEXT_MAX = 300;
@@ -168,10 +167,7 @@ export class StateChecks<Args extends unknown[]> {
   }
 
   /** Returns the parts of a run's outcome that come from these checks. */
-  outcome(): Pick<RunOutcome, 'marks' | 'states' | 'stateChanges' | 'undecided' | 'doubts'> {
-    const doubts = [...this.#silent].flatMap(([id, check]) =>
-      doubtsOfUndefined('invariant', id, check),
-    );
+  outcome(): Pick<RunOutcome, 'marks' | 'states' | 'stateChanges' | 'undecided'> {
     const hasConditions = Object.values(this.#options.sometimes ?? {}).some(
       (point) => typeof point === 'function',
     );
@@ -179,7 +175,7 @@ export class StateChecks<Args extends unknown[]> {
       marks: this.#marks as RunOutcome['marks'],
       states: hasConditions ? this.#combinations : null,
       ...(this.#changes.length === 0 ? {} : { stateChanges: this.#changes }),
-      ...judgeUndefined(doubts, this.#options.strict),
+      ...judgeUndefined('invariant', this.#silent),
       ...(this.error === null ? {} : { undecided: this.error }),
     };
   }

@@ -31,8 +31,6 @@ export interface LoopSettings {
   readonly isWaiting: () => boolean;
   /** A loop is slowed once it has used this many steps. */
   readonly stepsMin: number;
-  /** Whether to slow a loop without messages too. Nothing shows whether it computes something. */
-  readonly slowsSilentLoops: boolean;
 }
 
 interface Loop {
@@ -138,7 +136,7 @@ export class BusyLoops implements LoopWatcher {
 
   #endWindow(loop: Loop): void {
     const { world } = this.#environment;
-    const { stepsMin, slowsSilentLoops } = this.#settings;
+    const { stepsMin } = this.#settings;
     const elapsedMs = world.nowMs - loop.sinceMs;
     const isFast = elapsedMs <= this.#windowMs(loop.isSlowed);
     const isRepeating = isFast && loop.known !== null && loop.newCount <= NEW_SHARE_MAX * WINDOW;
@@ -152,9 +150,7 @@ export class BusyLoops implements LoopWatcher {
     const isSteady = loop.start !== null && loop.rate <= GROWTH_MAX * loop.start.rate;
     if (!isRepeating) loop.start = null;
     else if (!isSteady) loop.start = { steps: world.steps, rate: loop.rate };
-    loop.isSlowed =
-      world.steps - (loop.start?.steps ?? Infinity) >= stepsMin &&
-      (loop.peer !== null || slowsSilentLoops);
+    loop.isSlowed = world.steps - (loop.start?.steps ?? Infinity) >= stepsMin;
     this.hasSlowed ||= loop.isSlowed;
     Object.assign(loop, { count: 0, newCount: 0, iterations: 0, sinceMs: world.nowMs });
   }

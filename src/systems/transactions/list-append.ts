@@ -82,7 +82,6 @@ function stepsArbitrary(
  * ```ts
  * export const system = defineSystem({
  *   name: 'lists',
- *   strict: true,
  *   ...listAppend({ isolation: 'serializable' }),
  *   open: ({ slow }) => new ListStore(slow(new Database())),
  *   perform: (store, { steps }) => store.transact(steps),

@@ -56,7 +56,7 @@ export class AwaitCheck {
   /** Set this before a call that can end the wait. */
   isDecisive = false;
   /** Describes a promise that the latest call abandoned when it failed. It may explain the failure. */
-  doubt: string | null = null;
+  abandonedPromise: string | null = null;
   readonly #host: Pick<SettlingHost, 'kind' | 'nowMs'>;
   #log: PromiseLog | null = null;
   /** Null before the first call. */
@@ -109,14 +109,14 @@ export class AwaitCheck {
   async end(holds: boolean): Promise<void> {
     const log = this.#log;
     this.#log = null;
-    this.doubt = null;
+    this.abandonedPromise = null;
     log?.close();
     const unfinished = log ? await findUnfinished(log) : [];
     this.#latest = { holds, unfinished: unfinished.length };
     if (holds && log?.hasStacks) this.#explained = Math.max(this.#explained, unfinished.length);
     const abandoned = unfinished.find(({ isAbandoned }) => isAbandoned);
     if (abandoned === undefined) return;
-    if (!holds) return void (this.doubt = describe(abandoned));
+    if (!holds) return void (this.abandonedPromise = describe(abandoned));
     this.#suspects.push(unfinished);
     this.#graceEndMs ??= this.#host.nowMs() + GRACE_MS;
   }

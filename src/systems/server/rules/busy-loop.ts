@@ -133,8 +133,9 @@ export function withBusyLoops(running: RunningServers): RunningServers {
     stop: () => running.stop(),
     async execute(scenario, options = {}) {
       const first: ServerOutcome = await running.execute(scenario, options);
-      const isInDoubt = first.hasSlowedLoop && !first.isSuspected && !hasPassed(scenario, first);
-      const outcome = isInDoubt ? await atFullSpeed(scenario, first, options) : first;
+      const mayNeedFullSpeed =
+        first.hasSlowedLoop && !first.isSuspected && !hasPassed(scenario, first);
+      const outcome = mayNeedFullSpeed ? await atFullSpeed(scenario, first, options) : first;
       return judgeLoop(running, scenario, outcome, options);
     },
   };

@@ -16,7 +16,7 @@ import type { Rule, RuleTarget } from './evaluate.ts';
 import { completedOperations, evaluateRule } from './evaluate.ts';
 import type { NamedResult, RulesOutcome } from './verdict.ts';
 import { describeError, describeFailure, judgeFailures } from './verdict.ts';
-import { doubtsOfUndefined, judgeUndefined } from '../../shared/missing-verdict.ts';
+import { judgeUndefined } from '../../shared/missing-verdict.ts';
 import type { ProbeFailure } from '../../shared/probes.ts';
 
 /** Numbers the `fresh()` values of added operations, apart from those of scenarios and other probes. */
@@ -62,12 +62,10 @@ export class RulePhase {
       .map(([name, check]) => ({ name, check, awaits: new AwaitCheck(host) }));
   }
 
-  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp' | 'doubts'> {
-    const doubts = [...this.#silent].flatMap(({ name, check }) =>
-      doubtsOfUndefined('rule', name, check),
-    );
+  get outcome(): RulesOutcome & Pick<RunOutcome, 'mayCatchUp'> {
+    const silent = [...this.#silent].map(({ name, check }) => [name, check] as const);
     return {
-      ...judgeUndefined(doubts, this.#target.definition.strict),
+      ...judgeUndefined('rule', silent),
       ...this.#outcome,
       ...this.#wait.outcome,
     };
@@ -142,8 +140,10 @@ export class RulePhase {
       rule.awaits.isDecisive = isDecisive;
       const result = await evaluateRule(this.#target, rule, operations);
       const { name } = rule;
-      const { mistake: message, doubt } = rule.awaits;
-      results.push(message ? { name, status: 'mistake', message } : { name, doubt, ...result });
+      const { mistake: message, abandonedPromise } = rule.awaits;
+      results.push(
+        message ? { name, status: 'mistake', message } : { name, abandonedPromise, ...result },
+      );
     }
     return results;
   }

@@ -12,7 +12,7 @@ export type RulesOutcome = Pick<RunOutcome, 'complaint' | 'suspicions' | 'undeci
 export interface NamedResult extends RuleResult {
   readonly name: string;
   /** Describes a promise that the rule abandoned when it failed. */
-  readonly doubt?: string | null;
+  readonly abandonedPromise?: string | null;
 }
 
 const describeCause = ({ message, place }: NamedResult): string =>
@@ -48,7 +48,9 @@ export function judgeFailures(
   judge: (sentence: string) => ReturnType<FinalWait['judge']>,
   history: readonly ClientEvent[],
 ): RulesOutcome {
-  const certain = failures.find(({ status, doubt }) => status === 'violated' && !doubt);
+  const certain = failures.find(
+    ({ status, abandonedPromise }) => status === 'violated' && !abandonedPromise,
+  );
   const first = certain ?? (failures[0] as NamedResult);
   const { isViolation, explanation } = judge(describeViolation(first));
   if (!isViolation) return { undecided: explanation };
@@ -58,6 +60,7 @@ export function judgeFailures(
     core: operationsNamedIn(failure.message, history),
   });
   if (certain) return { complaint: toViolation(certain) };
-  const undecided = describeError(first) + (first.doubt ? `. Also, ${first.doubt}` : '');
+  const undecided =
+    describeError(first) + (first.abandonedPromise ? `. Also, ${first.abandonedPromise}` : '');
   return { undecided, suspicions: failures.map(toViolation) };
 }
