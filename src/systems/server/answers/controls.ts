@@ -2,7 +2,6 @@
 // response or keep a broken connection, and the servers may reject the request on purpose.
 
 import { pairEvents } from 'linlab/porcupine/internal';
-import type { Fault } from '../../../lab/faults/fault.ts';
 import type { Operation, Operations } from '../../../lab/run/operations.ts';
 import { DAMAGE_ADVICE } from '../../../lab/run/outcome.ts';
 import type { ClientPlan, Scenario } from '../../../lab/scenario/scenario.ts';
@@ -56,18 +55,6 @@ function withResetConnection(scenario: Scenario, operations: Operations, node: n
 const hasEnded = ({ undecided, unanswered, isCutShort }: ServerOutcome): boolean =>
   (undecided ?? unanswered ?? isCutShort) === undefined;
 
-/** Returns whether the final checks succeed on empty servers, and in a run with only `faults`. */
-export async function passesControls(
-  scenario: Scenario,
-  operations: Operations,
-  faults: readonly Fault[],
-  execute: Execute,
-): Promise<boolean> {
-  for (const control of [onEmptyServers(scenario, operations), { faults }])
-    if (!hasEnded(await execute({ ...scenario, ...control }))) return false;
-  return true;
-}
-
 /**
  * Returns whether the servers accept every write of the final kind, both in the case without its faults
  * and when no other operation makes room between those writes.
@@ -111,8 +98,9 @@ function countResults(failing: History, ...others: readonly History[]): number {
   const kind = pairEvents(failing).findLast(({ outcome }) => outcome !== 'ok')?.input.kind;
   const results = [failing, ...others]
     .flatMap((history) => pairEvents(history))
-    .filter(({ input, outcome }) => outcome === 'ok' && input.kind === kind);
-  return new Set(results.map(({ operation }) => JSON.stringify(operation?.output))).size;
+    .filter(({ input, outcome }) => outcome === 'ok' && input.kind === kind)
+    .map(({ operation }) => (operation && 'output' in operation ? operation.output : undefined));
+  return new Set(results.map((output) => JSON.stringify(output))).size;
 }
 
 /**
