@@ -62,7 +62,7 @@ const STOP_REASON_DESCRIPTION =
 
 export const stopReasonSchema = z
   .discriminatedUnion('kind', [
-    z.strictObject({ kind: z.enum(['cases', 'plan', 'time', 'findings', 'interrupt']) }),
+    z.strictObject({ kind: z.enum(['cases', 'plan', 'time', 'findings', 'interrupt', 'fatal']) }),
     z.strictObject({
       kind: z.literal('plateau'),
       lastNews: count('Case number.')
@@ -198,11 +198,39 @@ export const stageSchema = z.strictObject({
 export const campaignSchema = z
   .strictObject({
     ...campaignFields,
+    verdict: z
+      .enum(['linearizable', 'violation', 'unknown'])
+      .optional()
+      .describe(
+        'Whether the whole campaign passed, failed or is undecided. A pass is `linearizable`, whichever guarantees were checked.',
+      ),
+    unappliedFaults: z
+      .array(z.strictObject({ system: z.string(), host: z.string(), faults: z.array(z.string()) }))
+      .optional()
+      .describe('For each stage, the enabled faults that it never applied or could not inject.'),
+    firstStage: z
+      .strictObject(campaignFields)
+      .pick({
+        cases: true,
+        casesPerSecond: true,
+        operations: true,
+        virtualSeconds: true,
+        verdicts: true,
+        guarantees: true,
+        evidence: true,
+        inconclusive: true,
+        faults: true,
+        leftOut: true,
+      })
+      .optional()
+      .describe(
+        'Present with `deployed`: the share of `system` in the fields that add up all stages.',
+      ),
     deployed: z
       .array(stageSchema)
       .optional()
       .describe(
-        'For the default campaign: the stages that tested the deployed store. They count toward the exit code, and `findings` includes theirs. The other counts cover only `system`.',
+        'For the default campaign: the stages that tested the deployed store. `verdict`, `findings` and the fields in `firstStage` cover them too.',
       ),
     untested: z
       .array(z.string())

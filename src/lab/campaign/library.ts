@@ -14,6 +14,7 @@ import {
   POSITIVE_INTEGER,
   POSITIVE_NUMBER,
 } from '../run/check-options.ts';
+import { isFatal } from '../run/fatal-error.ts';
 import { withHandover } from '../run/handover.ts';
 import { isSystem } from '../run/system.ts';
 import { ALL_GUARANTEES } from '../scenario/guarantee.ts';
@@ -57,7 +58,10 @@ export class InconclusiveError extends Error {
 export function withUndecidedCases(result: CampaignResult): CampaignResult {
   const { verdicts, unknowns, broken, cases, inconclusive } = result;
   if (verdicts.unknown === 0) return result;
-  const cause = broken[0]?.message ?? unknowns[0]?.record.judgement.explanation ?? '';
+  const fatal = broken.find(isFatal);
+  const cause = fatal
+    ? `in case ${String(fatal.case)}, ${fatal.message}`
+    : (broken[0]?.message ?? unknowns[0]?.record.judgement.explanation ?? '');
   const reason = `${String(verdicts.unknown)} of ${String(cases)} cases have no verdict (${cause})`;
   const gaps = [
     { reason, remedy: 'fix the cause, or examine them with `linlab run`', mayBeChance: false },
@@ -133,8 +137,8 @@ const SHARD: OptionRules<NonNullable<CampaignOptions['shard']>> = {
 
 /**
  * Runs a test campaign and resolves to its result, including any violations. Rejects if the system
- * cannot start. Rejects with an `InconclusiveError` if the campaign did not exercise the system
- * enough to count as a pass. In a test, prefer `testSystem`, which also rejects on a violation.
+ * cannot start. Rejects with an `InconclusiveError` if the campaign is undecided, because evidence
+ * is missing or a case has no verdict. In a test, prefer `testSystem`, which also rejects on a violation.
  */
 export const runLibraryCampaign = (options: CampaignOptions): Promise<CampaignResult> =>
   withHandover(() => resolveAndRun(options)).catch((error: unknown) =>
@@ -152,9 +156,7 @@ async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> 
     for (const line of describeErrors(finding))
       emitWarning(`runCampaign: ${result.system}: ${finding.signature}: ${line}`);
   if (request.allowInconclusive === true || result.interrupted) return result;
-  if (campaignVerdict(result, { allowsChance: true }) === 'unknown')
-    throw new InconclusiveError(result);
   if (campaignVerdict(result) === 'unknown')
-    emitWarning(new InconclusiveError(withUndecidedCases(result)).message);
+    throw new InconclusiveError(withUndecidedCases(result));
   return result;
 }

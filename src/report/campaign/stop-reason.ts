@@ -16,6 +16,8 @@ export function describeStopReason(ended: StopReason, cases: number): string {
       return 'the limit on findings was reached';
     case 'interrupt':
       return 'the campaign was interrupted';
+    case 'fatal':
+      return 'a case tried to exit, looped forever or ran out of memory';
     case 'plateau': {
       const { lastNews, chance } = ended;
       if (chance !== undefined)
