@@ -20,6 +20,7 @@ import { stopPointOf } from '../faults/fault.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { canExplain, withCause } from '../cause/explain.ts';
+import { undecidedIfFatal } from '../run/fatal-error.ts';
 import { isUnfinished } from '../run/watch.ts';
 import { describeMissingSecrets, restoreSecrets } from 'linlab/porcupine/internal/text';
 
@@ -106,7 +107,7 @@ async function runInFull(
   options: RunOptions,
 ): Promise<{ readonly outcome: RunOutcome; readonly record: RunRecord }> {
   const run = async (given: Scenario) => {
-    const outcome = await running.execute(given, options);
+    const outcome = await running.execute(given, options).catch(undecidedIfFatal);
     return {
       outcome,
       record: buildCheckedRecord(system, host, given, outcome, guarantees, statesMax),

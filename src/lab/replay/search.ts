@@ -25,6 +25,7 @@ import { mayStrikeElsewhere, substitutesFor } from './substitutes.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
+import { isFatal } from '../run/fatal-error.ts';
 import { isSameSignature } from '../run/signature.ts';
 
 /** The options of `searchVariations`. */
@@ -300,6 +301,10 @@ class Search {
 
   #count(attempt: Attempt): void {
     this.#variations++;
+    if (attempt instanceof HostError && isFatal(attempt)) {
+      this.#undecided ??= attempt.message;
+      this.#lastVariation = this.#variations;
+    }
     if (attempt instanceof HostError) return;
     const { verdict, signature } = attempt.record.judgement;
     if (isPass(verdict) && hasEvidence(attempt.record)) this.#passed++;
