@@ -26,7 +26,6 @@ export const system = defineSystem({
   operations: { get: { key }, put: { key, value: fresh() }, append: { key, value: fresh() } },
   nodes: 3,
   toleratedFailures: 1,
-  nodesDownMax: 3,
   ports: ['http', 'peer'],
   node: {
     entry: new URL('./raft-server.mjs', import.meta.url),
