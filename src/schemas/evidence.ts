@@ -19,6 +19,14 @@ export const evidenceSchema = z
     concurrentCases: count('Cases with several clients and a call that took time.'),
     faults: counts.describe('Applied faults by kind.'),
     ineffectiveFaults: messages.describe('Why a kind of fault never had an effect.'),
+    missedFaults: counts
+      .optional()
+      .describe('For each kind of fault that was never applied, the cases that scheduled it.'),
+    gaps: z
+      .array(z.strictObject({ reason: z.string(), remedy: z.string() }))
+      .readonly()
+      .optional()
+      .describe('The missing evidence that the counts do not show.'),
     requiredMarks: z
       .array(z.string())
       .readonly()
@@ -30,6 +38,11 @@ export const evidenceSchema = z
         timers: counts.describe('For each line that set a timer, 1 if the timer fired.'),
         idleMs: count('The longest idle period.'),
         unobserved: z.array(z.string()).readonly().describe('What the host could not observe.'),
+        outsideFiles: z
+          .array(z.string())
+          .readonly()
+          .optional()
+          .describe('The files that nodes changed outside `dir`, except `disposableFiles`.'),
         exits: z
           .record(z.string(), z.string())
           .optional()

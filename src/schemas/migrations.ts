@@ -6,6 +6,7 @@
 
 import { EMPTY_SUM } from '../lab/campaign/execution/batch.ts';
 import { summarizeCounts } from '../lab/campaign/statistics/summary.ts';
+import { TOTAL_FIELDS } from '../lab/campaign/whole-campaign.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -52,8 +53,47 @@ function withGaps(campaign: Fields): Fields {
   return { inconclusive, ...rest };
 }
 
+const withoutDoubts = ({ doubts: _doubts, ...rest }: Fields): Fields => rest;
+
+/** 0.8.0 lists `doubts` beside a pass. Each is an observation that the definition has to decide. */
+const gapsOfDoubts = (...owners: unknown[]): Fields[] =>
+  owners
+    .flat()
+    .flatMap((owner) => (isFields(owner) ? (owner['doubts'] ?? []) : []))
+    .filter(isFields)
+    .map(({ observation, remedy }) => ({ reason: observation, remedy }));
+
+/** Replaces the doubts of `totals.evidence` with `gaps`. */
+function withEvidenceGaps(totals: Fields, gaps: readonly Fields[]): Fields {
+  const { evidence } = totals;
+  if (!isFields(evidence)) return totals;
+  return { ...totals, evidence: { ...withoutDoubts(evidence), ...(gaps.length > 0 && { gaps }) } };
+}
+
+function migrateDoubts(campaign: Fields): Fields {
+  const { evidence, corpus, verdicts, inconclusive = [] } = campaign;
+  const gaps = gapsOfDoubts(evidence, corpus);
+  const migrated = withEvidenceGaps(withList(campaign, 'corpus', withoutDoubts), gaps);
+  if (gaps.length === 0 || (isFields(verdicts) && verdicts['violation'] !== 0)) return migrated;
+  const added = gaps.map((gap) => ({ ...gap, mayBeChance: false }));
+  return { ...migrated, inconclusive: [inconclusive, added].flat() };
+}
+
 const migrateResult = (campaign: Fields): Fields =>
-  withList(withGaps(campaign), 'findings', migrateFinding);
+  withList(migrateDoubts(withGaps(campaign)), 'findings', migrateFinding);
+
+/**
+ * Removes the fields that follow from the stages, and restores those of the first stage. Releases up to
+ * 0.8.0 wrote this form.
+ */
+function withoutTotals(file: Fields): Fields {
+  const { verdict: _verdict, unappliedFaults: _unapplied, firstStage, ...campaign } = file;
+  if (!isFields(firstStage)) return campaign;
+  const shared = Object.entries(campaign).filter(
+    ([name]) => !TOTAL_FIELDS.some((total) => total === name),
+  );
+  return { ...Object.fromEntries(shared), ...firstStage };
+}
 
 /** In 0.8.0, a stage that an error stopped before any case has no statistics. */
 const migrateStage = (stage: Fields): Fields =>
@@ -65,7 +105,7 @@ const migrateStage = (stage: Fields): Fields =>
 
 /** Migrates a `linlab/campaign@1` file. */
 export const migrateCampaign = (file: unknown): unknown =>
-  isFields(file) ? withList(migrateResult(file), 'deployed', migrateStage) : file;
+  isFields(file) ? withList(migrateResult(withoutTotals(file)), 'deployed', migrateStage) : file;
 
 const migrateBrokenCase = (broken: Fields): Fields =>
   namesOutsideServer(broken['message']) ? { isOutside: true, ...broken } : broken;
@@ -87,7 +127,10 @@ function withPlan(progress: Fields, sum: Fields, planVersion: number): Fields {
 /** Migrates a `linlab/progress@1` file to the plan with the given version. */
 export function migrateProgress(file: unknown, planVersion: number): unknown {
   if (!isFields(file) || !isFields(file['sum'])) return file;
-  const sum = withList(file['sum'], 'broken', migrateBrokenCase);
+  const { corpus } = file;
+  const gaps = gapsOfDoubts(file['sum']['evidence'], isFields(corpus) && corpus['results']);
+  const sum = withEvidenceGaps(withList(file['sum'], 'broken', migrateBrokenCase), gaps);
   const progress = withList(withList(file, 'findings', migrateFinding), 'deployed', migrateStage);
-  return withPlan(progress, sum, planVersion);
+  const results = isFields(corpus) && { corpus: withList(corpus, 'results', withoutDoubts) };
+  return withPlan({ ...progress, ...results }, sum, planVersion);
 }

@@ -131,6 +131,10 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
         'Stop when the probability that the next case finds new coverage falls to this value.',
       ),
     untilPlan: z.boolean().optional().describe('Stop when every planned case has run.'),
+    awaitsFaults: z
+      .boolean()
+      .optional()
+      .describe('Continue beyond the limits until every enabled fault has been applied.'),
     statesMax: count('Maximum number of states that the checker may explore per case.').nullable(),
     corpus: z
       .strictObject({

@@ -27,6 +27,7 @@ import type { FinishedCampaign } from '../../runner/campaign/campaign.ts';
 import type { CampaignFolder } from '../../runner/campaign/folder.ts';
 import { casePathOf, RERUN_FILE, RESULT_FILE, stagePathOf } from '../../runner/campaign/layout.ts';
 import { closeFolder } from '../../runner/campaign/close-folder.ts';
+import { resultJsonOf } from '../../runner/campaign/result-json.ts';
 import { loadFinding } from '../../runner/campaign/state.ts';
 import type { Context } from '../io/context.ts';
 import { mergeCorpusResults } from '../../runner/campaign/corpus.ts';
@@ -336,7 +337,7 @@ export async function mergeCommand(
   const finished = await mergeShards(io, [first, ...rest], flags);
   const { output, closeResult, rerunCommand } = finished;
   const { missingShards: missing = [] } = output;
-  if (flags.json === true) printJson(io, output);
+  if (flags.json === true) printJson(io, resultJsonOf(output));
   else printCampaign(io, finished, rerunCommand);
   reportUnsavedFindings(io, finished, flags.json === true);
   if (missing.length > 0) {

@@ -235,6 +235,7 @@ export async function newCampaignOptions(
   const limits = {
     casesMax: cases === null ? null : casesOfShard(cases, shard),
     secondsMax: hasLimit ? seconds : DEFAULT_SECONDS,
+    awaitsFaults: !hasLimit,
     ...plateaus,
     findingsMax,
   };

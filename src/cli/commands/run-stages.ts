@@ -114,7 +114,8 @@ async function configure(
   const options = await newCampaignOptions(io, system, { ...flags, ...limits, ...faults });
   // Probing the machine for possible faults has used some of the time.
   const { time = SECONDS_MIN } = limitsOf(campaign, stage);
-  return { ...options, secondsMax: options.secondsMax && time, id: config.id, out, parent };
+  const { id, awaitsFaults } = config;
+  return { ...options, secondsMax: options.secondsMax && time, awaitsFaults, id, out, parent };
 }
 
 /** Describes a stage that `error` stopped. The whole campaign already has its findings. */

@@ -7,6 +7,9 @@ import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
+import { totalsOf } from '../../lab/campaign/whole-campaign.ts';
+import { headlineEnding } from '../../report/campaign/stages.ts';
+import { resultJsonOf } from '../../runner/campaign/result-json.ts';
 import { CliError } from '../../runner/errors.ts';
 import { quoteArgument } from '../../runner/replay-command.ts';
 import type { LiveOutput, WatchOutput } from '../../schemas/live.ts';
@@ -59,7 +62,12 @@ function jsonWatcher(io: Io, folder: string): Watcher {
     onEnd: (status) => {
       const exitCode = exitCodeOf(status, folder);
       if (status.kind === 'ended') {
-        printLine({ state: 'ended', live: null, campaign: status.campaign, exitCode });
+        printLine({
+          state: 'ended',
+          live: null,
+          campaign: resultJsonOf(status.campaign),
+          exitCode,
+        });
       } else if (status.kind === 'died' || status.kind === 'failed') {
         printLine({ state: status.kind, live: status.live, campaign: null, exitCode });
       }
@@ -87,8 +95,8 @@ function exitCodeOf(status: FinalStatus, folder: string): ExitCode {
 function printResult(io: Io, folder: string, campaign: CampaignOutput, exitCode: ExitCode): void {
   const verdict = campaignVerdict(campaign);
   const colors = colorsFor(io, io.stdout);
-  print(io, colorVerdict(colors, verdict, describeCounts(campaign)));
-  for (const gap of describeGaps(campaign)) print(io, `  ${gap}`);
+  print(io, colorVerdict(colors, verdict, describeCounts(campaign) + headlineEnding(campaign)));
+  for (const gap of describeGaps({ ...campaign, ...totalsOf(campaign) })) print(io, `  ${gap}`);
   if (exitCode === EXIT.interrupted)
     print(io, `  the campaign was interrupted${resumeHint(io, folder)}`);
   print(io, `report: ${displayPath(io, resolve(io.cwd, folder, REPORT_FILE))}`);

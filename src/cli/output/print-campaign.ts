@@ -13,10 +13,12 @@ import {
   describeStatus,
   sortFindings,
 } from '../../report/report.ts';
+import { isPlanFinished } from '../../lab/plan/coverage.ts';
 import { describeScope } from '../../report/campaign/scope.ts';
 import {
   describePassedCases,
   describeStage,
+  headlineEnding,
   rerunCommandOf,
   stageNotes,
   subjectOf,
@@ -183,7 +185,7 @@ function printEvidence(io: Io, output: CampaignOutput): void {
   if (verdicts.violation > 0) return;
   if (evidence !== undefined) say(io, `  evidence: ${describeEvidence(evidence)}`);
   for (const exit of describeExits(evidence?.reach).slice(0, GAPS_MAX)) say(io, `  note: ${exit}`);
-  if (evidence?.plan && describePartialPass(output) !== null)
+  if (evidence?.plan && !isPlanFinished(evidence.plan) && describePartialPass(output) !== null)
     print(io, '  to finish the plan, use --until plan in place of other limits');
   for (const item of evidence ? describeUncovered(evidence).slice(0, GAPS_MAX) : [])
     say(io, `  not covered: ${item}`);
@@ -213,12 +215,7 @@ export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: 
       : `${formatDuration(Math.round(1000 / casesPerSecond))} each`;
   const totals = `${pluralize(operations, 'operation')}, ${formatDuration(virtualMs)} ${host === 'live' || isMaelstromCommand(system) ? 'in cases' : 'of virtual time'}`;
   const headline = findingCount === 0 ? describeCounts(finished.output) : failureLine(finished);
-  const partial = describePartialPass(finished.output);
-  say(
-    io,
-    `${VERDICT_SYMBOLS[verdict]} ${headline}${partial === null ? '' : `; ${partial}`}`,
-    partial === null ? verdict : 'unknown',
-  );
+  say(io, `${VERDICT_SYMBOLS[verdict]} ${headline}${headlineEnding(finished.output)}`, verdict);
   const rule = findingCount === 0 ? null : describeMutantBug(system);
   if (rule !== null) say(io, `  ${rule}`, 'violation');
   printFindings(io, finished);

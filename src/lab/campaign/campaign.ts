@@ -6,6 +6,8 @@
 // case of a finding does not depend on the number of workers. With the `novelty` strategy, the
 // coverage of earlier cases guides the generation of later cases.
 
+import { joinWithAnd } from '../faults/describe.ts';
+import type { FaultKind } from '../faults/fault.ts';
 import type { Generator } from '../generate/generate.ts';
 import { defaultPlan, generateCase, newGenerator, scenarioFrom } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
@@ -15,6 +17,7 @@ import type { Backend } from './execution/backend.ts';
 import { localBackend } from './execution/backend.ts';
 import type { BatchQueue, PendingBatch } from './execution/batch-queue.ts';
 import {
+  isTimeUp,
   shouldStopCampaign,
   newBatchQueue,
   truncateAtPlateau,
@@ -24,6 +27,8 @@ import type { BatchResult } from './execution/batch.ts';
 import type { BatchWatch } from './execution/execute-batch.ts';
 import { mergeSum, sumOfBrokenCase } from './execution/batch.ts';
 import { Deadline, deadlineSecondsOf } from './execution/deadline.ts';
+import { describeLeavingOut, FaultWait } from './fault-wait.ts';
+import type { Evidence, Gap } from './statistics/evidence.ts';
 import { addEvidence, emptyEvidence } from './statistics/evidence.ts';
 import type { ExaminerContext } from './findings/examiner.ts';
 import { Examiner, hasEnoughFindings, isUnfinishedCase } from './findings/examiner.ts';
@@ -38,7 +43,7 @@ import { isReported } from './findings/finding.ts';
 import type { StartedHosts } from './execution/hosts.ts';
 import { startHosts } from './execution/hosts.ts';
 import { assessEvidence, withUnfinishedCases } from './inconclusive.ts';
-import { planEvidence, PlannedBackend } from './execution/planned-backend.ts';
+import { PlannedBackend } from './execution/planned-backend.ts';
 import {
   newCoverageProbability,
   hasPlateaued,
@@ -48,7 +53,13 @@ import {
 import { ProgressReporter } from './reporter.ts';
 import type { CampaignRequest, CampaignResult, StopReason } from './request.ts';
 import type { Tally } from './statistics/tally.ts';
-import { newTally, ratePerSecond, checkpointOf, frozenCheckpointOf } from './statistics/tally.ts';
+import {
+  awaitedFaults,
+  newTally,
+  ratePerSecond,
+  checkpointOf,
+  frozenCheckpointOf,
+} from './statistics/tally.ts';
 import { withBatchDeadline, withRunDeadline } from './execution/time-limits.ts';
 import { newHintFilter } from './execution/wait-hint.ts';
 
@@ -121,10 +132,20 @@ interface CampaignContext extends ExaminerContext {
   readonly examiner: Examiner;
 }
 
+/** The deadline follows the cases that run beyond the limits. Returns whether a further one is needed. */
+function extendForFaults({ request, tally, deadline }: CampaignContext): boolean {
+  const isAtLimit = tally.sum.cases >= (request.casesMax ?? Infinity) || isTimeUp(request, tally);
+  if (!isAtLimit || awaitedFaults(tally).length === 0) return false;
+  const endMs = performance.now() + 1000 * deadlineSecondsOf(request);
+  if (endMs > deadline.endMs) deadline.set(endMs);
+  return true;
+}
+
 async function runCases(context: CampaignContext): Promise<void> {
   const { request, backend, queue, generator, tally, examiner, reporter } = context;
   let lastYieldAt = performance.now();
   const takeHint = newHintFilter(request.system, request.guarantees);
+  let isExtended = false;
   reporter.enter('running');
   while (!['findings', 'plateau'].includes(endReasonOf(request, tally).kind)) {
     const next = queue.first();
@@ -140,6 +161,12 @@ async function runCases(context: CampaignContext): Promise<void> {
     tally.unfinished.push(...unfinished.map((each) => each.case));
     recordBatch(tally, generator, request, next, result);
     reserveTime(context, next);
+    if (extendForFaults(context) && !isExtended) {
+      isExtended = true;
+      const faults = joinWithAnd(awaitedFaults(tally));
+      reporter.report('running', `continuing beyond the default limit, to apply ${faults}`);
+    }
+    if (isExtended && shouldStopCampaign(request, tally)) backend.withdraw();
     const hint = takeHint(result.waitHint);
     if (hint !== undefined) reporter.report('running', hint);
     if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
@@ -199,13 +226,18 @@ function backendFor(context: ExaminerContext, { announcer }: Examiner): Backend 
   });
 }
 
+const enabledFaults = ({ settings }: Generator): readonly FaultKind[] =>
+  settings.faultsMax === 0 ? [] : settings.faults;
+
 async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tally> {
   const { request, hosts, generator, deadline, reporter } = started;
   const before = request.before ?? null;
   if (hasOpened(request, before?.sum.cases ?? 0))
     deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
   const planner = await plannerFor(request, generator, hosts.running, before?.planStart ?? 0);
-  const tally = (reporter.tally = newTally(before, noveltySearchFor(request, generator), planner));
+  const faultWait = request.awaitsFaults ? new FaultWait(request, enabledFaults(generator)) : null;
+  const novelty = noveltySearchFor(request, generator);
+  const tally = (reporter.tally = newTally(before, novelty, planner, faultWait));
   const context = { ...started, tally };
   const examiner = new Examiner(context);
   const backend = backendFor(context, examiner);
@@ -270,22 +302,48 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
   try {
     reporter.report();
     hosts = await startFor(request, deadline, reporter);
-    return resultOf(request, await runOnHosts({ request, hosts, generator, deadline, reporter }));
+    const tally = await runOnHosts({ request, hosts, generator, deadline, reporter });
+    return resultOf(request, generator, tally);
   } catch (error) {
     if (hosts !== null) throw error;
-    return resultOf(request, interruptedStart(request, generator, error));
+    return resultOf(request, generator, interruptedStart(request, generator, error));
   } finally {
     deadline.dispose();
     await Promise.resolve(hosts?.stop()).finally(() => reporter.stop());
   }
 }
 
-function resultOf(request: CampaignRequest, tally: Tally): CampaignResult {
+function unavailableGaps(request: CampaignRequest, enabled: readonly FaultKind[]): Gap[] {
+  const listed = request.leftOut?.filter(({ isListed }) => isListed) ?? [];
+  if (listed.length === 0) return [];
+  const faults = listed.map(({ fault }) => fault);
+  const causes = listed.map(({ why }) => why).join('. ');
+  return [
+    {
+      reason: `the definition lists ${joinWithAnd(faults)}, which did not run (${causes})`,
+      remedy: describeLeavingOut(request, enabled, faults),
+    },
+  ];
+}
+
+/** Returns what the campaign was to cover, and what it could not. Real servers have no plan to finish. */
+function expectedEvidence(request: CampaignRequest, generator: Generator, tally: Tally): Evidence {
+  const { planner, faultWait, sum } = tally;
+  const enabled = enabledFaults(generator);
+  const gaps = [...unavailableGaps(request, enabled), ...(faultWait?.gaps(sum) ?? [])];
+  return {
+    ...emptyEvidence(request.system, enabled),
+    ...(planner?.settings.hasProbes && { plan: planner.coverage() }),
+    ...(gaps.length > 0 && { gaps }),
+  };
+}
+
+function resultOf(request: CampaignRequest, generator: Generator, tally: Tally): CampaignResult {
   const { system, host, seed, shard } = request;
   // A campaign that reached `findingsMax` is complete, even if it was aborted afterward.
   const interrupted = request.signal.aborted && !hasEnoughFindings(request, tally);
-  const declared = { ...emptyEvidence(system), ...(tally.planner && planEvidence(tally.planner)) };
-  const sum = { ...tally.sum, evidence: addEvidence(declared, tally.sum.evidence) };
+  const expected = expectedEvidence(request, generator, tally);
+  const sum = { ...tally.sum, evidence: addEvidence(expected, tally.sum.evidence) };
   return {
     ...sum,
     ...withUnfinishedCases(

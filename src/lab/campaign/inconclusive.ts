@@ -2,13 +2,12 @@
 // not, the campaign is inconclusive.
 
 import { CRASH_KINDS } from '../faults/fault.ts';
+import { findUntestedFiles } from '../run/activity.ts';
 import type { CaseStatistics } from './execution/batch.ts';
-import type { Evidence } from './statistics/evidence.ts';
+import type { Evidence, Gap } from './statistics/evidence.ts';
 
 /** One reason why a campaign is inconclusive. */
-export interface EvidenceGap {
-  readonly reason: string;
-  readonly remedy: string;
+export interface EvidenceGap extends Gap {
   /**
    * True if this problem can result from bad luck in a correct setup, so running more cases may
    * resolve it.
@@ -113,12 +112,17 @@ function* operationGaps(sum: CaseStatistics, evidence: Evidence): Iterable<Evide
 /** One of these faults with an effect shows that the nodes' traffic passes through linlab. */
 const PEER_FAULTS: readonly string[] = ['partition', 'drop', 'delay'];
 
-function* hostGaps({ faults, ineffectiveFaults, uncaughtError }: Evidence): Iterable<EvidenceGap> {
+function* hostGaps(evidence: Evidence): Iterable<EvidenceGap> {
+  const { faults, ineffectiveFaults, uncaughtError, gaps = [], reach } = evidence;
+  const applied = Object.keys(faults).filter((kind) => faults[kind] !== 0);
+  const untested = findUntestedFiles(applied, reach?.outsideFiles);
+  if (untested !== null) yield gap(untested.reason, untested.remedy);
   const hasSeenPeers = PEER_FAULTS.some((kind) => (faults[kind] ?? 0) > 0);
   for (const [kind, explanation] of Object.entries(ineffectiveFaults)) {
     if (hasSeenPeers && PEER_FAULTS.includes(kind)) continue;
     yield gap(`the fault ${kind} had no effect`, explanation);
   }
+  for (const { reason, remedy } of gaps) yield gap(reason, remedy);
   if (uncaughtError !== null) {
     const remedy = "handle it in the adapter, for example with client.on('error', ...)";
     yield gap(`an error was not caught (${uncaughtError})`, remedy);

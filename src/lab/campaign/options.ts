@@ -17,7 +17,8 @@ import type { CampaignRequest, RunnerOptions } from './request.ts';
 
 /**
  * The options of `runCampaign`. Only `system` is required. By default, a campaign has a random seed,
- * runs 200 cases in the simulator or 20 on real processes, and checks linearizability.
+ * runs 200 cases in the simulator or 20 on real processes, and checks linearizability. Without a limit, it
+ * also continues until it has applied every enabled fault.
  */
 export type CampaignOptions = Pick<CampaignRequest, 'system'> & {
   readonly [Name in Exclude<keyof CampaignRequest, 'system' | 'limits' | keyof RunnerOptions>]?:
@@ -39,6 +40,7 @@ function withDefaults(options: CampaignOptions): CampaignRequest {
     host,
     seed: defaultSeed(),
     casesMax: hasLimit ? null : DEFAULT_CASES[host],
+    awaitsFaults: !hasLimit && options.casesMax === undefined,
     secondsMax: null,
     plateauCases: null,
     plateauChance: null,
@@ -81,7 +83,7 @@ export interface ChosenFaults {
   /** The faults to inject. If absent, the campaign uses all of the system's default faults. */
   readonly faults?: readonly FaultKind[];
   /** Faults that the system declares but that cannot be injected on this machine. */
-  readonly leftOut?: readonly UnavailableFault[];
+  readonly leftOut?: readonly UnavailableFault[] | undefined;
 }
 
 function describeUnsupportedFault(
@@ -164,7 +166,7 @@ function checkGuaranteeSupport({ system, guarantees }: CampaignRequest, frontEnd
 export async function resolveOptions(
   options: CampaignOptions,
   frontEnd: FrontEnd,
-): Promise<CampaignRequest & Pick<ChosenFaults, 'leftOut'>> {
+): Promise<CampaignRequest> {
   const request = withDefaults(options);
   const { name, hosts, nodes: replicas = request.replicas } = request.system;
   if (!hosts.includes(request.host))

@@ -2,7 +2,7 @@
 
 import type { SearchLimits } from '../generate/generate.ts';
 import type { RunArtifacts } from '../run/outcome.ts';
-import type { HostName, SystemUnderTest } from '../run/system.ts';
+import type { HostName, SystemUnderTest, UnavailableFault } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { FailureListener, SuspicionListener } from './findings/announce.ts';
 import type { Backend } from './execution/backend.ts';
@@ -85,6 +85,13 @@ export interface CampaignRequest extends FailureListener, RunnerOptions {
 export interface RunnerOptions extends SuspicionListener {
   /** Executes the cases, and is stopped when the campaign ends. Default: this process. */
   readonly backend?: Backend | null;
+  /**
+   * Whether the limits are defaults, so that the campaign continues until it has applied every enabled
+   * fault. Default: `false`.
+   */
+  readonly awaitsFaults?: boolean | undefined;
+  /** The system's faults that this machine cannot inject. Default: none. */
+  readonly leftOut?: readonly UnavailableFault[] | undefined;
   /** The checkpoint of an interrupted campaign, whose cases do not run again. Default: none. */
   readonly before?: CampaignState | null;
   /** The time limit from which shrinking and the evidence get theirs. Default: `secondsMax`. */

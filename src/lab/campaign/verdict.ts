@@ -4,6 +4,7 @@ import { joinWithAnd } from '../faults/describe.ts';
 import type { Verdict } from '../run/check-run.ts';
 import type { StoredAssessment } from './inconclusive.ts';
 import { missingIn } from './statistics/reach.ts';
+import { stageName } from './whole-campaign.ts';
 import { describePlanShare, describeTimeLeft, isPlanFinished } from '../plan/coverage.ts';
 
 interface ScenarioVerdict {
@@ -17,6 +18,10 @@ interface CorpusVerdict extends ScenarioVerdict {
 
 /** The fields of a result, or of a `campaign.json`, that its verdict depends on. */
 interface CampaignFacts extends StoredAssessment {
+  readonly system: string;
+  readonly host: string;
+  /** The faults that the machine could not inject. */
+  readonly leftOut?: readonly { readonly fault: string }[] | undefined;
   readonly verdicts: { readonly violation: number; readonly unknown: number };
   readonly findings: readonly unknown[];
   readonly corpus?: readonly CorpusVerdict[] | undefined;
@@ -48,14 +53,8 @@ export function corpusResultsWith<T extends CorpusVerdict>(
 /**
  * Returns `linearizable` for a pass, whichever guarantees were checked. A violation counts even if it
  * did not become a finding.
- *
- * With `allowsChance`, only evidence that is certainly missing prevents a pass. An unlucky seed must not
- * make `runCampaign` throw, and its caller can count the cases without a verdict.
  */
-export function campaignVerdict(
-  campaign: CampaignFacts,
-  { allowsChance = false }: { readonly allowsChance?: boolean } = {},
-): Exclude<Verdict, 'holds'> {
+export function campaignVerdict(campaign: CampaignFacts): Exclude<Verdict, 'holds'> {
   const { verdicts, findings, inconclusive = [], missingShards = [] } = campaign;
   const { deployed = [], allowInconclusive } = campaign;
   const stages = deployed.map((stage) =>
@@ -67,26 +66,45 @@ export function campaignVerdict(
     stages.filter((stage) => stage === verdict).length;
   if (count('violation') + findings.length > 0) return 'violation';
   if (campaign.error !== undefined) return 'unknown';
-  if (!allowsChance && count('unknown') + missingShards.length > 0) return 'unknown';
-  const hasGap = inconclusive.some(({ mayBeChance }) => !(allowsChance && mayBeChance));
-  return hasGap && allowInconclusive !== true ? 'unknown' : 'linearizable';
+  if (count('unknown') + missingShards.length > 0) return 'unknown';
+  return inconclusive.length > 0 && allowInconclusive !== true ? 'unknown' : 'linearizable';
+}
+
+interface UnappliedFaults {
+  readonly system: string;
+  readonly host: string;
+  readonly faults: string[];
+}
+
+/** Lists the stages that never applied one of their faults, or could not inject it. */
+export function unappliedFaultsOf(campaign: CampaignFacts): UnappliedFaults[] {
+  return [campaign, ...(campaign.deployed ?? [])].flatMap((stage) => {
+    const { system, host, evidence, leftOut = [], allowInconclusive } = stage;
+    const counts = evidence?.faults ?? {};
+    const missing = missingIn(counts);
+    // A test without faults, as with `--faults none`, needs this option.
+    const isFaultFree = allowInconclusive && missing.length === Object.keys(counts).length;
+    const faults = new Set([...(isFaultFree ? [] : missing), ...leftOut.map(({ fault }) => fault)]);
+    return faults.size === 0 ? [] : [{ system, host, faults: [...faults] }];
+  });
 }
 
 /**
- * Returns a phrase such as `partial pass: 40 of 95 planned cases ran, about 20 s to finish`, or null
- * unless the campaign passed before the end of its plan. Real servers have no plan to finish, so they
- * need to have had each enabled fault. A partial pass still counts as a pass.
+ * Returns a phrase such as `partial pass: 40 of 95 planned cases ran, about 20 s to finish; never applied
+ * tear`, or null unless a campaign has passed without all of its plan or all faults of every stage.
  */
 export function describePartialPass(
   campaign: CampaignFacts & { readonly cases: number; readonly casesPerSecond: number },
 ): string | null {
-  const { plan, reach, faults = {} } = campaign.evidence ?? {};
   if (campaignVerdict(campaign) !== 'linearizable') return null;
-  if (plan === undefined) {
-    const missing = reach === undefined ? [] : missingIn(faults);
-    return missing.length === 0 ? null : `partial pass: never applied ${joinWithAnd(missing)}`;
+  const parts = unappliedFaultsOf(campaign).map((stage) => {
+    const subject = campaign.deployed?.length ? `${stageName(stage)} ` : '';
+    return `${subject}never applied ${joinWithAnd(stage.faults)}`;
+  });
+  const { plan } = campaign.evidence ?? {};
+  if (plan !== undefined && !isPlanFinished(plan)) {
+    const timeLeft = describeTimeLeft(plan, campaign.cases / campaign.casesPerSecond);
+    parts.unshift(describePlanShare(plan) + (timeLeft === null ? '' : `, ${timeLeft}`));
   }
-  if (isPlanFinished(plan)) return null;
-  const timeLeft = describeTimeLeft(plan, campaign.cases / campaign.casesPerSecond);
-  return `partial pass: ${describePlanShare(plan)}${timeLeft === null ? '' : `, ${timeLeft}`}`;
+  return parts.length === 0 ? null : `partial pass: ${parts.join('; ')}`;
 }

@@ -3,6 +3,7 @@
 
 import type { Unsynced } from '../faults/disk-loss.ts';
 import type { CrashPoint } from '../faults/fault.ts';
+import { hasTraits } from '../faults/traits.ts';
 
 /** This many stack frames tell the callers of a shared helper apart. */
 export const SITE_FRAMES = 3;
@@ -48,6 +49,8 @@ export interface Activity {
   readonly timers: readonly SeenTimer[];
   /** Gaps in the host's coverage, as noun phrases. */
   readonly unobserved: readonly string[];
+  /** The files that the programs changed outside `dir`, as entries for `disposableFiles`. Default: none. */
+  readonly outsideFiles?: readonly string[];
   /** The error of each exit after which a node was restarted, by a phrase such as `n0 exited with exit code 1`. */
   readonly exits?: Readonly<Record<string, string>>;
 }
@@ -56,7 +59,24 @@ export const mergeActivities = (all: readonly Activity[]): Activity => ({
   calls: all.flatMap(({ calls }) => calls),
   timers: all.flatMap(({ timers }) => timers),
   unobserved: [...new Set(all.flatMap(({ unobserved }) => unobserved))],
+  outsideFiles: [...new Set(all.flatMap(({ outsideFiles = [] }) => outsideFiles))],
 });
+
+export const isDiskFault = (kind: string): boolean =>
+  hasTraits(kind, { disk: ['unsynced', 'erased', 'damaged', 'failing'] });
+
+/** Explains why the applied faults have not tested all data, or returns null if they may have. */
+export function findUntestedFiles(
+  applied: readonly string[],
+  outsideFiles: readonly string[] = [],
+): { readonly reason: string; readonly remedy: string } | null {
+  if (outsideFiles.length === 0 || !applied.some(isDiskFault)) return null;
+  const entries = outsideFiles.map((path) => `'${path.replace(/['\\]/g, '\\$&')}'`).join(', ');
+  return {
+    reason: `disk faults reach only \`dir\`, but a node changed ${outsideFiles.join(', ')}`,
+    remedy: `store the data in \`dir\`, or add \`disposableFiles: [${entries}]\` if losing it is harmless`,
+  };
+}
 
 const RESULT_OF = 'the result of ';
 

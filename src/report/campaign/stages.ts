@@ -5,10 +5,8 @@ import { joinWithAnd } from '../../lab/faults/describe.ts';
 import { describeEvidence } from '../../lab/campaign/statistics/evidence.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
 import { campaignVerdict, describePartialPass } from '../../lab/campaign/verdict.ts';
+import { stageName, totalsOf } from '../../lab/campaign/whole-campaign.ts';
 import type { CampaignFinding, CampaignTotals, StageSummary } from './summary.ts';
-
-const stageName = ({ system, host }: Pick<CampaignTotals, 'system' | 'host'>): string =>
-  `${system} on ${host}`;
 
 /** Counts the cases that satisfied every checked guarantee. */
 export const countPassedCases = ({ verdicts }: Pick<CampaignTotals, 'verdicts'>): number =>
@@ -23,30 +21,34 @@ interface Subject {
   readonly verdicts: Readonly<Record<keyof CampaignTotals['verdicts'], number>>;
 }
 
-function totalOf(stages: readonly CampaignTotals[]): Pick<Subject, 'cases' | 'verdicts'> {
-  const sum = (countOf: (stage: CampaignTotals) => number): number =>
-    stages.reduce((total, stage) => total + countOf(stage), 0);
-  return {
-    cases: sum(({ cases }) => cases),
-    verdicts: {
-      linearizable: sum(({ verdicts }) => verdicts.linearizable),
-      holds: sum(({ verdicts }) => verdicts.holds ?? 0),
-      violation: sum(({ verdicts }) => verdicts.violation),
-      unknown: sum(({ verdicts }) => verdicts.unknown),
-    },
-  };
+function countsOf(campaign: CampaignTotals): Pick<Subject, 'cases' | 'verdicts'> {
+  const { cases, verdicts } = totalsOf(campaign);
+  return { cases, verdicts: { ...verdicts, holds: verdicts.holds ?? 0 } };
 }
 
 /** Returns the stage that has a violation, or else all stages together. */
 export function subjectOf(campaign: CampaignTotals): Subject {
   const { system, host, verdicts, deployed = [] } = campaign;
   if (deployed.length === 0 || verdicts.violation > 0)
-    return { system, host, ...totalOf([campaign]) };
+    return { system, host, ...countsOf(campaign) };
   const failed = deployed.find((stage) => stage.verdicts.violation > 0);
-  if (failed) return { system: stageName(failed), host: null, ...totalOf([failed]) };
-  const all = [campaign, ...deployed];
-  const names = new Set(all.map((stage) => stage.system));
-  return { system: [...names].join(' and '), host: null, ...totalOf(all) };
+  if (failed) return { system: stageName(failed), host: null, ...countsOf(failed) };
+  return { system: namesOf(campaign).system, host: null, ...countsOf(campaign) };
+}
+
+/** Returns the end of a headline, for a campaign that has neither failed nor passed completely. */
+export function headlineEnding(campaign: CampaignTotals): string {
+  const ending =
+    campaignVerdict(campaign) === 'unknown' ? 'undecided' : describePartialPass(campaign);
+  return ending === null ? '' : `; ${ending}`;
+}
+
+/** Returns the systems and the hosts of all stages. */
+export function namesOf(campaign: CampaignTotals): Record<'system' | 'host', string> {
+  const stages = [campaign, ...(campaign.deployed ?? [])];
+  const list = (field: 'system' | 'host'): string =>
+    joinWithAnd([...new Set(stages.map((stage) => stage[field]))]);
+  return { system: list('system'), host: list('host') };
 }
 
 /** Returns the headline of a campaign that has no verdict because a stage stopped, or null. */
@@ -90,7 +92,6 @@ export function describeStage(stage: StageSummary): string {
 /** Lists the evidence of a stage, and everything that its findings do not show. */
 export function stageNotes(stage: StageSummary): string[] {
   const { evidence, verdicts, error, others = [], unknowns = [], broken = [] } = stage;
-  const partial = describePartialPass(stage);
   const skipped = (stage.leftOut ?? []).map(({ fault }) => fault);
   const saved = (path: string): string =>
     `replay ${path} with --system ${stage.system} --host ${stage.host}`;
@@ -98,8 +99,6 @@ export function stageNotes(stage: StageSummary): string[] {
   return [
     ...(error?.split('\n') ?? []),
     ...(evidence && verdicts.violation === 0 ? [`evidence: ${describeEvidence(evidence)}`] : []),
-    // The evidence includes the share of a plan.
-    ...(partial === null || evidence?.plan ? [] : [partial]),
     ...(skipped.length === 0 ? [] : [`this machine cannot inject ${joinWithAnd(skipped)}`]),
     ...describeGaps(stage).map((gap) => `${gapLabel}: ${gap}`),
     ...others.map(

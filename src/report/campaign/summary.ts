@@ -73,7 +73,9 @@ export interface CampaignSummary extends StoredAssessment {
    */
   readonly unknowns?: readonly UnknownCaseSummary[] | undefined;
   /** Counts of the cases that did not finish because the host failed. */
-  readonly broken?: readonly { readonly cases: number }[] | undefined;
+  readonly broken?: readonly { readonly cases: number; readonly message?: string }[] | undefined;
+  /** The faults that the machine could not inject. */
+  readonly leftOut?: readonly { readonly fault: string; readonly why: string }[] | undefined;
   /** The shard that ran. Default: the whole campaign. */
   readonly shard?: Shard | undefined;
   /** The stages of the default campaign that tested the deployed store. Default: none. */
@@ -85,13 +87,12 @@ export interface CampaignSummary extends StoredAssessment {
 /** The fields that a campaign shares with its stages, and with its JSON result. */
 export interface CampaignTotals extends Omit<CampaignSummary, 'findings' | 'unknowns'> {
   readonly findings: readonly unknown[];
+  readonly unknowns?: readonly { readonly why: string }[] | undefined;
 }
 
 export interface StageSummary extends CampaignTotals {
   /** The command that runs the stage's cases again. */
   readonly rerun: string;
-  /** The faults that this machine could not inject. */
-  readonly leftOut?: readonly { readonly fault: string }[] | undefined;
   /** The error that stopped the stage. */
   readonly error?: string | undefined;
   readonly unknowns?:

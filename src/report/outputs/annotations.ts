@@ -5,9 +5,11 @@ import {
   campaignVerdict,
   describePartialPass,
 } from '../../lab/campaign/verdict.ts';
+import { totalsOf } from '../../lab/campaign/whole-campaign.ts';
 import type { CampaignSummary, ReportedFinding } from '../campaign/summary.ts';
 import { escapeInvisible } from '../view/format.ts';
 import {
+  describeUnknownCases,
   explainFinding,
   formatCampaignHeadline,
   pairFindingsWithReports,
@@ -25,8 +27,8 @@ function escapeProperty(text: string): string {
 }
 
 /**
- * Returns an error for each finding and failed corpus scenario, and a warning for each
- * reason why the campaign is inconclusive.
+ * Returns an error for each finding, each failed corpus scenario and each reason why the campaign is
+ * undecided. Missing evidence that the user has accepted is a warning.
  */
 export function formatGitHubAnnotations(
   campaign: CampaignSummary,
@@ -44,22 +46,22 @@ export function formatGitHubAnnotations(
           });
     return `::error title=${title}::${escapeMessage(lines.map(escapeInvisible).join('\n'))}`;
   });
-  const warnings = [...describeGaps(campaign).map((reason) => `inconclusive: ${reason}`)].map(
-    (text) => {
-      const title = escapeProperty(formatCampaignHeadline(campaign));
-      return `::warning title=${title}::${escapeMessage(text)}`;
-    },
-  );
+  const verdict = campaignVerdict(campaign);
+  const totals = { ...campaign, ...totalsOf(campaign) };
+  const stages = [campaign, ...(campaign.deployed ?? [])];
+  const gaps = [
+    ...describeGaps(totals).map((reason) => `inconclusive: ${reason}`),
+    ...stages.flatMap((stage) => describeUnknownCases(stage) ?? []),
+  ].map((text) => {
+    const title = escapeProperty(formatCampaignHeadline(campaign));
+    return `::${verdict === 'unknown' ? 'error' : 'warning'} title=${title}::${escapeMessage(escapeInvisible(text))}`;
+  });
   const corpusErrors = corpusResultsWith('violation', campaign).map(({ scenario, signature }) => {
     const title = escapeProperty(escapeInvisible(`${campaign.system}: ${signature ?? ''}`));
     return `::error title=${title}::${escapeMessage(escapeInvisible(`${scenario} fails again`))}`;
   });
-  const lines = [...corpusErrors, ...errors, ...warnings];
-  const level = {
-    violation: 'error',
-    unknown: 'warning',
-    linearizable: describePartialPass(campaign) && 'notice',
-  }[campaignVerdict(campaign)];
+  const lines = [...corpusErrors, ...errors, ...gaps];
+  const level = verdict === 'linearizable' ? describePartialPass(campaign) && 'notice' : 'error';
   if (level === null || lines.some((line) => line.startsWith(`::${level}`))) return lines;
   return [`::${level}::${escapeMessage(formatCampaignHeadline(campaign))}`, ...lines];
 }

@@ -9,11 +9,10 @@ import type {
   ReportedFinding,
 } from '../campaign/summary.ts';
 import { sortFindings } from '../campaign/findings.ts';
-import { describeStoppedStage, subjectOf } from '../campaign/stages.ts';
+import { describeStoppedStage, headlineEnding, subjectOf } from '../campaign/stages.ts';
 import { describeCorpusResults } from '../sections/campaign.ts';
 import { formatSummarySentence } from '../verdict.ts';
 import { escapeInvisible } from '../view/format.ts';
-import { describePartialPass } from '../../lab/campaign/verdict.ts';
 
 /** A finding paired with its saved run. */
 export interface FindingWithReport {
@@ -39,8 +38,18 @@ export function formatCampaignHeadline(campaign: CampaignTotals): string {
     verdicts.unknown === 0 ? '' : `, ${verdicts.unknown.toLocaleString('en')} unknown`;
   const corpus = campaign.corpus === undefined ? '' : `; ${describeCorpusResults(campaign)}`;
   const subject = `${escapeInvisible(system)}${host === null ? '' : ` over ${host}`}, seed ${String(seed)}`;
-  const partial = describePartialPass(campaign);
-  return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${unknown}${corpus}${partial === null ? '' : `; ${partial}`}`;
+  return `${subject}: ${findingCount} in ${pluralize(cases, 'case')}${unknown}${corpus}${headlineEnding(campaign)}`;
+}
+
+/** Explains the cases that have no verdict, or returns null if there are none. */
+export function describeUnknownCases({
+  verdicts,
+  unknowns,
+  broken,
+}: CampaignTotals): string | null {
+  if (verdicts.unknown === 0) return null;
+  const cause = unknowns?.[0]?.why ?? broken?.[0]?.message?.split('\n')[0];
+  return `no verdict for ${pluralize(verdicts.unknown, 'case')}${cause === undefined ? '' : `: ${cause}`}`;
 }
 
 export function explainFinding({ finding, report }: FindingWithReport): string {

@@ -2,13 +2,19 @@
 // reason why the campaign is inconclusive becomes a test case. All passing cases share one test
 // case.
 
-import { campaignVerdict, describePartialPass, overallResult } from '../../lab/campaign/verdict.ts';
+import {
+  campaignVerdict,
+  corpusResultsWith,
+  describePartialPass,
+  overallResult,
+} from '../../lab/campaign/verdict.ts';
 import type { CampaignSummary, CampaignTotals, ReportedFinding } from '../campaign/summary.ts';
 import { countPassedCases, sourceOf } from '../campaign/stages.ts';
 import type { CorpusSummary } from '../sections/corpus.ts';
 import { xmlText } from '../svg/serialize-shape.ts';
 import type { FindingWithReport } from './campaign-text.ts';
 import {
+  describeUnknownCases,
   explainFinding,
   pairFindingsWithReports,
   formatCampaignHeadline,
@@ -26,6 +32,9 @@ interface Test {
 
 const isFailure = ({ outcome }: Test): boolean => outcome.startsWith('<failure');
 
+const undecided = (message: string): string =>
+  `<failure type="undecided" message="${xmlText(message)}"/>`;
+
 function findingTest(entry: FindingWithReport): Test {
   const { finding, report } = entry;
   const { anomaly, firstCase, signature } = finding;
@@ -40,19 +49,20 @@ function findingTest(entry: FindingWithReport): Test {
   };
 }
 
-function corpusTest({ scenario, verdict, signature, broken }: CorpusSummary): Test {
+function corpusTest({ scenario, verdict, signature, broken, unapplied }: CorpusSummary): Test {
   const failure = `<failure type="${xmlText(signature ?? '')}" message="the corpus scenario fails again"/>`;
   const outcome = {
     linearizable: '',
     holds: '',
     violation: failure,
-    unknown: `<skipped message="${xmlText(broken === undefined ? 'unknown' : `unknown: ${broken.message}`)}"/>`,
+    unknown: undecided(broken?.message ?? unapplied?.join('; ') ?? 'the scenario has no verdict'),
   };
   return { name: scenario, outcome: outcome[verdict] };
 }
 
 function testsOf(campaign: CampaignTotals, findings: readonly FindingWithReport[]): Test[] {
-  const { verdicts, cases, allowInconclusive = false } = campaign;
+  const { cases, allowInconclusive = false, missingShards } = campaign;
+  const isAllowed = allowInconclusive && missingShards === undefined;
   const { guarantees = [] } = campaign;
   const property =
     guarantees.length === 0
@@ -61,13 +71,14 @@ function testsOf(campaign: CampaignTotals, findings: readonly FindingWithReport[
         : `pass the check for ${campaign.property}`
       : `satisfy ${guarantees.map(({ guarantee }) => guarantee).join(', ')}`;
   const passedTestName = `${String(countPassedCases(campaign))} of ${String(cases)} cases ${property}`;
-  const unknown = `${String(verdicts.unknown)} cases have no verdict`;
+  const unknown = describeUnknownCases(campaign);
   const details: Test[] = [
     ...(campaign.corpus ?? []).map(overallResult).map(corpusTest),
     ...findings.map(findingTest),
   ];
   // A violation must show even if no finding describes it.
-  const lacksFailure = campaignVerdict(campaign) === 'violation' && !details.some(isFailure);
+  const isDescribed = findings.length + corpusResultsWith('violation', campaign).length > 0;
+  const lacksFailure = campaignVerdict(campaign) === 'violation' && !isDescribed;
   const failure = `<failure type="violation" message="${xmlText(formatCampaignHeadline(campaign))}"/>`;
   const partial = describePartialPass(campaign);
   return [
@@ -75,14 +86,14 @@ function testsOf(campaign: CampaignTotals, findings: readonly FindingWithReport[
     { name: passedTestName, outcome: lacksFailure ? failure : '' },
     ...(partial === null
       ? []
-      : [{ name: 'every planned case ran', outcome: `<skipped message="${partial}"/>` }]),
-    ...(verdicts.unknown === 0
+      : [{ name: 'every planned case ran', outcome: `<skipped message="${xmlText(partial)}"/>` }]),
+    ...(unknown === null
       ? []
-      : [{ name: 'every case has a verdict', outcome: `<skipped message="${unknown}"/>` }]),
+      : [{ name: 'every case has a verdict', outcome: undecided(unknown) }]),
     ...describeGaps(campaign).map((reason) => ({
       // CI systems identify a test by its name, so this name must not change.
       name: 'the campaign exercised what it is for',
-      outcome: `<${allowInconclusive ? 'skipped' : 'failure type="vacuous"'} message="${xmlText(reason)}"/>`,
+      outcome: `<${isAllowed ? 'skipped' : 'failure type="vacuous"'} message="${xmlText(reason)}"/>`,
     })),
   ];
 }

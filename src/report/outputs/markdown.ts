@@ -3,10 +3,11 @@
 import { printable } from 'linlab/porcupine/internal';
 import { describeExits, describeUncovered } from '../../lab/campaign/statistics/reach.ts';
 import { corpusResultsWith, campaignVerdict } from '../../lab/campaign/verdict.ts';
+import { totalsOf } from '../../lab/campaign/whole-campaign.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import { formatFindingSize } from '../campaign/findings.ts';
 import { describeScope } from '../campaign/scope.ts';
-import { describeStage, stageNotes } from '../campaign/stages.ts';
+import { describePassedCases, describeStage, stageNotes } from '../campaign/stages.ts';
 import { formatScreen } from './screen.ts';
 import type { CampaignSummary, ReportedFinding, StageSummary } from '../campaign/summary.ts';
 import { escapeText } from '../markup.ts';
@@ -115,7 +116,9 @@ export function formatCampaignMarkdown(
   reports: readonly (ReportedFinding | null)[],
 ): string {
   const findings = pairFindingsWithReports(campaign, reports);
-  const { evidence, others = [] } = campaign;
+  const { others = [] } = campaign;
+  const totals = { ...campaign, ...totalsOf(campaign) };
+  const { evidence } = totals;
   const corpusFailures = corpusResultsWith('violation', campaign);
   const corpusUnknowns = corpusResultsWith('unknown', campaign);
   const sign = VERDICT_SYMBOLS[campaignVerdict(campaign)];
@@ -130,7 +133,7 @@ export function formatCampaignMarkdown(
           ...describeUncovered(evidence).map((item) => `Not covered: ${escapeMarkdown(item)}.\n`),
         ]),
     ...describeScope(campaign).map(([label, text]) => `${label}: ${escapeMarkdown(text)}.\n`),
-    ...describeGaps(campaign).map((reason) => `> Inconclusive: ${escapeMarkdown(reason)}.\n`),
+    ...describeGaps(totals).map((reason) => `> Inconclusive: ${escapeMarkdown(reason)}.\n`),
     ...corpusFailures.map(
       ({ scenario, signature }) =>
         `- ${escapeMarkdown(scenario)} fails again: ${escapeMarkdown(signature ?? '')}\n`,
@@ -145,6 +148,7 @@ export function formatCampaignMarkdown(
       return `- Other failure (not analyzed): ${escapeMarkdown(signature)} (${escapeMarkdown(scenario)})\n`;
     }),
     ...unknownLines(campaign),
+    ...(campaign.deployed?.length ? [`- ${escapeMarkdown(describePassedCases(campaign))}\n`] : []),
     ...(campaign.deployed ?? []).flatMap(stageLines),
   ];
   // CI jobs also print the summary, so it must be safe for a terminal.

@@ -7,6 +7,7 @@ import {
   campaignVerdict,
   describePartialPass,
 } from '../../lab/campaign/verdict.ts';
+import { stageName, totalsOf } from '../../lab/campaign/whole-campaign.ts';
 import { describeMeasurements } from '../measurements.ts';
 import type { IndexedFinding } from '../campaign/findings.ts';
 import { describeFailingCases, describeFirstCase, sortFindings } from '../campaign/findings.ts';
@@ -46,6 +47,7 @@ import { verdictLabel } from '../../lab/run/check-run.ts';
 import {
   countPassedCases,
   describeStoppedStage,
+  namesOf,
   rerunCommandOf,
   sourceOf,
   subjectOf,
@@ -78,7 +80,7 @@ function renderHeadline(
   campaign: CampaignSummary,
   reports: readonly (ReportedFinding | null)[],
 ): Markup {
-  const { findings, inconclusive = [] } = campaign;
+  const { findings } = campaign;
   const { system, cases, verdicts } = subjectOf(campaign);
   const stopped = describeStoppedStage(campaign);
   const kind = campaignVerdict(campaign);
@@ -93,9 +95,7 @@ function renderHeadline(
           : describeCorpusResults(campaign)
       : kind === 'linearizable'
         ? `no findings${partial === null ? '' : ', but partial'}`
-        : inconclusive.length > 0
-          ? 'no findings, but low coverage'
-          : 'no violations, but inconclusive';
+        : 'undecided';
   const distinctSuffix =
     findings.length > 1 ? `, with ${String(findings.length)} distinct failures` : '';
   const ruleDescription = reports.find((report) => report !== null)?.extra.broken?.what ?? null;
@@ -153,7 +153,8 @@ function verdictBar(campaign: CampaignSummary): Markup {
 }
 
 /** Renders a table of the verdict counts for each guarantee. */
-function renderGuaranteeTable({ guarantees = [] }: CampaignSummary): Markup {
+function renderGuaranteeTable(campaign: CampaignSummary): Markup {
+  const { guarantees = [] } = totalsOf(campaign);
   if (guarantees.length === 0) return NOTHING;
   const rows = guarantees.map(
     ({ guarantee, holds, violation, unknown }) =>
@@ -203,8 +204,11 @@ function coverageSection(campaign: CampaignSummary): Markup {
           ] as const,
         ]),
   ]);
+  const scope = campaign.deployed?.length
+    ? html`<p class="note">These statistics cover the first stage, ${stageName(campaign)}.</p>`
+    : NOTHING;
   return html`<h2>Coverage</h2>
-    ${facts}${discoverySection(campaign)}${coveragePointsSection(campaign)}`;
+    ${scope}${facts}${discoverySection(campaign)}${coveragePointsSection(campaign)}`;
 }
 
 const describeShrunkSize = (finding: CampaignFinding, report: ReportedFinding | null): string =>
@@ -314,29 +318,28 @@ export function campaignSection(
     run = nextRun;
     return markup;
   });
+  const totals = totalsOf(campaign);
+  const { system, host } = namesOf(campaign);
   const facts = factList([
-    ['System', escapeInvisible(campaign.system)],
-    ['Host', escapeInvisible(campaign.host)],
+    ['System', escapeInvisible(system)],
+    ['Host', escapeInvisible(host)],
     ...(campaign.property === undefined
       ? []
       : [['Checked for', escapeInvisible(campaign.property)] as const]),
     ['Seed', String(campaign.seed)],
     ...commitFacts(campaign),
-    [
-      'Cases',
-      `${formatDecimal(campaign.cases)}, ${formatDecimal(campaign.casesPerSecond)} per second`,
-    ],
+    ['Cases', `${formatDecimal(totals.cases)}, ${formatDecimal(totals.casesPerSecond)} per second`],
     ...(campaign.ended === undefined
       ? []
-      : [['Ended', describeStopReason(campaign.ended, campaign.cases)] as const]),
+      : [['Ended', describeStopReason(campaign.ended, totals.cases)] as const]),
     ...(campaign.corpus === undefined
       ? []
       : [['Corpus', describeCorpusResults(campaign)] as const]),
-    ['Operations', formatDecimal(campaign.operations)],
+    ['Operations', formatDecimal(totals.operations)],
     ...describeMeasurements(campaign.measurements),
     [
-      campaign.host === 'live' ? 'Time in cases' : 'Simulated time',
-      formatDuration(1000 * campaign.virtualSeconds),
+      campaign.host === 'live' || campaign.deployed?.length ? 'Time in cases' : 'Simulated time',
+      formatDuration(1000 * totals.virtualSeconds),
     ],
     ...(campaign.realSeconds === undefined
       ? []

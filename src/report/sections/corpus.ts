@@ -30,6 +30,8 @@ export interface CorpusSummary {
   readonly signature: string | null;
   /** The host error that prevented the scenario from finishing, if any. */
   readonly broken?: { readonly code: string; readonly message: string } | undefined;
+  /** The parts of the scenario that did not take effect, which leaves it without a verdict. */
+  readonly unapplied?: readonly string[] | undefined;
   /** The scenario's results in earlier runs, if they were recorded. */
   readonly status?: StatusSummary | undefined;
   /**

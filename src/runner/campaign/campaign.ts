@@ -64,6 +64,7 @@ export interface CampaignConfig
       | 'plateauCases'
       | 'plateauChance'
       | 'untilPlan'
+      | 'awaitsFaults'
       | 'findingsMax'
       | 'replicas'
       | 'shard'
@@ -303,7 +304,7 @@ function runHandlers(
 function settingsOf(config: CampaignConfig, corpus: CorpusRun | null): CampaignSettings {
   const { id, system, systemGiven, host, seed, replicas, shard, guarantees, faultsNamed } = config;
   const { casesMax, secondsMax, plateauCases, plateauChance, untilPlan, findingsMax } = config;
-  const { statesMax, allowInconclusive, shrink } = config;
+  const { statesMax, allowInconclusive, shrink, awaitsFaults } = config;
   return {
     id,
     system: system.name,
@@ -316,6 +317,7 @@ function settingsOf(config: CampaignConfig, corpus: CorpusRun | null): CampaignS
     plateauChance,
     findingsMax,
     untilPlan,
+    awaitsFaults,
     replicas,
     shard,
     guarantees,
@@ -354,6 +356,7 @@ async function runCases(
       secondsMax: secondsMax === null ? null : secondsMax * ownShare - spentMs / 1000,
       examineSeconds: config.examineSeconds,
       limits: limitsOf(config),
+      leftOut: config.leftOut,
       backend,
       before: resumed?.before ?? null,
       signal,
@@ -409,7 +412,9 @@ export async function performCampaign(
     ...summary,
     realSeconds: Math.round(performance.now() - startedAt) / 1000,
     ...(faults === undefined ? {} : { faults: [...faults] }),
-    ...(leftOut === undefined ? {} : { leftOut: [...leftOut] }),
+    ...(leftOut === undefined
+      ? {}
+      : { leftOut: leftOut.map(({ fault, why }) => ({ fault, why })) }),
     ...(corpus === null ? {} : { corpus: corpus.results }),
   };
   const { others, cases } = result;

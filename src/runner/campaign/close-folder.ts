@@ -31,6 +31,7 @@ import {
   runPathOf,
   SUMMARY_FILE,
 } from './layout.ts';
+import { resultJsonOf } from './result-json.ts';
 import { unknownFiles } from './unknown-cases.ts';
 import { removeUnshrunk } from './unshrunk.ts';
 
@@ -111,7 +112,10 @@ async function saveResults(
   for (const { finding, index, file } of unsavedFindings) {
     if (!(await files.write(file, () => formatScenario(finding.scenario)))) lost.push(index);
   }
-  await files.write(join(path, RESULT_FILE), () => `${JSON.stringify(campaign, null, 2)}\n`);
+  await files.write(
+    join(path, RESULT_FILE),
+    () => `${JSON.stringify(resultJsonOf(campaign), null, 2)}\n`,
+  );
   await files.write(join(path, COUNTS_FILE), () => formatCounts(counts));
   await files.write(join(path, RERUN_FILE), () => `${rerunCommand}\n`);
   const extraFiles = [...hostErrorFiles(path, broken), ...otherFailureFiles(path, others)];

@@ -39,6 +39,7 @@ export type CampaignSettings = Pick<
   | 'plateauCases'
   | 'plateauChance'
   | 'untilPlan'
+  | 'awaitsFaults'
   | 'statesMax'
   | 'allowInconclusive'
   | 'shrink'

@@ -100,5 +100,8 @@ export async function probeFaults(
       fault: 'delay',
       why: 'the nodes bypass the proxies or need their ports, so they run in network namespaces, which cannot delay packets',
     });
-  return { impossible, prepared, cluster };
+  const listed: readonly FaultKind[] = definition.faults ?? [];
+  const markListed = (each: UnavailableFault): UnavailableFault =>
+    listed.includes(each.fault) ? { ...each, isListed: true } : each;
+  return { impossible: impossible.map(markListed), prepared, cluster };
 }

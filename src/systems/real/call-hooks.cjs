@@ -5,13 +5,15 @@
 
 const fs = require('node:fs');
 const { Socket } = require('node:net');
-const { join, relative } = require('node:path');
+const { basename, dirname, join, relative } = require('node:path');
 const { fileURLToPath } = require('node:url');
 const { isMainThread } = require('node:worker_threads');
 const { countCall } = require('./call-points.cjs');
 const { listenBehindProxies } = require('./own-entry.cjs');
 
-const { folder, cwd, framesMax, proxiedPorts } = JSON.parse(process.env.LINLAB_CALLS ?? '{}');
+const { folder, cwd, framesMax, proxiedPorts, outside } = JSON.parse(
+  process.env.LINLAB_CALLS ?? '{}',
+);
 /** Node.js implements some of these functions with the others, and so does this file. */
 let isNested = false;
 
@@ -91,6 +93,34 @@ const FUNCTIONS = {
   link: ['link', 'symlink'],
 };
 
+/** Resolves symbolic links, also if the file does not exist yet. */
+function realPathOf(file) {
+  if (typeof file === 'number') return fs.readlinkSync(`/proc/self/fd/${file}`);
+  const path = file instanceof URL ? fileURLToPath(file) : String(file);
+  return (
+    attempt(() => fs.realpathSync.native(path)) ??
+    join(fs.realpathSync.native(dirname(path)), basename(path))
+  );
+}
+
+/** These functions change the file that their second argument names. */
+const CHANGES_SECOND = ['copyFile', 'rename', 'link', 'symlink'];
+
+/** Tells linlab about a change to a file that no disk fault reaches. */
+function reportIfOutside(call, name, [first, second]) {
+  if (call === 'unlink' || call === 'mkdir' || call === 'fsync') return;
+  const path = realPathOf(CHANGES_SECOND.includes(name) ? second : (first?.fd ?? first));
+  const isFile = path.startsWith('/') && !/^\/(?:dev(?!\/shm)|proc|sys)\/| \(deleted\)$/.test(path);
+  if (isFile && !path.startsWith(`${outside.disk}/`))
+    fs.appendFileSync(outside.list, `${JSON.stringify(path)}\n`);
+}
+
+function changeSteps(call, name, args) {
+  const steps = fileSteps(call, name, args);
+  if (outside !== undefined && steps.length > 0) attempt(() => reportIfOutside(call, name, args));
+  return steps;
+}
+
 /** A process that is about to be killed can perform an asynchronous call synchronously. */
 function fileSteps(call, name, [first, ...given]) {
   const file = first?.fd ?? first;
@@ -128,7 +158,7 @@ function hookFileHandles() {
     forEachFunction((call, name) => {
       if (name === 'truncate') return;
       hook(Object.getPrototypeOf(handle), name.replace(/^f/, ''), (rest, self) =>
-        fileSteps(call, name, [self, ...rest]),
+        changeSteps(call, name, [self, ...rest]),
       );
     });
     return handle;
@@ -173,7 +203,7 @@ if (folder !== undefined) {
       [fs, `${name}Sync`],
       [fs.promises, name],
     ])
-      hook(owner, form, (args) => fileSteps(call, name, args));
+      hook(owner, form, (args) => changeSteps(call, name, args));
   });
   hook(Socket.prototype, '_writeGeneric', (args, socket) =>
     socket.remotePort === undefined || args[1].length === 0

@@ -7,6 +7,7 @@
 //   counted.ID    The calls that a point with `distinct` has counted.
 //   blocked/ID    The hosts and ports of a slow reader.
 //   crashed       The stack of an uncaught exception.
+//   outside       The files that the server has changed outside its disk.
 //   on-disk       Tells the disk to report the calls.
 
 import {
@@ -25,7 +26,10 @@ import type { CrashPoint } from '../../lab/faults/fault.ts';
 import { SITE_FRAMES } from '../../lab/run/activity.ts';
 import type { CallSite, Activity } from '../../lab/run/activity.ts';
 import type { ProxiedPort } from './proxy-network.ts';
-import type { CallWatcher } from '../server/platform.ts';
+import type { ProcessDefinition } from '../server/definition.ts';
+import { OutsideFiles } from '../server/outside-files.ts';
+import type { CallWatcher, NodeProgram } from '../server/platform.ts';
+import { OutsideWrites } from './outside-writes.ts';
 import { sleep } from '../server/timeouts.ts';
 import type { SlowPeers } from '../server/network.ts';
 import { createRequire } from 'node:module';
@@ -45,13 +49,22 @@ const REPORT_WITHIN_MS = 2000;
 export class RealCalls implements CallWatcher {
   readonly #folder: string;
   readonly #cwd: string;
+  readonly #outside: OutsideWrites | null;
   #points = 0;
   #isOnDisk = false;
 
-  constructor(folder: string, cwd: string | URL = '.') {
+  /** `disk` is the directory that the node's disk faults affect, or null if it gets none. */
+  constructor(
+    folder: string,
+    { cwd = '.', disposableFiles }: ProcessDefinition,
+    disk: string | null,
+  ) {
     this.#folder = folder;
     this.#cwd = realpathSync(cwd);
+    const files = new OutsideFiles(this.#cwd, disposableFiles);
     for (const name of ['armed', 'blocked']) mkdirSync(join(folder, name), { recursive: true });
+    const list = join(realpathSync(folder), 'outside');
+    this.#outside = disk === null ? null : new OutsideWrites(files, { list, disk });
   }
 
   /** Lets a FUSE disk report the calls of a server that has started without the hooks. */
@@ -87,8 +100,13 @@ export class RealCalls implements CallWatcher {
     return () => unlinkSync(join(this.#folder, name));
   }
 
-  /** Returns the variables that load the hooks, if the command starts Node.js. */
+  noteReady(program: NodeProgram): void {
+    this.#outside?.noteReady(program);
+  }
+
+  /** Call it at each start. Returns the variables that load the hooks, if the command starts Node.js. */
   environmentFor(commandLine: string, proxiedPorts: readonly ProxiedPort[]): NodeJS.ProcessEnv {
+    this.#outside?.noteStart();
     if (!STARTS_NODE.test(commandLine) || IS_CONFINED.test(commandLine)) return {};
     return {
       NODE_OPTIONS: `--require ${JSON.stringify(HOOKS)} ${process.env['NODE_OPTIONS'] ?? ''}`,
@@ -97,6 +115,7 @@ export class RealCalls implements CallWatcher {
         cwd: this.#cwd,
         framesMax: SITE_FRAMES,
         proxiedPorts,
+        outside: this.#outside?.hooks,
       }),
     };
   }
@@ -147,6 +166,7 @@ export class RealCalls implements CallWatcher {
     return {
       calls: this.#sitesIn('seen').map((site) => ({ ...site, replica, timesMs: [] })),
       timers: [],
+      outsideFiles: this.#outside?.list() ?? [],
       unobserved: [
         'timers of real processes that outlast a case',
         this.#isOnDisk

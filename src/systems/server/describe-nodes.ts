@@ -1,9 +1,8 @@
 // Describes the nodes of a cluster and their activity during a run.
 
-import { mergeActivities } from '../../lab/run/activity.ts';
+import { isDiskFault, mergeActivities } from '../../lab/run/activity.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { Cluster } from './cluster.ts';
-import { isKnownEmpty } from './data-directory.ts';
 import type { Supervisor } from './supervisor.ts';
 
 export function describeNodes(
@@ -11,23 +10,16 @@ export function describeNodes(
   supervisors: readonly Supervisor[] = [],
 ): Pick<RunOutcome, 'nodeNames' | 'activity'> {
   const nodes = cluster.nodes.map((_, index) => cluster.nodeAt(index));
-  const activities = nodes.map(({ calls }, index) => calls.activity(index));
+  const activities = nodes.map(({ calls, faults }, index) => ({
+    ...calls.activity(index),
+    // The data of a role without disk faults is not under test.
+    ...(faults?.some(isDiskFault) === false && { outsideFiles: [] }),
+  }));
   if (nodes.some(({ database }) => database !== undefined))
     activities.push({
       calls: [],
       timers: [],
       unobserved: ['the loss of data that a database has committed'],
-    });
-  // The simulator notices such writes itself.
-  else if (
-    !cluster.isSimulated &&
-    cluster.disks !== null &&
-    nodes.every((node) => isKnownEmpty(cluster.disks, node))
-  )
-    activities.push({
-      calls: [],
-      timers: [],
-      unobserved: ["disk faults for files outside the node's `dir`"],
     });
   const exits = supervisors.flatMap((supervisor, index) =>
     supervisor.exits.map(

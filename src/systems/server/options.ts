@@ -51,6 +51,10 @@ const RULES: Partial<Record<keyof ProcessDefinition | keyof Role, Rule>> = {
   ],
   network: ["'proxies' or 'namespaces'", isOneOf(['proxies', 'namespaces'])],
   cwd: ['a path', (value) => typeof value === 'string' || value instanceof URL],
+  disposableFiles: [
+    "a list of paths, such as ['logs', '/tmp/app-*.pid']",
+    (value) => Array.isArray(value) && value.every(isText),
+  ],
   ready: [
     'a URL path, a regular expression or a function',
     (value) => typeof value === 'string' || value instanceof RegExp || isFunction(value),

@@ -5,7 +5,8 @@ import type { ClusterNode, ProcessDefinition, Role, DatabaseKind } from './defin
 import { commandOf, launchOf } from './node-program.ts';
 import { encodeForShell, fillTemplate } from './template.ts';
 
-export interface NodeRole extends Omit<Role, 'nodes' | 'setup'> {
+export interface NodeRole
+  extends Omit<Role, 'nodes' | 'setup'>, Pick<ProcessDefinition, 'disposableFiles'> {
   /** The key in `roles`, or null for a node that serves clients. */
   readonly role: string | null;
   /** The name in reports, such as `n1` or `db0`. */
@@ -16,7 +17,7 @@ export const DATABASE_READY = /ready to accept connections/i;
 
 /** Returns the role of each node by ID. The nodes that serve clients come first. */
 export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
-  const { role: mainName = 'n', roles = {} } = definition;
+  const { role: mainName = 'n', roles = {}, disposableFiles } = definition;
   const expand = (
     role: string | null,
     {
@@ -35,6 +36,7 @@ export function nodeRolesOf(definition: ProcessDefinition): NodeRole[] {
       role,
       name: `${role ?? mainName}${String(nth)}`,
       exitsOnPurpose,
+      ...(disposableFiles && { disposableFiles }),
       ...(toleratedFailures === undefined ? {} : { toleratedFailures }),
       ...(command === undefined ? {} : { command }),
       ...(node === undefined ? {} : { node }),

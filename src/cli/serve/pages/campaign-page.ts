@@ -1,6 +1,8 @@
 // Renders a campaign's page: the result or progress, the findings with replay forms, and the output
 // files.
 
+import { totalsOf } from '../../../lab/campaign/whole-campaign.ts';
+import { namesOf } from '../../../report/campaign/stages.ts';
 import { formatBytes, formatDecimal, formatDuration, pluralize } from '../../../base/numbers.ts';
 import type { Markup } from '../../../report/markup.ts';
 import { html, NOTHING } from '../../../report/markup.ts';
@@ -72,7 +74,9 @@ function verdictFacts(verdicts: Pick<CampaignOutput['verdicts'], 'violation' | '
 }
 
 function endedFacts(campaign: CampaignOutput): Fact[] {
-  const { system, host, seed, cases, casesPerSecond, verdicts, operations, ended } = campaign;
+  const { seed, ended } = campaign;
+  const { system, host } = namesOf(campaign);
+  const { cases, casesPerSecond, verdicts, operations, virtualSeconds } = totalsOf(campaign);
   return [
     ['System', escapeInvisible(system)],
     ['Host', host],
@@ -81,7 +85,7 @@ function endedFacts(campaign: CampaignOutput): Fact[] {
     ['Cases', `${cases.toLocaleString('en')}, ${formatDecimal(casesPerSecond)} per second`],
     ...verdictFacts(verdicts),
     ['Operations', operations.toLocaleString('en')],
-    ['Time in cases', formatDuration(1000 * campaign.virtualSeconds)],
+    ['Time in cases', formatDuration(1000 * virtualSeconds)],
     ...(ended === undefined ? [] : [['Ended', describeStopReason(ended, cases)] as const]),
   ];
 }
@@ -124,7 +128,7 @@ function statusNotice({ status }: Campaign, resume: string | null): Markup {
     case 'failed':
       return html`<p class="meaning">${escapeInvisible(status.why)}.${resumeHint}</p>`;
     case 'ended': {
-      const gapNotes = describeGaps(status.campaign).map(
+      const gapNotes = describeGaps({ ...status.campaign, ...totalsOf(status.campaign) }).map(
         (reason) => html`<p class="note">Inconclusive: ${reason}.</p>`,
       );
       return resume === null
@@ -199,7 +203,7 @@ function findingCard(
   const run = runFileOf(scenario);
   const meaning = details.summaries?.get(scenario) ?? explainAnomaly(anomaly);
   const { status } = campaign;
-  const failing = status.kind === 'ended' ? status.campaign.verdicts.violation : 0;
+  const failing = status.kind === 'ended' ? totalsOf(status.campaign).verdicts.violation : 0;
   const caseCount = describeFailingCases(finding, failing);
   const size = [
     pluralize(shrunk.operations, 'operation'),

@@ -6,6 +6,7 @@ import {
   campaignVerdict,
   describePartialPass,
 } from '../../../lab/campaign/verdict.ts';
+import { totalsOf } from '../../../lab/campaign/whole-campaign.ts';
 import { describeStoppedStage, subjectOf } from '../../../report/campaign/stages.ts';
 import { escapeInvisible } from '../../../report/view/format.ts';
 import type { FindingOutput } from '../../../schemas/output.ts';
@@ -112,7 +113,8 @@ function failureLabel(findings: number, corpusFailures: number, violations: numb
 }
 
 function endedSummary({ campaign }: Extract<Campaign['status'], { kind: 'ended' }>): BaseSummary {
-  const { system, host, seed, casesPerSecond, findings, ended } = campaign;
+  const { system, host, seed, findings, ended } = campaign;
+  const { casesPerSecond } = totalsOf(campaign);
   const { system: subject, cases, verdicts } = subjectOf(campaign);
   const { violation } = verdicts;
   const corpusFailures = corpusResultsWith('violation', campaign).length;
@@ -125,7 +127,7 @@ function endedSummary({ campaign }: Extract<Campaign['status'], { kind: 'ended' 
     kind === 'violation'
       ? failureLabel(findings.length, corpusFailures, violation)
       : kind === 'unknown'
-        ? 'inconclusive'
+        ? 'undecided'
         : `no findings${partial === null ? '' : ', but partial'}`;
   const caseCount = `${cases.toLocaleString('en')} ${cases === 1 ? 'case' : 'cases'}`;
   const sentence =

@@ -17,10 +17,10 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
 /** Even the shortest campaign may shrink for this long. */
 const SHRINK_SECONDS_MIN = 10;
 
-/** The earliest deadline lets a short test finish a case, also one that needs the wait of a strict test. */
+/** The earliest deadline lets a short test finish a case, also one that waits for a system to answer again. */
 const FLOOR_SECONDS = { virtual: 50, live: 90 } as const;
 
-/** The time for the rest of a case that needs the wait of a strict test. */
+/** The time for the rest of a case that waits for a system to answer again. */
 const CASE_SECONDS = 30;
 
 /** After an interrupt, a run may continue for this long, so that a short one still gets its verdict. */

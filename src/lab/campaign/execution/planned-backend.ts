@@ -9,18 +9,6 @@ import type { PlannedCase, Planner } from '../../plan/planner.ts';
 import { rowOf } from '../../plan/planner.ts';
 import type { Backend } from './backend.ts';
 import type { BatchResult } from './batch.ts';
-import type { Evidence } from '../statistics/evidence.ts';
-import { zeros } from '../statistics/evidence.ts';
-
-/** Real servers have no plan that could be finished, so they report only its gaps. */
-export const planEvidence = (planner: Planner): Pick<Evidence, 'faults' | 'plan' | 'reach'> => {
-  const { hasProbes, gaps, stage } = planner.settings;
-  const common = { faults: zeros(stage.faults) };
-  if (hasProbes) return { ...common, plan: planner.coverage() };
-  return gaps.length === 0
-    ? common
-    : { ...common, reach: { crashPoints: {}, timers: {}, idleMs: 0, unobserved: gaps } };
-};
 
 interface Settings {
   readonly backend: Backend;

@@ -14,6 +14,12 @@ import { reachOf, addReach, describeReach } from './reach.ts';
 import type { PlanCoverage } from '../../plan/coverage.ts';
 import { addPlanCoverage } from '../../plan/coverage.ts';
 
+/** Evidence that a campaign lacks. */
+export interface Gap {
+  readonly reason: string;
+  readonly remedy: string;
+}
+
 type Messages = Readonly<Record<string, string>>;
 
 /**
@@ -45,6 +51,10 @@ export interface Evidence {
   readonly faults: Counts;
   /** One explanation for each kind of fault that was injected and never had an effect. */
   readonly ineffectiveFaults: Messages;
+  /** For each kind of fault that was never applied, the cases that scheduled it. Default: none. */
+  readonly missedFaults?: Counts | undefined;
+  /** The gaps that the counts do not show, such as a fault that the machine cannot inject. Default: none. */
+  readonly gaps?: readonly Gap[] | undefined;
   /** One of the errors that the system's adapter left uncaught, or null. */
   readonly uncaughtError: string | null;
   /** The coverage points that even a short campaign must reach. Default: none. */
@@ -57,11 +67,14 @@ export interface Evidence {
   readonly zeromq?: ZeromqUse | undefined;
 }
 
-export const zeros = (names: readonly string[]): Counts =>
+const zeros = (names: readonly string[]): Counts =>
   Object.fromEntries(names.map((name) => [name, 0]));
 
-/** Returns zero counts for every operation type and fault that a system declares. */
-export function emptyEvidence(system: SystemUnderTest): Evidence {
+/**
+ * Returns zero counts for every operation type that a system declares, and for the enabled faults. If none
+ * is enabled, the counts show that the system's own faults are missing.
+ */
+export function emptyEvidence(system: SystemUnderTest, enabled: readonly string[] = []): Evidence {
   const { operations, faults, model, marks, triggers } = system;
   const kinds = operations?.kinds ?? [];
   // `put` and `append` return nothing, so a system with only these operations would pass every
@@ -77,7 +90,7 @@ export function emptyEvidence(system: SystemUnderTest): Evidence {
     casMismatches: 0,
     overlaps: 0,
     concurrentCases: 0,
-    faults: zeros(faults),
+    faults: zeros(enabled.length > 0 ? enabled : faults),
     ineffectiveFaults: {},
     uncaughtError: null,
     ...(marks === undefined || triggers === undefined ? {} : { requiredMarks: marks }),
@@ -87,7 +100,7 @@ export function emptyEvidence(system: SystemUnderTest): Evidence {
 function faultEvidence(
   scenario: Scenario,
   { faultPeriods, ineffectiveFaults = [] }: RunOutcome,
-): Pick<Evidence, 'faults' | 'ineffectiveFaults'> {
+): Pick<Evidence, 'faults' | 'ineffectiveFaults' | 'missedFaults'> {
   const kinds = scenario.faults.map(listedKindOf);
   const kindOf = (fault: number): string => kinds[fault] ?? 'unknown';
   const faults: Record<string, number> = {};
@@ -96,7 +109,25 @@ function faultEvidence(
       incrementCount(faults, kindOf(fault));
   }
   const reasons = ineffectiveFaults.map(({ fault, reason }) => [kindOf(fault), reason] as const);
-  return { faults, ineffectiveFaults: unresolvedMessages(faults, Object.fromEntries(reasons)) };
+  return {
+    faults,
+    ineffectiveFaults: unresolvedMessages(faults, Object.fromEntries(reasons)),
+    ...missedFaultsField(faults, Object.fromEntries(kinds.map((kind) => [kind, 1]))),
+  };
+}
+
+function missedFaultsField(applied: Counts, scheduled: Counts): Pick<Evidence, 'missedFaults'> {
+  const missed = Object.entries(scheduled).filter(([kind]) => (applied[kind] ?? 0) === 0);
+  return missed.length === 0 ? {} : { missedFaults: Object.fromEntries(missed) };
+}
+
+/** Keeps one gap for each remedy, whatever the order of the sources. */
+function gapsField(...sources: readonly Evidence[]): Pick<Evidence, 'gaps'> {
+  const sorted = sources
+    .flatMap(({ gaps = [] }) => gaps)
+    .sort((left, right) => (left.reason < right.reason ? -1 : 1));
+  const gaps = [...new Map(sorted.map((gap) => [gap.remedy, gap])).values()];
+  return gaps.length === 0 ? {} : { gaps };
 }
 
 /** Counts the completed operations, overlapping calls and applied faults of one case. */
@@ -199,6 +230,8 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
     concurrentCases: left.concurrentCases + right.concurrentCases,
     faults,
     ineffectiveFaults: unresolvedMessages(faults, left.ineffectiveFaults, right.ineffectiveFaults),
+    ...missedFaultsField(faults, addCounts(left.missedFaults ?? {}, right.missedFaults ?? {})),
+    ...gapsField(left, right),
     uncaughtError:
       right.uncaughtError === null
         ? left.uncaughtError

@@ -20,9 +20,18 @@ export interface Reach {
   readonly idleMs: number;
   /** Gaps in the host's coverage. */
   readonly unobserved: readonly string[];
+  /** The first files that nodes changed outside `dir`, except the disposable ones. Default: none. */
+  readonly outsideFiles?: readonly string[] | undefined;
   /** The error of each exit after which a node was restarted. Default: none. */
   readonly exits?: Activity['exits'];
 }
+
+const OUTSIDE_FILES_MAX = 20;
+
+const outsideFilesField = (...lists: (readonly string[] | undefined)[]): Partial<Reach> => {
+  const files = [...new Set(lists.flatMap((list) => list ?? []))].sort();
+  return files.length === 0 ? {} : { outsideFiles: files.slice(0, OUTSIDE_FILES_MAX) };
+};
 
 export function reachOf(
   { faults }: Scenario,
@@ -46,6 +55,7 @@ export function reachOf(
     ),
     idleMs: Math.max(0, ...started.map(({ kind, forMs }) => (kind === 'idle' ? forMs : 0))),
     unobserved: activity.unobserved,
+    ...outsideFilesField(activity.outsideFiles),
     ...(activity.exits && { exits: activity.exits }),
   };
 }
@@ -69,6 +79,7 @@ export function addReach(left?: Reach, right?: Reach): Reach | undefined {
     timers: largestOf(left.timers, right.timers),
     idleMs: Math.max(left.idleMs, right.idleMs),
     unobserved: [...new Set([...left.unobserved, ...right.unobserved])].sort(),
+    ...outsideFilesField(left.outsideFiles, right.outsideFiles),
   };
 }
 
@@ -119,10 +130,7 @@ export function describeUncovered({
     const rest = names.length > most ? ` and ${String(names.length - most)} more` : '';
     return names.length === 0 ? [] : [`${label} ${names.slice(0, most).join(', ')}${rest}`];
   };
-  const unused = [
-    ...list('timers that never fired, at', missingIn(reach.timers)),
-    ...list('faults that were never applied:', missingIn(faults), Infinity),
-  ];
+  const unused = list('timers that never fired, at', missingIn(reach.timers));
   if (plan !== undefined) {
     const missed = new Set(plan.rows.flatMap((row) => (row.missed > 0 ? row.place : [])));
     return [

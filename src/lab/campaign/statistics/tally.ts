@@ -9,6 +9,7 @@ import type { NoveltySearch, NoveltyState } from '../execution/novelty.ts';
 import type { Finding, OtherFailure } from '../findings/finding.ts';
 import { newCoverageByStrategy } from './coverage-attribution.ts';
 import type { UnknownCase } from '../findings/unknown.ts';
+import type { FaultWait } from '../fault-wait.ts';
 import type { Observation } from '../../plan/observation.ts';
 import type { Planner } from '../../plan/planner.ts';
 
@@ -37,6 +38,8 @@ export interface Tally {
   readonly novelty: NoveltySearch | null;
   /** Null unless the campaign injects faults into servers. */
   readonly planner: Planner | null;
+  /** Null if the campaign ends at its limits, whichever faults it has applied. */
+  readonly faultWait: FaultWait | null;
   readonly observations: Record<string, Observation>;
   readonly findings: Map<string, Finding>;
   /** Failures that were not shrunk or confirmed, by signature. */
@@ -66,12 +69,14 @@ export function newTally(
   before: CampaignState | null,
   novelty: NoveltySearch | null,
   planner: Planner | null = null,
+  faultWait: FaultWait | null = null,
 ): Tally {
   const now = performance.now();
   return {
     sum: mergeSum(newSum(), before?.sum ?? EMPTY_SUM),
     novelty,
     planner,
+    faultWait,
     observations: { ...before?.observations },
     findings: new Map(before?.findings.map((finding) => [finding.signature, finding])),
     others: new Map(before?.others.map((other) => [other.signature, other])),
@@ -85,6 +90,9 @@ export function newTally(
     discoveryCache: null,
   };
 }
+
+export const awaitedFaults = ({ faultWait, sum }: Tally): readonly string[] =>
+  faultWait?.awaited(sum) ?? [];
 
 function runningMs(tally: Tally): number {
   return tally.earlierMs + tally.lastCaseAt - tally.startedAt - tally.examiningMs;

@@ -7,9 +7,9 @@ import type { SystemCall } from '../../../lab/faults/fault.ts';
 import type { Inode } from '../../server/disk/tree.ts';
 import { FILE_TYPE } from '../../server/disk/tree.ts';
 import type { Place } from './disk.ts';
-import { isDirectory } from './disk.ts';
+import { isDirectory, typeOf } from './disk.ts';
 import { fileError } from '../runtime/errors.ts';
-import { toPath, toSimulatedPath } from './host-paths.ts';
+import { toPath, toRealPath, toSimulatedPath } from './host-paths.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
 import { PERMISSION, requireChangeableEntry, requirePermission, userId } from './permissions.ts';
@@ -87,7 +87,14 @@ export function create(
   disk.requireSpace(syscall, textOf(path));
   const inode = linked ?? disk.tree.createInode(mode, userId(), process.getgid?.() ?? 0);
   disk.tree.setEntry(directory, name, inode);
+  if (typeOf(inode) === FILE_TYPE.file || typeOf(inode) === FILE_TYPE.link)
+    noteFileChange(caller, place);
   return inode;
+}
+
+/** Call it when a program changes the file at a place, or opens it for that. */
+export function noteFileChange({ machine }: Caller, { disk, path }: Place): void {
+  if (disk !== machine.disk) machine.calls?.outsideFiles.add(toRealPath(path));
 }
 
 export function notifyWatchers(caller: Caller, modified?: Inode): void {

@@ -10,7 +10,7 @@ import { FILE_TYPE } from '../../server/disk/tree.ts';
 import { hasHadSlowDisk, prepareChange } from '../fs/changes.ts';
 import type { Place } from '../fs/disk.ts';
 import { isDirectory, tryOr } from '../fs/disk.ts';
-import { locate } from '../fs/paths.ts';
+import { locate, noteFileChange } from '../fs/paths.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
 import type { World } from '../world.ts';
@@ -168,11 +168,11 @@ export class WorkingCopy {
     const changed = SUFFIXES.filter((suffix) => this.#storeFile(process, suffix, synchronous));
     if (changed.length === 0 && !isCheckpoint) return null;
     this.#stamp = this.#takeStamp(process);
-    const { disk } = this.#placeOf(process, '');
+    const place = this.#placeOf(process, '');
+    const { disk } = place;
+    noteFileChange(process, place);
     const unobserved = process.machine.calls?.unobserved;
     unobserved?.add('a crash inside a SQLite commit, or a power loss that restores its journal');
-    if (disk !== process.machine.disk)
-      unobserved?.add("disk faults for files outside the node's `dir`");
     if (disk.isFull || disk.failing !== null)
       unobserved?.add('a full or failing disk for SQLite databases');
     const log = this.#images.get('-wal');
