@@ -1,10 +1,12 @@
 // Turns the flags of `linlab run`, or a checkpoint, into the options of a campaign.
 
 import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
 import type { Shard } from '../../lab/campaign/campaign.ts';
 import { resolveOptions } from '../../lab/campaign/options.ts';
 import type { FaultKind } from '../../lab/faults/fault.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
+import { saveStartLogsIn } from '../../lab/run/start-logs.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import { capabilitiesOf } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
@@ -222,6 +224,8 @@ export async function newCampaignOptions(
   flags: RunFlags,
 ): Promise<CampaignConfig> {
   const host = selectHost(system, flags.host);
+  // Choosing the faults may start the servers, before the seed is known.
+  saveStartLogsIn(system, resolve(io.cwd, flags.out ?? `reports/${fileNameFor(system.name)}`));
   const resolved = await resolveFlags(io, system, host, flags);
   const { seed, replicas } = resolved;
   const shard = flags.shard ?? UNSHARDED;
@@ -273,6 +277,7 @@ export async function resumedCampaignOptions(
   const { systemGiven, system: name, host, seed, shard, replicas, ...others } = resumed.settings;
   const { id, guarantees, strategies, faultsNamed, ...limits } = others;
   const system = await loadSystem(io, systemGiven);
+  saveStartLogsIn(system, resolve(io.cwd, folder));
   if (system.name !== name) {
     const text = `cannot resume: the campaign in ${folder} tested ${name}, but ${systemGiven} now exports ${system.name}`;
     throw new CliError('system', text, '--resume');

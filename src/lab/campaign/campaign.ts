@@ -12,6 +12,7 @@ import type { Generator } from '../generate/generate.ts';
 import { defaultPlan, generateCase, newGenerator, scenarioFrom } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { plannerFor } from '../plan/prepare.ts';
+import { isFatal } from '../run/fatal-error.ts';
 import { capabilitiesOf, guaranteesField, HostError } from '../run/system.ts';
 import type { Backend } from './execution/backend.ts';
 import { localBackend } from './execution/backend.ts';
@@ -79,6 +80,8 @@ function endReasonOf(request: CampaignRequest, tally: Tally): StopReason {
   const { signal, casesMax, plateauCases, plateauChance } = request;
   const { firstSeen, cases } = tally.sum;
   if (hasEnoughFindings(request, tally)) return { kind: 'findings' };
+  if (tally.sum.broken.slice(request.before?.sum.broken.length).some(isFatal))
+    return { kind: 'fatal' };
   if (plateauCases !== null && findPlateauEnd(firstSeen, plateauCases, cases) !== null) {
     return { kind: 'plateau', lastNews: lastNewCoverageCase(firstSeen) };
   }
@@ -147,7 +150,9 @@ async function runCases(context: CampaignContext): Promise<void> {
   const takeHint = newHintFilter(request.system, request.guarantees);
   let isExtended = false;
   reporter.enter('running');
-  while (!['findings', 'plateau'].includes(endReasonOf(request, tally).kind)) {
+  // The campaign can be resumed even if it is killed while it examines its first failure.
+  request.onState?.(checkpointOf(tally));
+  while (!['findings', 'fatal', 'plateau'].includes(endReasonOf(request, tally).kind)) {
     const next = queue.first();
     const batch = next && (await truncateAtPlateau(request, backend, tally.sum, next));
     // The totals must cover consecutive cases without gaps, so ignore all batches after a canceled

@@ -106,7 +106,7 @@ export interface RunnerOptions extends SuspicionListener {
 
 /** The reason why a campaign ended. */
 export type StopReason =
-  | { readonly kind: 'cases' | 'plan' | 'time' | 'findings' | 'interrupt' }
+  | { readonly kind: 'cases' | 'plan' | 'time' | 'findings' | 'fatal' | 'interrupt' }
   /**
    * Coverage stopped growing. `lastNews` is the index of the last case with new coverage, or null
    * if there was none.

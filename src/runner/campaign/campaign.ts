@@ -1,6 +1,7 @@
 // Runs a campaign with an output directory, checkpoints, a corpus and workers.
 
 import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
 import type { Backend } from '../../lab/campaign/execution/backend.ts';
 import type { CampaignRequest, CampaignResult, StopReason } from '../../lab/campaign/campaign.ts';
 import { runCampaign } from '../../lab/campaign/campaign.ts';
@@ -11,6 +12,7 @@ import type { SearchLimits } from '../../lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
 import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
 import { isUnexplained } from '../../lab/run/check-run.ts';
+import { saveStartLogsIn } from '../../lab/run/start-logs.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { attend } from '../attend.ts';
 import { CliError } from '../errors.ts';
@@ -186,7 +188,7 @@ async function createBackend(
   if (workers === 1) return null;
   return workerPool(
     workers,
-    { ...task, host: config.host, cwd: io.cwd },
+    { ...task, host: config.host, cwd: io.cwd, out: resolve(io.cwd, config.out) },
     config.secondsMax !== null,
   );
 }
@@ -392,6 +394,7 @@ export async function performCampaign(
   view: ProgressView,
 ): Promise<FinishedCampaign> {
   const { system } = config;
+  saveStartLogsIn(system, resolve(io.cwd, config.out));
   const startedAt = performance.now() - (config.resumed?.spentMs ?? 0);
   const corpus = await runOrResumeCorpus(io, config, view);
   const backend = await createBackend(io, config, view.log);

@@ -110,9 +110,9 @@ export function newCheckpointer(
   };
   return {
     update: (state) => {
-      const hasNewResult = countSavedCases(state) !== (last === null ? 0 : countSavedCases(last));
+      const isDue = last === null || countSavedCases(state) !== countSavedCases(last);
       last = state;
-      if (!hasNewResult && performance.now() - savedAt < SAVE_EVERY_MS) return;
+      if (!isDue && performance.now() - savedAt < SAVE_EVERY_MS) return;
       savedAt = performance.now();
       save(state);
     },
