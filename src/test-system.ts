@@ -6,6 +6,8 @@ import { formatDuration, pluralize } from './base/numbers.ts';
 import { formatScenario } from './builtin/formats.ts';
 import { screenOf } from './builtin/reports.ts';
 import { KNOWN_FAULTS } from './builtin/systems.ts';
+import { guardExits } from './lab/run/exit-guard.ts';
+import { saveStartLogsIn } from './lab/run/start-logs.ts';
 import { withHandover } from './lab/run/handover.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
 import { campaignVerdict, describePartialPass } from './lab/campaign/verdict.ts';
@@ -57,7 +59,7 @@ import { maskError, maskSecrets } from 'linlab/porcupine/internal/text';
 
 /** The options of `testSystem`. */
 export interface TestOptions {
-  /** The number of cases. Default: `200` in the simulator and `20` on real processes, unless `seconds` or `until` is set. */
+  /** The number of cases. Default: `200` in the simulator and `20` on real processes, unless `seconds` or `until` is set. The default is exceeded until every enabled fault has been applied. */
   readonly cases?: number | undefined;
   /** The name that `race` has for `cases`. Default: none. */
   readonly runs?: number | undefined;
@@ -210,8 +212,8 @@ async function saveFailure(
     others,
     rerunCommand,
   });
-  const scenario = (campaign.findings[0] ?? campaign.others?.[0] ?? campaign.unknowns?.at(-1))
-    ?.scenario;
+  const { findings, others: [other] = [], broken: [broken] = [], unknowns = [] } = campaign;
+  const scenario = (findings[0] ?? other ?? broken ?? unknowns.at(-1))?.scenario;
   return {
     scenario: scenario === undefined ? null : resolve(scenario),
     report: report && resolve(report),
@@ -331,18 +333,27 @@ export async function testSystem(
 ): Promise<void> {
   validate(system, options);
   options = { ...options, cases: options.cases ?? options.runs };
+  // The code under test also runs outside its runs, for example in a timer.
+  const exits = new AbortController();
+  const release = guardExits((error) => exits.abort(error));
   try {
     if (options.replay !== undefined) await replay(system, options.replay, options);
     else await withHandover(() => runTest(system, options));
+    exits.signal.throwIfAborted();
   } catch (error) {
     // A violation is already masked, and may quote a scenario that must stay as it is.
     throw error instanceof ViolationError ? error : maskError(error);
+  } finally {
+    release();
   }
 }
 
 async function runTest(system: SystemUnderTest, options: TestOptions): Promise<void> {
   const { cases, seconds, seed, host, faults, strategies, guarantees, shrink, signal } = options;
   const print = (line: string): void => printLine(system, line);
+  const stem = `reports/${fileNameFor(system.name)}`;
+  // Choosing the faults may start the servers, before the seed is known.
+  saveStartLogsIn(system, resolve(options.out ?? stem));
   const request = await attend({ activity: 'starting', print }, () =>
     resolveOptions(
       {
@@ -366,8 +377,9 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
   );
   const isSlow = hasPlan(request.system, request.host, request.limits.faults);
   const destination: UnshrunkFiles = {
-    path: options.out ?? `reports/${fileNameFor(system.name)}-${String(request.seed)}`,
+    path: options.out ?? `${stem}-${String(request.seed)}`,
   };
+  saveStartLogsIn(system, resolve(destination.path));
   const result = await runCampaign({
     ...request,
     onProgress: progressPrinter(system, isSlow),
@@ -384,7 +396,8 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
   });
   const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
   if (verdict === 'violation') throw await violationError(result, options, destination);
-  if (result.unknowns.length > 0) await saveUnknowns(result, options, destination, print);
+  if (result.unknowns.length + result.broken.length > 0)
+    await saveUnknowns(result, options, destination, print);
   else removeUnshrunk(workspace(), destination);
   signal?.throwIfAborted();
   if (verdict === 'unknown') throw new InconclusiveError(withUndecidedCases(result));

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // The `linlab` executable.
 
+import { claimProcess, exitProcess } from '../lab/run/exit-guard.ts';
 import { EXIT } from '../runner/exit-codes.ts';
 import { printFailure } from './io/command-line.ts';
 import { printStderr } from './io/io.ts';
@@ -20,15 +21,17 @@ const io = processIo('linlab', (message = 'stopping') =>
 
 // EPIPE is not a failure: a reader such as `head` may close the pipe early.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  process.exit(error.code === 'EPIPE' ? process.exitCode : EXIT.internal);
+  exitProcess(error.code === 'EPIPE' ? process.exitCode : EXIT.internal);
 });
+
+claimProcess();
 
 const argv = process.argv.slice(2);
 
 process.on('uncaughtException', (error) => {
   if (recordUncaughtError(error, (text) => printStderr(io, text))) return;
   printFailure(io, 'linlab', error, argv.includes('--json'));
-  process.exit(EXIT.internal);
+  exitProcess(EXIT.internal);
 });
 
 process.exitCode = await program(argv, io);
@@ -38,4 +41,4 @@ process.exitCode = await program(argv, io);
 for (const stream of [process.stdout, process.stderr]) {
   if (stream.writableLength > 0) await new Promise((flushed) => stream.write('', flushed));
 }
-setTimeout(() => process.exit(), EXIT_GRACE_MS).unref();
+setTimeout(() => exitProcess(), EXIT_GRACE_MS).unref();

@@ -4,6 +4,7 @@
 import { CommanderError } from 'commander';
 import type { HistoryError } from 'linlab/porcupine';
 import { InputError } from '../../base/input-error.ts';
+import { isFatal } from '../../lab/run/fatal-error.ts';
 import { HostError } from '../../lab/run/system.ts';
 import { BunError } from '../../platform/host.ts';
 import { CliError } from '../../runner/errors.ts';
@@ -38,13 +39,14 @@ function usageFailure({ message }: CommanderError): Failure {
 }
 
 /**
- * Host error codes that indicate bad input: the user's module cannot be bundled, or the host does
- * not support the request.
+ * Host error codes that indicate bad input: the user's system cannot be bundled or started, or the
+ * host does not support it.
  */
-const HOST_USAGE_ERROR_CODES = ['bundle', 'unsupported'];
+const HOST_USAGE_ERROR_CODES = ['bundle', 'open', 'real-work', 'setup', 'start', 'unsupported'];
 
 function hostFailure({ code, message }: HostError): Failure {
   if (code === 'interrupted') return failure(code, message, null, EXIT.interrupted);
+  if (isFatal({ code })) return failure(code, message, null, EXIT.unknown);
   const isUsageError = HOST_USAGE_ERROR_CODES.includes(code);
   return failure(code, message, null, isUsageError ? EXIT.refused : EXIT.internal);
 }

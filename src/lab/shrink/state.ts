@@ -6,6 +6,7 @@ import type { RunOptions, RunOutcome } from '../run/outcome.ts';
 import { sessionMapping } from '../run/guarantees.ts';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { Operations } from '../run/operations.ts';
+import { isFatal } from '../run/fatal-error.ts';
 import { HostError } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -189,7 +190,7 @@ async function runForSignature(
     }
     return judgement.signature;
   } catch (error) {
-    if (!(error instanceof HostError)) state.onError(error);
+    if (!(error instanceof HostError) || isFatal(error)) state.onError(error);
     return null;
   }
 }

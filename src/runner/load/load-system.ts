@@ -30,6 +30,14 @@ function normalizeHostError(error: unknown): unknown {
   });
 }
 
+/** A user's server that exits or hangs in its start is bad input. Other errors may be the machine's. */
+function rejectStart(given: unknown): never {
+  const error = normalizeHostError(given);
+  if (error instanceof HostError && ['process-died', 'timeout'].includes(error.code))
+    throw new HostError('start', error.message, error);
+  throw error;
+}
+
 function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
   expectUncaughtErrors();
   const normalizeErrors = <T>(work: Promise<T>): Promise<T> =>
@@ -37,7 +45,7 @@ function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
       throw normalizeHostError(error);
     });
   const wrapRunning = async (running: Promise<RunningSystem>): Promise<RunningSystem> => {
-    const inner = await normalizeErrors(running);
+    const inner = await running.catch(rejectStart);
     return {
       concurrency: inner.concurrency ?? 1,
       execute: (scenario, options) =>
@@ -45,7 +53,11 @@ function wrapUserSystem(system: SystemUnderTest): SystemUnderTest {
       stop: () => inner.stop(),
     };
   };
-  return withStart(system, (...args) => wrapRunning(system.start(...args)));
+  const { impossible } = system;
+  return {
+    ...withStart(system, (...args) => wrapRunning(system.start(...args))),
+    ...(impossible && { impossible: (...args) => impossible(...args).catch(rejectStart) }),
+  };
 }
 
 async function importSystem(io: Pick<Workspace, 'cwd'>, file: string): Promise<SystemUnderTest> {

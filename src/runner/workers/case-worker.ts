@@ -10,6 +10,7 @@ import { newGenerator } from '../../lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../lab/generate/settings.ts';
 import type { HostName, RunningSystem } from '../../lab/run/system.ts';
 import { withHandover } from '../../lab/run/handover.ts';
+import { saveStartLogsIn } from '../../lab/run/start-logs.ts';
 import { guaranteesField } from '../../lab/run/system.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { loadSystem } from '../load/load-system.ts';
@@ -19,6 +20,8 @@ export interface CaseTask {
   /** The `--system` argument. A path is resolved against `cwd`. */
   readonly system: string;
   readonly cwd: string;
+  /** The absolute path of the campaign's directory, for the logs of a failed start. Default: none. */
+  readonly out?: string;
   /** The host to run on. Default: `sim`. */
   readonly host?: HostName;
   readonly seed: number;
@@ -36,7 +39,8 @@ export interface CaseTask {
 /** A worker's response to a task. */
 export type WorkerResponse =
   | { readonly kind: 'done'; readonly result: BatchResult }
-  | { readonly kind: 'failed'; readonly reason: string };
+  /** `code` is that of a `HostError`, or null for any other error. */
+  | { readonly kind: 'failed'; readonly reason: string; readonly code: string | null };
 
 /** A worker's report on the case that it is running. */
 export type WorkerNotice =
@@ -64,6 +68,7 @@ const runners = new Map<string, Promise<CaseRunner>>();
 async function startRunner(task: CaseTask, signal?: AbortSignal): Promise<CaseRunner> {
   const { system: systemArg, cwd, host = 'sim', replicas, limits } = task;
   const system = await loadSystem({ cwd }, systemArg);
+  if (task.out !== undefined) saveStartLogsIn(system, task.out);
   if (isKvpaxosSystem(system)) tuneV8();
   const generator = newGenerator({
     ...limits,

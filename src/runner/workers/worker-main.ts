@@ -3,6 +3,8 @@
 import { maskSecrets, printable, rememberedValues } from 'linlab/porcupine/internal/text';
 import type { CaseTask, WorkerNotice, WorkerRequest, WorkerResponse } from './case-worker.ts';
 import type { BatchWatch } from '../../lab/campaign/execution/execute-batch.ts';
+import { claimProcess, exitProcess } from '../../lab/run/exit-guard.ts';
+import { HostError } from '../../lab/run/system.ts';
 import { executeTask, toSerializable } from './case-worker.ts';
 import { recordUncaughtError } from '../load/uncaught.ts';
 import { takeCoverage } from 'node:v8';
@@ -33,13 +35,15 @@ async function handleTask(task: CaseTask, isWatched: boolean): Promise<void> {
   try {
     response = { kind: 'done', result: await executeTask(task, isWatched ? watch : undefined) };
   } catch (error) {
-    response = { kind: 'failed', reason: error instanceof Error ? error.message : String(error) };
+    const reason = error instanceof Error ? error.message : String(error);
+    response = { kind: 'failed', reason, code: error instanceof HostError ? error.code : null };
   }
   // The parent kills its workers, so Node.js would never write their coverage.
   if (process.env['NODE_V8_COVERAGE']) takeCoverage();
   send(response);
 }
 
+claimProcess();
 process.on('message', (message) => {
   const request = message as WorkerRequest;
   if (request.kind === 'abort') ending.abort(request.reason);
@@ -49,9 +53,9 @@ process.on('message', (message) => {
 process.on('uncaughtException', (error) => {
   if (recordUncaughtError(error, (text) => console.error(printable(maskSecrets(text))))) return;
   console.error(printable(maskSecrets(error.stack ?? error.message)));
-  process.exit(1);
+  exitProcess(1);
 });
 // Ignore Ctrl-C, which reaches the whole process group. The parent decides when workers stop.
 process.on('SIGINT', () => undefined);
 // Exit with the parent, since results can no longer be delivered.
-process.on('disconnect', () => process.exit());
+process.on('disconnect', () => exitProcess());

@@ -98,7 +98,8 @@ export class ProcessPool {
   #onResponse(worker: Worker, response: WorkerResponse): void {
     const job = worker.jobs.shift();
     if (response.kind === 'done') job?.resolve(response.result);
-    else job?.reject(new Error(response.reason));
+    else if (response.code === null) job?.reject(new Error(response.reason));
+    else job?.reject(new HostError(response.code, response.reason));
     this.#dispatch();
   }
 

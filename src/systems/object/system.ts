@@ -7,9 +7,9 @@ import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError, IS_SYSTEM } from '../../lab/run/system.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { BunError, isBun } from '../../platform/host.ts';
+import { withContainment } from './contain.ts';
 import type { AnyObject } from './definition.ts';
 import { execute } from './run.ts';
-import { startWatchdog } from './watchdog.ts';
 import { triggersFor } from '../shared/triggers.ts';
 import { withFixedKeyOrder } from '../shared/key-order.ts';
 import { rejectSlowDisks } from '../../lab/run/slow-disks.ts';
@@ -59,7 +59,7 @@ export function createObjectSystem(
   object: AnyObject,
 ): SystemUnderTest {
   const { name } = definition;
-  return {
+  return withContainment({
     ...definition,
     [IS_SYSTEM]: true,
     hosts: ['sim'],
@@ -78,7 +78,6 @@ export function createObjectSystem(
         );
       }
       if (isBun) throw new BunError('the virtual time of an object system');
-      startWatchdog();
       return Promise.resolve(
         withFixedKeyOrder(definition.operations, {
           execute: async (scenario, options) => {
@@ -90,5 +89,5 @@ export function createObjectSystem(
         }),
       );
     },
-  };
+  });
 }

@@ -1,6 +1,6 @@
-// The watchdog thread for objects under test. The main thread increments a heartbeat counter from
+// The watchdog thread for code under test. The main thread increments a heartbeat counter from
 // its event loop. If it keeps using CPU time without a heartbeat, this thread assumes an infinite
-// loop and terminates the loop through Node's inspector.
+// loop and terminates the loop through Node's inspector. It does the same if V8 reports a full heap.
 
 'use strict';
 
@@ -8,11 +8,13 @@ const { Session } = require('node:inspector');
 const { SourceMap } = require('node:module');
 const { parentPort, workerData } = require('node:worker_threads');
 
-const { counts, busyMsMax, longMsMax, againMsMax } = workerData;
+const { counts, busyMsMax, longMsMax, liveMsMax, againMsMax, heapWatchBytes } = workerData;
 const HEARTBEATS = 0;
 const RUNS = 1;
 const STOPS = 2;
 const IS_LONG = 3;
+const LIVE_RUNS = 4;
+const IS_HEAP_RAISED = 5;
 const POLL_INTERVAL_MS = 50;
 /**
  * The maximum number of debugger steps taken to get from Node's internals back to user code. A
@@ -42,13 +44,52 @@ let hasResponded = false;
 /** The call stacks in which the watchdog has already terminated an infinite loop. */
 const loops = new Set();
 
-const isBusy = () =>
-  Atomics.load(counts, RUNS) > 0 && Atomics.load(counts, HEARTBEATS) === lastHeartbeat;
+/** The debugger session that waits for a full heap, or null. */
+let heapWatch = null;
+/** Whether the code that has filled the heap has yet to be stopped. */
+let isHeapFull = false;
+
+const isVirtual = () => Atomics.load(counts, RUNS) > 0;
+const isRunning = () => isVirtual() || Atomics.load(counts, LIVE_RUNS) > 0;
+const isBusy = () => isRunning() && Atomics.load(counts, HEARTBEATS) === lastHeartbeat;
+
+/** With a debugger, V8 does not abort at the heap limit. It quadruples the limit once, and pauses. */
+function watchHeap(done) {
+  if (heapWatch !== null || process.memoryUsage.rss() < heapWatchBytes) return done?.();
+  heapWatch = new Session();
+  heapWatch.connectToMainThread();
+  heapWatch.on('Debugger.paused', ({ params: { reason } }) => {
+    if (reason !== 'OOM') return;
+    isHeapFull = true;
+    Atomics.store(counts, IS_HEAP_RAISED, 1);
+  });
+  heapWatch.post('Debugger.enable', { maxScriptsCacheSize: 0 });
+  // A `debugger` statement must not pause the program.
+  heapWatch.post('Debugger.setSkipAllPauses', { skip: true }, () => done?.());
+}
+
+// A new system is about to start. The end of the session restores the limit, if the memory is free.
+parentPort.on('message', (port) => {
+  const restart = () => watchHeap(() => port.postMessage('ready'));
+  if (!Atomics.exchange(counts, IS_HEAP_RAISED, 0)) return restart();
+  heapWatch.post('HeapProfiler.collectGarbage', () => {
+    heapWatch.disconnect();
+    heapWatch = null;
+    restart();
+  });
+});
+
+function busyLimitMs() {
+  if (!isVirtual()) return liveMsMax;
+  return Atomics.load(counts, IS_LONG) ? longMsMax : busyMsMax;
+}
 
 setInterval(() => {
+  if (isRunning()) watchHeap();
   if (isInspecting) return;
+  if (isHeapFull) return inspectMainThread(false);
   const busyMs = cpuTimeMs() - sinceMs;
-  const limitMs = Atomics.load(counts, IS_LONG) ? longMsMax : busyMsMax;
+  const limitMs = busyLimitMs();
   if (!isBusy()) {
     lastHeartbeat = Atomics.load(counts, HEARTBEATS);
     sinceMs = cpuTimeMs();
@@ -96,6 +137,9 @@ const HOOK_DISPATCHERS = ['emitInitNative', 'emitHook'];
 /** The simulator's promise hook runs between two callbacks, so its stack does not show the loop. */
 const PROMISE_HOOK = 'checkOwnership';
 
+/** In real time, linlab checks a history during its run, which can take long. */
+const CHECKER = /^check(?:Run|Verdict)\d*$/;
+
 const isInternalFrame = ({ url }) => url === '' || url.startsWith('node:');
 
 /**
@@ -108,8 +152,8 @@ const isInNode = (calls) =>
   calls.some((call) => isInternalFrame(call) && HOOK_DISPATCHERS.includes(call.name));
 
 /**
- * Pauses the main thread and terminates the running code if it is still busy. Unless `force` is
- * true, only a call stack that has looped before is terminated.
+ * Pauses the main thread and terminates the running code if it is still busy or has filled the heap.
+ * Unless `force` is true, only a call stack that has looped before is terminated.
  */
 function inspectMainThread(force) {
   isInspecting = true;
@@ -129,7 +173,8 @@ function inspectMainThread(force) {
   session.on('Debugger.paused', ({ params: { callFrames } }) => {
     const scriptOf = ({ location }) => scripts.get(location.scriptId) ?? { url: '' };
     const calls = callFrames.map((frame) => ({ name: frame.functionName, ...scriptOf(frame) }));
-    if (isBusy() && isInNode(calls) && ++steps < STEPS_MAX)
+    const isSuspect = isHeapFull ? isRunning() : isBusy();
+    if (isSuspect && isInNode(calls) && ++steps < STEPS_MAX)
       return session.post('Debugger.stepInto');
     const frames = callFrames.map((frame) => {
       return { name: frame.functionName, ...resolveLocation(scriptOf(frame), frame.location) };
@@ -142,12 +187,17 @@ function inspectMainThread(force) {
         return [scriptOf(frame).url, lineNumber, columnNumber];
       })
       .join();
-    if (!isBusy() || !(force || loops.has(stack))) return session.post('Debugger.resume', end);
-    loops.add(stack);
+    const isChecking = !isVirtual() && calls.some(({ name }) => CHECKER.test(name));
+    const stop = { frames, isHeapFull };
+    const mustStop = isSuspect && (isHeapFull || (!isChecking && (force || loops.has(stack))));
+    isHeapFull = false;
+    if (isChecking) lastHeartbeat = -1;
+    if (!mustStop) return session.post('Debugger.resume', end);
+    if (!stop.isHeapFull) loops.add(stack);
     // Reset the CPU budget for the code that runs next.
     lastHeartbeat = -1;
     Atomics.add(counts, STOPS, 1);
-    parentPort.postMessage(frames);
+    parentPort.postMessage(stop);
     const { callFrameId } = callFrames[0];
     session.post('Debugger.evaluateOnCallFrame', { callFrameId, expression: FORGET_CALLBACKS });
     session.post('Debugger.resume', { terminateOnResume: true }, end);

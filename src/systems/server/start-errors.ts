@@ -1,8 +1,9 @@
 // Explains a cluster that did not start: the error quotes the node that stopped, and names the saved logs.
 
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { SavesStartLogs } from '../../lab/run/start-logs.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError, withStart } from '../../lab/run/system.ts';
 import { originOfOutput, originOfStack, quoteError } from '../shared/crash-origin.ts';
@@ -54,9 +55,10 @@ export class StartError extends HostError {
   }
 }
 
-function saveLogs(error: StartError): void {
+function saveLogs(error: StartError, parent: string): void {
   try {
-    const folder = mkdtempSync(join(tmpdir(), 'linlab-start-'));
+    mkdirSync(parent, { recursive: true });
+    const folder = mkdtempSync(join(parent, 'linlab-start-'));
     for (const [name, text] of error.logs)
       writeFileSync(join(folder, `${name}.log`), maskSecrets(text));
     error.message += `\nlogs of all nodes: ${folder}`;
@@ -66,27 +68,30 @@ function saveLogs(error: StartError): void {
 }
 
 /** Returns a handler that rethrows. It saves only its first logs, because shrinking may fail to start many times. */
-function newLogSaver(): (error: unknown) => never {
+function newLogSaver(parent: () => string): (error: unknown) => never {
   let hasSaved = false;
   return (error) => {
     if (error instanceof StartError && !hasSaved && [...error.logs.values()].some(Boolean)) {
       hasSaved = true;
-      saveLogs(error);
+      saveLogs(error, parent());
     }
     throw error;
   };
 }
 
 /** Saves the logs of a failed start once its error leaves the system. Earlier attempts may have failed too. */
-export function withStartLogs(system: SystemUnderTest): SystemUnderTest {
+export function withStartLogs(system: SystemUnderTest): SystemUnderTest & SavesStartLogs {
+  let folder: string | null = null;
+  const parent = (): string => folder ?? tmpdir();
   const logged = withStart(system, async (...args) => {
-    const save = newLogSaver();
+    const save = newLogSaver(parent);
     const running = await system.start(...args).catch(save);
     return { stop: () => running.stop(), execute: (...run) => running.execute(...run).catch(save) };
   });
   const impossible = system.impossible?.bind(system);
   return {
     ...logged,
-    ...(impossible && { impossible: (...args) => impossible(...args).catch(newLogSaver()) }),
+    saveStartLogsIn: (path) => void (folder = path),
+    ...(impossible && { impossible: (...args) => impossible(...args).catch(newLogSaver(parent)) }),
   };
 }

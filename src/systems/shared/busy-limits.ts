@@ -7,6 +7,8 @@
 export const BUSY_MS_MAX = 2_000;
 /** The limit while a program initializes, runs WebAssembly or makes many system calls. */
 export const LONG_BUSY_MS_MAX = 60_000;
+/** The limit for the callbacks of a system on real processes. */
+export const LIVE_BUSY_MS_MAX = 5_000;
 /** A lower CPU time limit for functions that have already been stopped once. */
 export const REPEAT_BUSY_MS_MAX = 300;
 /** A finding names the limits, because a long computation reaches them too. */
