@@ -75,7 +75,7 @@ describe('the replay of a passing kvpaxos scenario', () => {
     expect((await replay({ clients: [{ operations }] })).stdout).not.toContain('has waited');
   });
 
-  it('has a doubt if no operation succeeds', async () => {
+  it('is undecided if no operation succeeds', async () => {
     const faults = [0, 1].map((target) => ({ kind: 'crash', target, atMs: 0, forMs: 100_000 }));
     const result = await replay({ faults });
     expect(screenOf(result)).toMatchInlineSnapshot(`
@@ -96,10 +96,9 @@ describe('the replay of a passing kvpaxos scenario', () => {
         trace HASH
       "
     `);
-    expect(result.code).toBe(0);
+    expect(result.code).toBe(2);
     expect(parseJsonOutput(await replay({ faults }, '--json'))).toMatchObject({
-      verdict: 'linearizable',
-      doubts: [{ id: 'results' }],
+      verdict: 'unknown',
     });
   });
 });

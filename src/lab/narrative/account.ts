@@ -30,7 +30,6 @@ import { splitExplanation } from './transactions.ts';
 
 export interface Account {
   readonly tally: Tally;
-  /** The observations that a result without a violation leaves open. */
   /** The result, with the values involved. */
   readonly gist: string;
   /** Further lines of the gist, such as the statements of transactions. */
@@ -211,6 +210,23 @@ function quoteError(
   };
 }
 
+/** A cluster may keep its data in memory on purpose, so a loss in an outage names the option for that. */
+function adviseOnOutage({
+  judgement,
+  scenario,
+  nodeNames = [],
+  faultPeriods = [],
+}: NarratedRun): string {
+  const servers = [...nodeNames.keys()].filter((node) => /^n\d+$/.test(nodeNames[node] ?? ''));
+  const crashed = faultPeriods.flatMap(({ fault, replica }) =>
+    scenario.faults[fault]?.kind === 'crash' ? [replica] : [],
+  );
+  const isOutage = servers.length > 1 && servers.every((node) => crashed.includes(node));
+  return isOutage && judgement.anomaly?.startsWith('lost') === true
+    ? ' All nodes had crashed. If they keep their data in memory on purpose, lower `nodesDownMax`.'
+    : '';
+}
+
 /** Events beyond `linesMax` lines of the story are replaced with a count. */
 export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Account {
   const { judgement } = record;
@@ -221,7 +237,7 @@ export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Acco
   const listed = tally.operations.done > FEW_OPERATIONS ? core : [];
   return {
     tally,
-    gist: summarizeVerdict(record),
+    gist: summarizeVerdict(record) + adviseOnOutage(record),
     details: splitExplanation(judgement).slice(1),
     about: scenarioDescription(record),
     setting: describeSetup(record, story),

@@ -273,7 +273,7 @@ export const WAITS = {
   },
   answer: {
     phase: 'check',
-    subject: 'the system, and each of its nodes, to answer again',
+    subject: 'the system to answer again',
     formula:
       'The longest of 1 min, 2 × `readyWithinMs`, 10 × `failoverMs` and `settleMs`. The simulator extends it to the default for settling, within its step limit.',
     atLimit: '`liveness`',

@@ -31,7 +31,6 @@ function storeWith(find: string, replacement: string, options = {}, flags: strin
   return defineSystem({
     name: 'store',
     cwd,
-    strict: true,
     model: kvModel,
     operations: { get: { key }, put: { key, value: fresh() } },
     node: { entry, args: ({ port, dir }) => [port, dir, ...flags], env: { TOKEN: 'secret' } },

@@ -97,7 +97,7 @@ it('a probe ends with a workflow that no later step cancels', async () => {
   expect(kinds).toEqual(['place', 'cancel', 'place', 'cancel', 'place', 'place']);
 });
 
-it("a job's call to a service comes first, and a rival acts while it is in doubt", async () => {
+it("a job's call to a service comes first, and a rival acts while its outcome is unknown", async () => {
   const first = (await plannedPoints()).slice(2, 5);
   expect(first.map(({ place, fault, clients }) => [place, fault, clients.length])).toEqual(
     [

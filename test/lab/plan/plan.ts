@@ -18,7 +18,6 @@ export const operationsOn = (key: fc.Arbitrary<string>) => ({
   put: { key, value: fresh() },
 });
 
-/** The host fails every trial, so the cluster counts as durable only through `nodesDownMax`. */
 export async function plan(
   count: number,
   options: object = {},
@@ -30,7 +29,6 @@ export async function plan(
     model: kvModel,
     operations: operationsOn(fc.constantFrom('x', 'y')),
     nodes: 3,
-    nodesDownMax: 3,
     node,
     leader: () => 0,
     perform: () => null,

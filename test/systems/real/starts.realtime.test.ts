@@ -6,7 +6,7 @@ import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { withHandover } from '../../../src/lab/run/handover.ts';
 import type { ProcessDefinition } from '../../../src/systems/server/definition.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
-import { command, during, get, put, scenario, STORE } from '../server/store.ts';
+import { during, get, put, scenario, STORE } from '../server/store.ts';
 
 function countingSystem(options: Partial<ProcessDefinition> = {}) {
   const counts = { starts: 0, stops: 0 };
@@ -38,35 +38,21 @@ it('the cluster of a probe stops if no campaign claims it', async () => {
   expect(alone.counts).toEqual({ starts: 1, stops: 1 });
 });
 
-const TRIAL = scenario(
+const RESTART = scenario(
   [[during(0, 10, put('a')), during(40, 50, get())]],
   [{ kind: 'crash', target: 0, atMs: 20, forMs: 10 }],
 );
 
 it.each([
-  ['keeps the cluster of a trial that passes', command(), 1],
-  ['replaces the cluster of a trial that fails', `rm -f {dir}/log; ${command()}`, 2],
-])('the first case %s', async (_, commandLine, starts) => {
-  const { system, counts } = countingSystem({ command: commandLine });
+  ['keeps a cluster that has recovered', {}, 1],
+  ['replaces a cluster that need not recover', { strict: false }, 2],
+])('the case after a fault %s', async (_, options, starts) => {
+  const { system, counts } = countingSystem(options);
   await withSystem(system, 'live', async (running) => {
-    await running.execute(TRIAL, { purpose: { kind: 'trial' } });
+    await running.execute(RESTART);
     await running.execute(scenario([[get()]]));
   });
   expect(counts.starts).toBe(starts);
-});
-
-it('the fault of a trial does not excuse an exit in the first case', async () => {
-  const server = `http.createServer((q, s) => q.method === 'PUT' ? process.exit(3) : s.writeHead(404).end()).listen({port})`;
-  const { system } = countingSystem({ command: `node -e "${server}"` });
-  const trial = scenario(
-    [[during(0, 10, get()), during(40, 50, get())]],
-    [{ kind: 'pause', target: 0, atMs: 20, forMs: 10 }],
-  );
-  const { failures } = await withSystem(system, 'live', async (running) => {
-    await running.execute(trial, { purpose: { kind: 'trial' } });
-    return running.execute(scenario([[put('a')]]));
-  });
-  expect(failures[0]?.detail).toContain('No fault can explain that');
 });
 
 it('a new cluster is kept if its first election takes more than a second', async () => {

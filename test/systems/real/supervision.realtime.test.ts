@@ -36,7 +36,11 @@ it.for([
   ['throw', 'crash'],
 ] as const)('a real process that ends by %s is restarted', async ([value, anomaly]) => {
   const planned = around([{ kind: 'pause', ...AT }], value);
-  const { judgement, outcome } = await runOn('live', fragile('safe'), planned);
+  const { judgement, outcome } = await runOn(
+    'live',
+    fragile('safe', { exitsOnPurpose: true }),
+    planned,
+  );
   expect([judgement.anomaly, outcome.undecided]).toEqual([anomaly, undefined]);
   expect(Object.keys(outcome.activity?.exits ?? {})).toEqual(['n0 exited with exit code 1']);
 });
@@ -72,11 +76,7 @@ it('a real process that keeps crashing is restarted only once', async () => {
 });
 
 it('a SIGKILL that linlab has not sent leaves the run without a verdict', async () => {
-  const { judgement } = await runOn(
-    'live',
-    fragile('safe', { strict: true }),
-    around([], 'SIGKILL'),
-  );
+  const { judgement } = await runOn('live', fragile('safe'), around([], 'SIGKILL'));
   expect(judgement.verdict).toBe('unknown');
 });
 
@@ -85,15 +85,14 @@ it('a fault of the previous case may explain an exit, which only its own run rep
   onTestFinished(() => running.stop());
   await running.execute(around([{ kind: 'pause', ...AT }]));
   expect(await running.execute(around([], 'exit'))).toMatchObject({
-    failures: [],
-    doubts: [{ id: 'exit:n' }],
+    failures: [{ detail: expect.stringContaining('An earlier pause fault may explain that') }],
   });
-  expect((await running.execute(around([]))).doubts).toBeUndefined();
+  expect((await running.execute(around([]))).failures).toEqual([]);
 });
 
-it('a strict test reports real servers that stop answering', async () => {
+it('a default test reports real servers that stop answering', async () => {
   const planned = around([{ kind: 'crash', ...AT }]);
-  const { judgement } = await runOn('live', fragile('deaf', { strict: true }), planned, {
+  const { judgement } = await runOn('live', fragile('deaf'), planned, {
     purpose: { kind: 'guess' },
   });
   expect(judgement.explanation).toContain('get("x") at n0 has not succeeded');

@@ -1,12 +1,8 @@
 import { expect, it } from 'vitest';
-import { doubtsOfUndefined } from '../../../src/systems/shared/missing-verdict.ts';
+import { judgeUndefined } from '../../../src/systems/shared/missing-verdict.ts';
 
-const doubtsOf = (source: string) =>
-  doubtsOfUndefined(
-    'rule',
-    'paid',
-    Object.assign(() => {}, { toString: () => source }),
-  );
+const judge = (source: string) =>
+  judgeUndefined('rule', [['paid', Object.assign(() => {}, { toString: () => source })]]);
 
 it.each([
   '({ order }) => order?.isPaid',
@@ -20,8 +16,8 @@ it.each([
   '() => { if (!rows) throw new Error(); rows.every(isPaid); }',
   '() => { assert(rows); rows.forEach((row) => { if (!row) return false; }); }',
   'function () { [native code] }',
-])('`undefined` from %s is a doubt', (source) => {
-  expect(doubtsOf(source)).toMatchObject([{ id: 'rule:paid' }]);
+])('`undefined` from %s leaves the run undecided', (source) => {
+  expect(judge(source).undecided).toContain('the rule "paid" returned undefined');
 });
 
 it.each([
@@ -35,5 +31,5 @@ it.each([
   '() => { (0, __vite_ssr_import_0__.default)(x); }',
   '() => { strict_1.default.ok(list.map((x) => { return x.id; })); }',
 ])('`undefined` from %s is a pass', (source) => {
-  expect(doubtsOf(source)).toEqual([]);
+  expect(judge(source)).toEqual({});
 });

@@ -9,10 +9,9 @@ import { clientStep } from '../server/store.ts';
 
 const entry = new URL('fixtures/spinner.mjs', import.meta.url);
 
-const spinner = (mode: string, strict = true) =>
+const spinner = (mode: string) =>
   defineSystem({
     name: 'spinner',
-    strict,
     model: models.setall,
     guarantees: ['at-least-once'],
     settleMs: 100_000,
@@ -49,11 +48,10 @@ it('a worker that repeats one request forever loses its job, and the finding has
   });
 });
 
-it('a loop without requests is a finding only in a strict test', async () => {
+it('a loop without requests is a finding too', async () => {
   const loop = /worker0 is in a busy loop: it runs a callback.* idle \(.*spinner\.mjs:43\)/;
   const explanation = expect.stringMatching(loop);
   expect(await judge(spinner('yields'))).toMatchObject({ anomaly: 'lost', explanation });
-  expect(await judge(spinner('yields', false))).toMatchObject({ verdict: 'unknown', explanation });
 });
 
 it.for([

@@ -24,7 +24,6 @@ const key = fc.constant('x');
 const leased = (mode: string, options: object = {}) =>
   defineSystem({
     name: 'leased',
-    strict: true,
     model: kvModel,
     operations: { get: { key }, put: { key, value: fresh() } },
     nodes: 3,

@@ -1,4 +1,4 @@
-// An outage of all nodes must expose lost data, but spare a cluster that is not meant to survive it.
+// An outage of all nodes must expose lost data, unless the definition permits only a smaller one.
 
 import { models } from 'porcupine-ts';
 import { expect, it } from 'vitest';
@@ -31,19 +31,16 @@ const mirror = (STORAGE: string, options: object = {}) =>
   });
 
 it.each([
-  ['synced', {}, { isLost: false, isSpared: false }],
-  ['unsynced', {}, { isLost: true, isSpared: false }],
-  ['synced and never read', {}, { isLost: true, isSpared: false }],
-  ['only a log', {}, { isLost: false, isSpared: true }],
-  ['only a log', { nodesDownMax: 2 }, { isLost: true, isSpared: false }],
-])('a file that is %s, with %j, gives %j', async (storage, options, expected) => {
+  ['synced', {}, false],
+  ['unsynced', {}, true],
+  ['synced and never read', {}, true],
+  ['only a log', {}, true],
+  ['only a log', { nodesDownMax: 1 }, false],
+])('a file that is %s, with %j, loses data: %s', async (storage, options, isLost) => {
   const system = { ...mirror(storage, options), hosts: ['sim' as const] };
-  const { verdicts, evidence } = await runCampaign({ system, seed: 1, casesMax: 2, shrink: false });
-  expect(verdicts.unknown).toBe(0);
-  expect({
-    isLost: verdicts.violation > 0,
-    isSpared: evidence?.plan?.gaps.join().includes('nodesDownMax'),
-  }).toEqual(expected);
+  const limits = { seed: 1, casesMax: 3, shrink: false, allowInconclusive: true };
+  const { verdicts } = await runCampaign({ system, ...limits });
+  expect([verdicts.violation > 0, verdicts.unknown]).toEqual([isLost, 0]);
 });
 
 it.each([

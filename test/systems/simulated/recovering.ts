@@ -23,7 +23,6 @@ export async function perform({ host, ports, signal }: TargetNode, operation: ob
 export const recovering = (mode: string, options: object = {}) =>
   defineSystem({
     name: 'recovering',
-    strict: true,
     model: kvModel,
     operations: { get: { key }, put: { key, value: fresh() } },
     nodes: 3,

@@ -78,7 +78,7 @@ describe('a node that does not answer', () => {
   const scenario = around([crash(2)]);
 
   it.for([
-    ['a strict test', {}, scenario],
+    ['a default test', {}, scenario],
     ['a test with a deadline', { toleratedFailures: 1 }, { ...scenario, progressWithinMs: 2000 }],
   ] as const)('is a finding in %s', async ([, options, given]) => {
     expect(await judge('sim', recovering('deaf', options), given)).toMatchObject({
@@ -95,28 +95,21 @@ describe('a node that does not answer', () => {
     expect(explanation).toContain('n2 never answered again');
   });
 
-  it.for(['sim', 'live'] as const)('is a doubt without `strict` on %s', async (host) => {
-    const { outcome, judgement } = await runOn(
-      host,
-      recovering('deaf', { strict: false }),
-      scenario,
-    );
-    expect(judgement.verdict).toBe('linearizable');
-    expect(outcome.doubts).toMatchObject([
-      { id: 'silent-node', observation: expect.stringMatching(/^n2 answered no request/) },
-    ]);
+  it('passes with `strict: false`', async () => {
+    const { verdict } = await judge('sim', recovering('deaf', { strict: false }), scenario);
+    expect(verdict).toBe('linearizable');
   });
 
   it('passes if it answers after 40 s, even with a shorter deadline for the cluster', async () => {
     const given = { ...scenario, progressWithinMs: 2000 };
     const { outcome, judgement } = await runOn('sim', recovering('reopens'), given);
-    expect([judgement.verdict, outcome.doubts]).toEqual(['linearizable', undefined]);
+    expect(judgement.verdict).toBe('linearizable');
     expect(outcome.responders?.slice(-6)).toContain(2);
   });
 
   it('passes if it only refuses', async () => {
-    const { outcome, judgement } = await runOn('sim', recovering('followers'), scenario);
-    expect([judgement.verdict, outcome.doubts]).toEqual(['linearizable', undefined]);
+    const { judgement } = await runOn('sim', recovering('followers'), scenario);
+    expect(judgement.verdict).toBe('linearizable');
   });
 
   it('has no verdict if it is silent without faults, and passes once the adapter says so', async () => {
@@ -154,10 +147,10 @@ describe('writes after a recovery', () => {
   it.for([
     ['work again after 40 s', 'warming', {}],
     ['work on only one node', 'followers', {}],
-    ['fail in a test without `strict`', 'errors', { strict: false }],
+    ['fail in a test with `strict: false`', 'errors', { strict: false }],
   ] as const)('pass if they %s', async ([, mode, options]) => {
-    const { outcome, judgement } = await runOn('sim', recovering(mode, options), scenario);
-    expect([judgement.verdict, outcome.doubts]).toEqual(['linearizable', undefined]);
+    const { judgement } = await runOn('sim', recovering(mode, options), scenario);
+    expect(judgement.verdict).toBe('linearizable');
   });
 
   it('are not added if a client has written since the faults', async () => {

@@ -168,8 +168,7 @@ describe('a slow disk in the simulator', () => {
 
   it('treats an abort on a slow disk as an ordinary exit', async () => {
     const outcome = await experiment([run(100, 'abort')], [slowDisk(500, 1000)]);
-    expect(outcome.failures).toEqual([]);
-    expect(outcome.doubts).toHaveLength(1);
+    expect(outcome.failures[0]?.detail).toContain('add `exitsOnPurpose: true`');
   });
 
   it('reports a fault during which the node changed no file', async () => {

@@ -137,7 +137,7 @@ describe('spares', () => {
       forMs: 0,
     }));
     const { outcome } = await runOn('sim', quorum({}, 'unanimous'), around(turns));
-    expect(outcome.doubts).toMatchObject([{ id: 'availability' }]);
+    expect(outcome.undecided).toContain('whenever one of its 3 nodes was out');
   });
 
   it('do not raise the number of nodes that may be damaged', async () => {

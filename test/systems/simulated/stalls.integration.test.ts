@@ -42,7 +42,7 @@ async function campaignOn(system: SystemUnderTest, changes: Partial<CampaignRequ
 }
 
 describe('a campaign on a server with a busy timer', () => {
-  const deaf = fragile('deaf 5', { strict: true, timeoutMs: 1000 });
+  const deaf = fragile('deaf 5', { timeoutMs: 1000 });
 
   it('shrinks a stall with the short wait, and gives only the result the full wait', async () => {
     const { result, events, fullWaits } = await campaignOn(deaf);
@@ -69,7 +69,7 @@ describe('a campaign on a server with a busy timer', () => {
   });
 
   it('passes a server that answers again after five minutes', async () => {
-    const late = fragile('late 4', { strict: true, timeoutMs: 1000 });
+    const late = fragile('late 4', { timeoutMs: 1000 });
     const { result, events } = await campaignOn(late);
     expect(events).toEqual(['suspect 0', 'clear 0', 'suspect 1', 'clear 1']);
     expect(result).toMatchObject({
@@ -94,13 +94,12 @@ describe('a campaign on a server with a busy timer', () => {
 });
 
 describe('a run that has already failed', () => {
-  const system = fragile('deaf', { strict: true, timeoutMs: 1000 });
+  const system = fragile('deaf', { timeoutMs: 1000 });
   const thrown = {
     ...around([]),
     clients: [{ operations: [put('throw'), during(50, 51, get())] }],
   };
   const misread = fragile('deaf', {
-    strict: true,
     timeoutMs: 1000,
     async perform({ url, signal }, operation) {
       await fetch(`${url}/x${operation.kind === 'put' ? '/a' : ''}`, { signal });
@@ -166,7 +165,6 @@ describe('the final reads of a server that does not answer', () => {
 it('a server that is slow after every start still gets its stall reported', async () => {
   let isWarm = false;
   const system = fragile('deaf', {
-    strict: true,
     timeoutMs: 1000,
     setup() {
       isWarm = false;
@@ -198,7 +196,6 @@ it('an exception from a listener during a run rejects the campaign', async () =>
 it('a connection that refuses forever is no stall if a new one works', async () => {
   let opened = 0;
   const system = fragile('plain', {
-    strict: true,
     setup: () => void (opened = 0),
     connect: () => ++opened,
     perform({ client }) {
@@ -216,14 +213,14 @@ it('a connection that refuses forever is no stall if a new one works', async () 
 
 it('a signal ends a simulated wait without a verdict, and keeps the logs', async () => {
   const interrupt = new AbortController();
-  const system = fragile('deaf 5', { strict: true });
+  const system = fragile('deaf 5');
   const options = { signal: interrupt.signal, onEarlyResult: () => interrupt.abort() };
   const outcome: WatchedOutcome = await withSystem(system, 'sim', (running) =>
     running.execute(around([CRASH]), options as never),
   );
   expect(checkRun(outcome)).toMatchObject({
     verdict: 'unknown',
-    explanation: expect.stringContaining('waited for a strict system to answer again (n0)'),
+    explanation: expect.stringContaining('waited for the system to answer again (n0)'),
   });
   expect(outcome).toMatchObject({ isUnfinished: true, traceHash: null });
   expect(outcome.nodeFiles?.map(({ path }) => path)).toContain('n0.log');

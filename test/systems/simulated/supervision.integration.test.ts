@@ -32,7 +32,11 @@ describe('a node that cannot restart', () => {
   });
 
   it('passes if a later attempt succeeds', async () => {
-    const { judgement } = await runOn('sim', fragile('lock'), around([{ kind: 'crash', ...AT }]));
+    const { judgement } = await runOn(
+      'sim',
+      fragile('lock', { exitsOnPurpose: true }),
+      around([{ kind: 'crash', ...AT }]),
+    );
     expect(judgement.verdict).toBe('linearizable');
   });
 });
@@ -40,7 +44,11 @@ describe('a node that cannot restart', () => {
 describe('a process that exits by itself', () => {
   it('is restarted after a fault, and the pass names the exit', async () => {
     const planned = around([PAUSE], 'exit');
-    const { judgement, outcome } = await runOn('sim', fragile('safe'), planned);
+    const { judgement, outcome } = await runOn(
+      'sim',
+      fragile('safe', { exitsOnPurpose: true }),
+      planned,
+    );
     expect(judgement.verdict).toBe('linearizable');
     expect(describeExits(reachOf(planned, outcome))).toEqual([
       'n0 exited with exit code 1 and was restarted: fatal: the database is gone',
@@ -57,21 +65,20 @@ describe('a process that exits by itself', () => {
   });
 
   it('makes the rules start again if it exits while they are checked', async () => {
-    let isFirst = true;
     const system = fragile('safe', {
+      exitsOnPurpose: true,
+      setup: () => ({ isFirst: true }),
       settleMs: 100,
       rules: {
-        async 'x is kept'({ nodes: [{ url }] }) {
-          if (isFirst) await fetch(`${url}/y/exit`);
-          isFirst = false;
+        async 'x is kept'({ nodes: [{ url }], context }) {
+          const state = context as { isFirst: boolean };
+          if (state.isFirst) await fetch(`${url}/y/exit`);
+          state.isFirst = false;
           expect(await (await fetch(`${url}/x`)).json()).toBe('a');
         },
       },
     });
-    const running = await system.start('sim');
-    onTestFinished(() => running.stop());
-    // The trial is not repeated, so the rule needs to exit only once.
-    const outcome = await running.execute(around([PAUSE]), { purpose: { kind: 'trial' } });
+    const { outcome } = await runOn('sim', system, around([PAUSE]));
     expect(outcome.activity?.exits).toBeDefined();
     expect([outcome.undecided, outcome.complaint]).toEqual([undefined, undefined]);
   });

@@ -182,7 +182,6 @@ const key = fc.constantFrom('x', 'y');
 export const systemAt = (entry: URL): SystemUnderTest =>
   defineSystem({
     name: 'members',
-    strict: true,
     model: kvModel,
     operations: { get: { key }, put: { key, value: fresh() }, append: { key, value: fresh() } },
     nodes: 4,

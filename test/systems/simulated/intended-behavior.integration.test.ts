@@ -1,9 +1,10 @@
+// Tests the default verdict for behavior that some systems intend, and the line that declares it.
 // @module-tag own-process
 
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runCampaign, testSystem } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
-import { around, AT, fragile, runOn } from '../server/fragile.ts';
+import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';
 
 type Options = NonNullable<Parameters<typeof fragile>[1]>;
 
@@ -11,12 +12,12 @@ const PAUSE: Fault = { kind: 'pause', ...AT };
 const CRASH: Fault = { kind: 'crash', ...AT };
 const FULL: Fault = { kind: 'disk-full', ...AT };
 const anything = { name: 'anything', init: () => null, step: () => null };
-const strict = true;
 
-/** Returns the anomaly of a run, or else its doubt, or else its verdict. */
+/** Returns the anomaly of a run, or else its verdict. */
 async function resultOf(mode: string, options: Options, faults: Fault[], later?: string) {
-  const { judgement, record } = await runOn('sim', fragile(mode, options), around(faults, later));
-  return judgement.anomaly ?? record.doubts?.map(({ id }) => id).join() ?? judgement.verdict;
+  const { judgement } = await runOn('sim', fragile(mode, options), around(faults, later));
+  const mayBeIntended = judgement.explanation.includes('If that is intended, add `exitsOnPurpose');
+  return (mayBeIntended ? 'declarable ' : '') + (judgement.anomaly ?? judgement.verdict);
 }
 
 describe('an exit', () => {
@@ -31,26 +32,20 @@ describe('an exit', () => {
       'crash',
     ],
     ['that is declared, but unexplained', 'exit', [CRASH], { exitsOnPurpose: true }, 'crash'],
-    ['after a pause', 'exit', [PAUSE], {}, 'exit:n'],
+    ['after a pause', 'exit', [PAUSE], {}, 'declarable crash'],
     [
       "after another node's crash",
       'exit',
       [{ ...CRASH, target: 1 }],
       { nodes: 2, model: anything },
-      'exit:n',
+      'declarable crash',
     ],
-    ['in a strict test', 'exit', [PAUSE], { strict }, 'crash'],
-    ['that is declared', 'exit', [PAUSE], { strict, exitsOnPurpose: true }, 'linearizable'],
-    [
-      'after a listed fault',
-      'exit',
-      [CRASH],
-      { strict, exitsOnPurpose: ['crash'] },
-      'linearizable',
-    ],
-    ['after an unlisted fault', 'exit', [PAUSE], { exitsOnPurpose: ['crash'] }, 'exit:n'],
+    ['with `strict: false`', 'exit', [PAUSE], { strict: false }, 'declarable crash'],
+    ['that is declared', 'exit', [PAUSE], { exitsOnPurpose: true }, 'linearizable'],
+    ['after a listed fault', 'exit', [CRASH], { exitsOnPurpose: ['crash'] }, 'linearizable'],
+    ['after an unlisted fault', 'exit', [PAUSE], { exitsOnPurpose: ['crash'] }, 'declarable crash'],
     ['by an abort', 'SIGABRT', [PAUSE], { exitsOnPurpose: true }, 'crash'],
-    ['by an abort after a disk error', 'SIGABRT', [FULL], {}, 'exit:n'],
+    ['by an abort after a disk error', 'SIGABRT', [FULL], {}, 'declarable crash'],
     [
       'by a segmentation fault after a disk error',
       'SIGSEGV',
@@ -58,24 +53,24 @@ describe('an exit', () => {
       { exitsOnPurpose: true },
       'crash',
     ],
-    ['by an exception on a full disk', 'b', [{ ...FULL, forMs: 950 }], {}, 'exit:n'],
+    ['by an exception on a full disk', 'b', [{ ...FULL, forMs: 950 }], {}, 'declarable crash'],
   ])('%s has the documented result', async ([, value, faults, options, expected]) => {
     expect(await resultOf('safe', options, faults, value)).toBe(expected);
   });
 
   it('in a start may be due to the previous crash', async () => {
-    expect(await resultOf('lock', {}, [CRASH])).toBe('exit:n');
+    expect(await resultOf('lock', {}, [CRASH])).toBe('declarable crash');
   });
 
   it('in a shutdown counts only if it is a crash', async () => {
     const restart: Fault[] = [{ kind: 'restart', ...AT }];
     expect(await resultOf('unclean', {}, restart)).toBe('crash');
-    expect(await resultOf('safe', { strict }, restart)).toBe('linearizable');
+    expect(await resultOf('safe', {}, restart)).toBe('linearizable');
   });
 
   it('hides neither lost data nor a wrong start command', async () => {
-    expect(await resultOf('forgets', { strict }, [PAUSE], 'exit')).toBe('lost-write');
-    expect(await resultOf('once', { strict }, [CRASH])).toBe('unknown');
+    expect(await resultOf('forgets', {}, [PAUSE], 'exit')).toBe('lost-write');
+    expect(await resultOf('once', {}, [CRASH])).toBe('unknown');
   });
 
   it('of a role needs a declaration in that role', async () => {
@@ -83,10 +78,10 @@ describe('an exit', () => {
     const node: Options['node'] = { entry, args: ({ port, dir }) => [port, dir, 'lock'] };
     const faults = [{ ...CRASH, target: 1 }];
     const system = fragile('safe', { exitsOnPurpose: true, roles: { db: { node } } });
-    const { outcome } = await runOn('sim', system, around(faults));
-    expect(outcome.doubts?.[0]?.remedy).toContain('add `exitsOnPurpose: true` to `roles.db`');
+    const { judgement } = await runOn('sim', system, around(faults));
+    expect(judgement.explanation).toContain('add `exitsOnPurpose: true` to `roles.db`');
     const roles = { db: { node, exitsOnPurpose: true } };
-    expect(await resultOf('safe', { strict, roles }, faults)).toBe('linearizable');
+    expect(await resultOf('safe', { roles }, faults)).toBe('linearizable');
   });
 
   it.for([
@@ -100,11 +95,12 @@ describe('an exit', () => {
 });
 
 it.for<[string, Options, 'open' | 'write', string]>([
-  ['lock', { strict }, 'write', 'crash'],
-  ['lock', { strict, exitsOnPurpose: true }, 'write', 'linearizable'],
-  ['lease', { strict, exitsOnPurpose: true }, 'write', 'linearizable'],
-  ['header', { strict, exitsOnPurpose: true }, 'open', 'liveness'],
-  ['hangs', { strict }, 'open', 'liveness'],
+  ['lock', {}, 'write', 'declarable crash'],
+  ['lock', { exitsOnPurpose: true }, 'write', 'linearizable'],
+  ['lease', { exitsOnPurpose: true }, 'write', 'linearizable'],
+  ['header', { exitsOnPurpose: true }, 'open', 'liveness'],
+  ['hangs', {}, 'open', 'liveness'],
+  ['hangs', { strict: false }, 'open', 'linearizable'],
 ])(
   'the %s store with %j gets a verdict after a crash in its first start',
   async ([mode, options, call, expected]) => {
@@ -120,15 +116,15 @@ describe('servers that stop answering', () => {
   };
 
   it.for<[string, string, Options, string]>([
-    ['have no verdict by default', 'deaf', cluster, 'unknown'],
-    ['are a finding in a strict test', 'deaf', { ...cluster, strict }, 'liveness'],
+    ['are a finding', 'deaf', cluster, 'liveness'],
+    ['pass with `strict: false`', 'deaf', { ...cluster, strict: false }, 'linearizable'],
     [
       'are a finding with an eventual guarantee',
       'deaf',
-      { strict, guarantees: ['eventual'], settleMs: 1000 },
+      { guarantees: ['eventual'], settleMs: 1000 },
       'liveness',
     ],
-    ['pass if they answer minutes later', 'late', { strict }, 'linearizable'],
+    ['pass if they answer minutes later', 'late', {}, 'linearizable'],
   ])('%s', async ([, mode, options, expected]) => {
     expect(await resultOf(mode, options, [CRASH])).toBe(expected);
   });
@@ -138,7 +134,6 @@ describe('servers that stop answering', () => {
     ['late', null],
   ] as const)('get a verdict with only rules and the %s store', async ([mode, anomaly]) => {
     const system = fragile(mode, {
-      strict,
       model: anything,
       settleMs: 50,
       rules: { holds: () => true },
@@ -149,10 +144,10 @@ describe('servers that stop answering', () => {
   });
 
   it('are a finding if only their writes hang', async () => {
-    expect(await resultOf('stuck', { strict }, [CRASH], 'b')).toBe('liveness');
-    expect(
-      await resultOf('safe', { strict, timeoutMs: 100 }, [{ ...PAUSE, forMs: 2000 }], 'b'),
-    ).toBe('linearizable');
+    expect(await resultOf('stuck', {}, [CRASH], 'b')).toBe('liveness');
+    expect(await resultOf('safe', { timeoutMs: 100 }, [{ ...PAUSE, forMs: 2000 }], 'b')).toBe(
+      'linearizable',
+    );
   });
 
   it.for([null, 'a'])('have no verdict if the adapter rejects the result %s', async (rejected) => {
@@ -162,7 +157,39 @@ describe('servers that stop answering', () => {
       return result;
     };
     const mode = rejected === null ? 'forgets' : 'safe';
-    expect(await resultOf(mode, { strict, perform }, [CRASH])).toBe('unknown');
+    expect(await resultOf(mode, { perform }, [CRASH])).toBe('unknown');
+  });
+});
+
+describe('a test with `strict: false`', () => {
+  const failing = () => Promise.reject(new Error('unexpected'));
+  const rules = { holds: () => true };
+
+  it.for<[string, string, Options, Fault[], string]>([
+    ['still reports lost data', 'forgets', {}, [CRASH], 'lost-write'],
+    ['still reports a broken rule', 'safe', { rules: { no: () => false } }, [], 'rule:no'],
+    ['still obeys `progressWithinMs`', 'deaf', { progressWithinMs: 2000 }, [CRASH], 'liveness'],
+    ['passes a node that never becomes ready', 'hangs', {}, [TOTAL_LOSS], 'linearizable'],
+    [
+      'reports the exits of a node that cannot restart',
+      'header',
+      {},
+      [TOTAL_LOSS],
+      'declarable crash',
+    ],
+    [
+      'passes once they are declared',
+      'header',
+      { exitsOnPurpose: true },
+      [TOTAL_LOSS],
+      'linearizable',
+    ],
+    ['is undecided if reads fail without a fault', 'safe', { perform: failing }, [], 'unknown'],
+    ['is undecided if its rules never ran', 'deaf', { rules }, [CRASH], 'unknown'],
+  ])('%s', async ([, mode, options, faults, expected]) => {
+    expect(await resultOf(mode, { strict: false, settleMs: 50, ...options }, faults)).toBe(
+      expected,
+    );
   });
 });
 
@@ -171,18 +198,21 @@ describe('a check that returns undefined', () => {
   const paid = () => orders.get('missing')?.isPaid;
 
   it.for<[string, Options]>([
-    ['rule:paid', { settleMs: 50, rules: { paid } }],
-    ['invariant:paid', { state: () => 0, invariants: { paid } }],
-  ])('is the doubt %s, or an error in a strict test', async ([id, options]) => {
-    expect(await resultOf('safe', options, [])).toBe(id);
-    expect(await resultOf('safe', { ...options, strict }, [])).toBe('unknown');
+    ['rules', { settleMs: 50, rules: { paid } }],
+    ['invariants', { state: () => 0, invariants: { paid } }],
+  ])('in `%s` leaves the run undecided, even with `strict: false`', async ([option, options]) => {
+    const system = fragile('safe', { ...options, strict: false });
+    expect((await runOn('sim', system, around([]))).judgement).toMatchObject({
+      verdict: 'unknown',
+      explanation: expect.stringContaining(`Make \`${option}["paid"]\` return a boolean`),
+    });
   });
 
-  it('is no doubt if the rule holds once the system has settled', async () => {
+  it('passes if the rule holds once the system has settled', async () => {
     const rules: Options['rules'] = {
       later: ({ context }) => Date.now() > Number(context) || undefined,
     };
-    const options = { strict, rules, settleMs: 5000, setup: () => Date.now() + 3000 };
+    const options = { rules, settleMs: 5000, setup: () => Date.now() + 3000 };
     expect(await resultOf('safe', options, [])).toBe('linearizable');
   });
 
@@ -218,26 +248,20 @@ describe('a cluster that loses its data when all nodes restart', () => {
     hosts: ['sim'] as const,
   });
 
-  it.for([
-    [{}, 1],
-    [{ nodesDownMax: 1 }, 0],
-  ] as const)('with %j gets %i warnings from testSystem', async ([options, count]) => {
-    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
-    await testSystem(inMemory(options), { seed: 1, cases: 1, allowInconclusive: true });
-    const doubt = /doubt: the cluster lost acknowledged data.*`nodesDownMax: 3`/;
-    expect(warn.mock.calls.filter(([text]) => doubt.test(String(text)))).toHaveLength(count);
+  it('is a shrunk finding that names `nodesDownMax`, even with `strict: false`', async () => {
+    const test = testSystem(inMemory({ strict: false }), { seed: 1, cases: 3 });
+    await expect(test).rejects.toThrow(/1 operation, 3 faults[^]*lower `nodesDownMax`/);
   });
 
-  it('is a shrunk finding in a strict test', async () => {
-    const { findings } = await runCampaign({
-      system: inMemory({ strict }),
+  it('passes with `nodesDownMax: 1`', async () => {
+    const system = inMemory({ nodesDownMax: 1 });
+    const { verdicts } = await runCampaign({
+      system,
       seed: 1,
       casesMax: 3,
-      findingsMax: 1,
+      allowInconclusive: true,
     });
-    expect(findings[0]?.scenario.faults).toHaveLength(3);
-    expect(findings[0]?.shrinkRuns).toBeGreaterThan(0);
+    expect(verdicts).toMatchObject({ violation: 0, unknown: 0 });
   });
 });
 
