@@ -9,6 +9,7 @@ import {
   renderComparison,
   withDisplayLabels,
 } from '../../report/report.ts';
+import { totalsOf } from '../../lab/campaign/whole-campaign.ts';
 import type { CompareOutput } from '../../schemas/compare.ts';
 import { loadCampaignSummary } from '../../runner/campaign/summary.ts';
 import type { Context } from '../io/context.ts';
@@ -26,7 +27,8 @@ export interface CompareFlags {
 }
 
 function summarizeCampaign({ name, campaign }: ComparedCampaign): CompareOutput['first'] {
-  const { system, host, seed, cases, commits } = campaign;
+  const { system, host, seed, commits } = campaign;
+  const { cases } = totalsOf(campaign);
   const commitsField = commits === undefined ? {} : { commits: [...commits] };
   return { folder: name, system, host, seed, cases, ...commitsField };
 }

@@ -21,6 +21,7 @@ import { describeUnapplied } from '../narrative/unapplied.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { canExplain, withCause } from '../cause/explain.ts';
 import { undecidedIfFatal } from '../run/fatal-error.ts';
+import { findUntestedFiles } from '../run/activity.ts';
 import { isUnfinished } from '../run/watch.ts';
 import { describeMissingSecrets, restoreSecrets } from 'linlab/porcupine/internal/text';
 
@@ -59,6 +60,8 @@ export interface ReplayResult {
   readonly output: RunLog;
   /** Describes the faults that `exact` lacked, if it cannot pass without them. */
   readonly unapplied: readonly string[];
+  /** The files that the nodes changed in `exact`, and that no disk fault reaches. */
+  readonly outsideFiles?: readonly string[] | undefined;
   /** Null if no search was needed or wanted. */
   readonly nearby: NearbyResult | null;
   readonly rate: Rate;
@@ -135,7 +138,7 @@ export async function replayExactly(
   const signatures = new Map<string, number>();
   const firstRuns = new Map<
     Verdict | 'reproduced',
-    Pick<ReplayResult, 'exact' | 'output' | 'unapplied'>
+    Pick<ReplayResult, 'exact' | 'output' | 'unapplied' | 'outsideFiles'>
   >();
   const errors: HostError[] = [];
   const runOnce = async (): Promise<boolean | null> => {
@@ -148,7 +151,12 @@ export async function replayExactly(
       const kind = reproduced ? 'reproduced' : verdict;
       const unapplied = isPass(verdict) ? missingFaults(request, outcome) : [];
       if (unapplied.length < (firstRuns.get(kind)?.unapplied.length ?? Infinity))
-        firstRuns.set(kind, { exact: record, output: outcome, unapplied });
+        firstRuns.set(kind, {
+          exact: record,
+          output: outcome,
+          unapplied,
+          outsideFiles: outcome.activity?.outsideFiles,
+        });
       if (signature !== null) signatures.set(signature, (signatures.get(signature) ?? 0) + 1);
       return !reproduced && isUnfinished(outcome) ? null : reproduced;
     } catch (error) {
@@ -280,14 +288,23 @@ function describeMissingResults(
     : null;
 }
 
-/** Completes a replay with a search, if it needs one. A run that lacked a secret or results cannot pass. */
+function describeUntestedFiles({ exact, outsideFiles }: ReplayResult): string | null {
+  const untested = findUntestedFiles(
+    exact.scenario.faults.map(({ kind }) => kind),
+    outsideFiles,
+  );
+  return untested && `${untested.reason}; ${untested.remedy}`;
+}
+
+/** Completes a replay with a search, if it needs one and its run has tested enough to pass. */
 export async function searchNearby(
   request: ReplayRequest,
   replay: ReplayResult,
 ): Promise<ReplayResult> {
   const undecided = isPass(replay.verdict)
     ? (describeMissingSecrets(request.scenario.clients) ??
-      describeMissingResults(request, replay.exact))
+      describeMissingResults(request, replay.exact) ??
+      describeUntestedFiles(replay))
     : null;
   return undecided === null ? searchIfNeeded(request, replay) : withdrawPass(replay, undecided);
 }

@@ -5,6 +5,8 @@ import { findDifferingSettings } from './differing-settings.ts';
 import { campaignTables } from './tables.ts';
 import type { CampaignSummary } from './summary.ts';
 import type { Cell, DataTable } from '../tables/data-table.ts';
+import type { Totals } from '../../lab/campaign/whole-campaign.ts';
+import { totalsOf } from '../../lab/campaign/whole-campaign.ts';
 import { hasMoved } from '../../lab/run/signature.ts';
 
 export interface ComparableCampaign extends CampaignSummary {
@@ -85,13 +87,20 @@ type Metric = readonly [
 const percent = (part: number, whole: number): number | null =>
   whole === 0 ? null : roundToHundredths((part * 100) / whole);
 
+const shareOf = (verdict: 'violation' | 'unknown', { verdicts, cases }: Totals): number | null =>
+  percent(verdicts[verdict], cases);
+
 const METRICS: readonly Metric[] = [
-  ['Cases', ({ cases }) => cases, 'with cases'],
-  ['Cases a second', ({ casesPerSecond }) => casesPerSecond],
-  ['Operations', ({ operations }) => operations, 'with cases'],
-  ['Virtual seconds', ({ virtualSeconds }) => roundToHundredths(virtualSeconds), 'with cases'],
-  ['Violations (% of cases)', ({ verdicts, cases }) => percent(verdicts.violation, cases)],
-  ['Unknown (% of cases)', ({ verdicts, cases }) => percent(verdicts.unknown, cases)],
+  ['Cases', (campaign) => totalsOf(campaign).cases, 'with cases'],
+  ['Cases a second', (campaign) => totalsOf(campaign).casesPerSecond],
+  ['Operations', (campaign) => totalsOf(campaign).operations, 'with cases'],
+  [
+    'Virtual seconds',
+    (campaign) => roundToHundredths(totalsOf(campaign).virtualSeconds),
+    'with cases',
+  ],
+  ['Violations (% of cases)', (campaign) => shareOf('violation', totalsOf(campaign))],
+  ['Unknown (% of cases)', (campaign) => shareOf('unknown', totalsOf(campaign))],
   ['Findings', ({ findings }) => findings.length, 'with cases'],
   [
     'Operations ok (%)',
@@ -121,7 +130,7 @@ const METRICS: readonly Metric[] = [
 ];
 
 function metricTable(first: CampaignSummary, second: CampaignSummary): DataTable {
-  const isSameSize = first.cases === second.cases;
+  const isSameSize = totalsOf(first).cases === totalsOf(second).cases;
   const rows = METRICS.map(([label, valueOf, grows]): Cell[] => {
     const firstValue = valueOf(first);
     const secondValue = valueOf(second);
