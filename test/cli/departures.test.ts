@@ -75,12 +75,11 @@ describe('the replay of a passing kvpaxos scenario', () => {
     expect((await replay({ clients: [{ operations }] })).stdout).not.toContain('has waited');
   });
 
-  it('is undecided if no operation succeeds', async () => {
+  it('says so if no operation succeeds', async () => {
     const faults = [0, 1].map((target) => ({ kind: 'crash', target, atMs: 0, forMs: 100_000 }));
     const result = await replay({ faults });
     expect(screenOf(result)).toMatchInlineSnapshot(`
-      "! linearizable, but 1 doubt (2 operations, 2 faults)
-        Doubt: no operation succeeded, so the history had no result to check. End the faults earlier, or start an operation after them.
+      "✓ linearizable (2 operations, 2 faults)
         0 of 2 operations succeeded.
 
         kvpaxos on sim: 3 replicas and 1 client.
@@ -96,10 +95,7 @@ describe('the replay of a passing kvpaxos scenario', () => {
         trace HASH
       "
     `);
-    expect(result.code).toBe(2);
-    expect(parseJsonOutput(await replay({ faults }, '--json'))).toMatchObject({
-      verdict: 'unknown',
-    });
+    expect(result.code).toBe(0);
   });
 });
 

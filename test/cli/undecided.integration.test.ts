@@ -33,6 +33,14 @@ it('a replay whose invariant checks nothing is undecided, and names the line', a
   expect([code, stdout]).toEqual([2, expect.stringContaining(REMEDY)]);
 });
 
+it('a replay in which no operation succeeds is undecided', async () => {
+  const system = fileURLToPath(new URL('fixtures/fail-stop.ts', import.meta.url));
+  const faults = [{ kind: 'crash', target: 0, atMs: 0, forMs: 100 }];
+  const file = cli.write('outage.json', JSON.stringify({ ...GET, faults }));
+  const { code, stdout } = await cli.run('replay', file, '--system', system);
+  expect([code, stdout]).toEqual([2, expect.stringContaining('End the faults earlier')]);
+});
+
 it.for([
   ['linearizable', 'unknown'],
   ['violation', 'violation'],

@@ -10,8 +10,13 @@ import { during, executeAndCheck, put, scenario, STORE } from '../server/store.t
 const CRASH: Fault = { kind: 'crash', target: 0, atMs: 0, forMs: 3 };
 
 /** Starts a system and runs one case whose only put is sent while the node is down. */
-async function runFirstCase(perform: ProcessDefinition['perform']) {
-  const running = await processSystem({ ...STORE, timeoutMs: 3000, perform }).start('live');
+async function runFirstCase(
+  perform: ProcessDefinition['perform'],
+  options: Partial<ProcessDefinition> = {},
+) {
+  const running = await processSystem({ ...STORE, timeoutMs: 3000, perform, ...options }).start(
+    'live',
+  );
   onTestFinished(() => running.stop());
   return executeAndCheck(running, scenario([[during(1, 2, put('1'))]], [CRASH]));
 }
@@ -23,10 +28,12 @@ it('a correct system passes its first case even if a crash makes every write fai
 });
 
 it('gives an unknown verdict if writes also fail without faults', async () => {
-  const { judgement } = await runFirstCase((node, operation) =>
-    operation.kind === 'put'
-      ? Promise.reject(new Error('no such route'))
-      : STORE.perform(node, operation),
+  const { judgement } = await runFirstCase(
+    (node, operation) =>
+      operation.kind === 'put'
+        ? Promise.reject(new Error('no such route'))
+        : STORE.perform(node, operation),
+    { strict: false },
   );
   expect(judgement).toMatchObject({
     verdict: 'unknown',
@@ -35,6 +42,10 @@ it('gives an unknown verdict if writes also fail without faults', async () => {
 });
 
 it('reports the error of a failed final read', async () => {
-  const { judgement } = await runFirstCase(() => Promise.reject(new Error('no such field')));
-  expect(judgement.explanation).toBe('the final read on node 0 failed: Error: no such field');
+  const { judgement } = await runFirstCase(() => Promise.reject(new Error('no such field')), {
+    progressWithinMs: 100,
+  });
+  expect(judgement.explanation).toMatch(
+    /^the final read on node 0 failed: Error: no such field.*also fails without faults/,
+  );
 });

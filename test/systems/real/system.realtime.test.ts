@@ -106,6 +106,7 @@ describe('unknown outcomes', () => {
         if (kind === 'get') return null;
         throw value === '1' ? new Refused('read-only today') : new Error('no idea');
       },
+      strict: false,
       timeoutMs: 50,
     });
     const { outcome, judgement } = await executeAndCheck(running, scenario([[put('1'), put('2')]]));

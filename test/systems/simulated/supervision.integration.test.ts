@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -103,7 +103,7 @@ it('a default campaign finds a lost rename, names the missing sync and saves the
   const report = readFileSync(join(out, 'report.html'), 'utf8');
   const links = [...report.matchAll(/href="(nodes\/[^"]*)"/g)].map(([, path = '']) => path);
   expect(links.map((path) => path.replace(/^nodes\/.*?\//, ''))).toEqual(['n0.log', 'n0/']);
-  expect(existsSync(join(out, links[1] ?? '', 'next'))).toBe(true);
+  expect(readdirSync(join(out, links[1] ?? ''))).toEqual(['x']);
 });
 
 describe('damage', () => {
@@ -112,7 +112,7 @@ describe('damage', () => {
   const model = { name: 'anything', init: () => null, step: () => null };
 
   it('strikes only a minority, which may refuse to start', async () => {
-    const system = fragile('checksum', { nodes: 3, model });
+    const system = fragile('checksum', { nodes: 3, model, exitsOnPurpose: ['damage'] });
     const { judgement, outcome } = await runOn('sim', system, around(damages));
     expect(judgement.verdict).toBe('linearizable');
     expect(outcome.faultPeriods).toMatchObject([

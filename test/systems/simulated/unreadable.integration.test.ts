@@ -16,17 +16,14 @@ const SCENARIO = scenarioWith(
 );
 
 it.each([
-  ['violation', 'it stays unreadable', ''],
-  ['violation', 'a periodic job crashes on it', `setInterval(() => handle('x'), 120_000)`],
-  ['unknown', 'the node repairs it later', `setTimeout(() => handle('x', 'a'), 7_200_000)`],
+  ['liveness', 'it stays unreadable', ''],
+  ['crash', 'a periodic job crashes on it', `setInterval(() => handle('x'), 120_000)`],
   ['unknown', 'a read of no data fails too', 'missing = null'],
   ['unknown', 'a read of intact data fails too', 'parse = null'],
-])('a file that a crash emptied gives the verdict %s if %s', async (verdict, _, change) => {
+])('a file that a crash emptied gives the result %s if %s', async (result, _, change) => {
   const outcome = await withSystem(programWith(STORE + change).system, 'sim', (running) =>
     running.execute(SCENARIO),
   );
-  expect(checkRun(outcome)).toMatchObject({
-    verdict,
-    explanation: expect.stringContaining('the final read on node 0 failed'),
-  });
+  const { anomaly, verdict } = checkRun(outcome);
+  expect(anomaly ?? verdict).toBe(result);
 });

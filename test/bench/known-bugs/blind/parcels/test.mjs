@@ -157,6 +157,7 @@ const system = defineSystem({
     async 'the final parcels agree with the carrier'(settled) {
       const { parcels, labelsOf } = await readState(settled);
       for (const parcel of parcels) checkLabels(parcel, labelsOf(parcel));
+      return true;
     },
     async 'an account pays for its labels and surcharges'(settled) {
       const { parcels, entries, labelsOf } = await readState(settled);

@@ -183,6 +183,7 @@ const system = defineSystem({
   rules: {
     'each response has the correct balance'({ acknowledged }) {
       for (const read of acknowledged('read')) checkBalance(read);
+      return true;
     },
     async 'the final payouts agree with the clients and the bank'({
       operations,
@@ -210,6 +211,7 @@ const system = defineSystem({
       checkStates([...responses, ...reads], payouts);
       checkRequests(operations, payouts);
       checkTransfers(await request(`${roles.bank[0].url}/transfers`, { signal }), payouts);
+      return true;
     },
   },
 });
