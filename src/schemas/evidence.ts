@@ -19,9 +19,6 @@ export const evidenceSchema = z
     concurrentCases: count('Cases with several clients and a call that took time.'),
     faults: counts.describe('Applied faults by kind.'),
     ineffectiveFaults: messages.describe('Why a kind of fault never had an effect.'),
-    missedFaults: counts
-      .optional()
-      .describe('For each kind of fault that was never applied, the cases that scheduled it.'),
     gaps: z
       .array(z.strictObject({ reason: z.string(), remedy: z.string() }))
       .readonly()

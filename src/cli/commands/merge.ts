@@ -264,7 +264,7 @@ async function mergeShards(
   parts: readonly [ShardResult, ...ShardResult[]],
   flags: MergeFlags,
   parent?: CampaignFolder,
-): Promise<FinishedCampaign & { readonly rerunCommand: string }> {
+): Promise<FinishedCampaign> {
   const [first] = parts;
   const sums = await Promise.all(parts.map((part) => loadTotals(io, part)));
   const sum = sumAll(sums);
@@ -335,10 +335,10 @@ export async function mergeCommand(
   const [first, ...rest] = parts;
   if (first === undefined) return;
   const finished = await mergeShards(io, [first, ...rest], flags);
-  const { output, closeResult, rerunCommand } = finished;
+  const { output, closeResult } = finished;
   const { missingShards: missing = [] } = output;
   if (flags.json === true) printJson(io, resultJsonOf(output));
-  else printCampaign(io, finished, rerunCommand);
+  else printCampaign(io, finished);
   reportUnsavedFindings(io, finished, flags.json === true);
   if (missing.length > 0) {
     printStderr(io, `missing: shard ${missing.join(', ')} of ${String(first.shard.of)}`);

@@ -94,7 +94,7 @@ function formatRerunCommand(
   redis: RedisAddress | null,
   { system, host }: Pick<CampaignConfig, 'system' | 'host'>,
   seed: number,
-  cases: number,
+  cases: number | null,
 ): string {
   const args = flags.isDefaultCampaign
     ? []
@@ -111,7 +111,7 @@ function formatRerunCommand(
   if (flags.allowInconclusive === true) args.push('--allow-inconclusive');
   if (flags.shrink === false) args.push('--no-shrink');
   if (of > 1) args.push('--shard', `${String(index)}/${String(of)}`);
-  args.push('--cases', String(Math.max(1, cases) * of));
+  if (cases !== null) args.push('--cases', String(Math.max(1, cases) * of));
   if (flags.corpus !== null) args.push('--corpus', quoteArgument(flags.corpus.folder));
   if (flags.corpus?.recordsStatus === true) args.push('--record-status');
   if (flags.corpus?.isExact === true) args.push('--exact');

@@ -157,8 +157,8 @@ async function runStage(
     const options = await configure(stageIo, campaign, stage, flagsOf(config, stage, flags));
     for (const finding of options.resumed?.before.findings ?? []) adoptFinding(io, folder, finding);
     const examineSeconds = config.secondsMax;
-    const { output, closeResult } = await performCampaign(io, { ...options, examineSeconds }, view);
-    const rerun = options.rerunCommand(output.cases);
+    const finished = await performCampaign(io, { ...options, examineSeconds }, view);
+    const { output, closeResult, rerunCommand: rerun } = finished;
     return { ...output, rerun, ...(closeResult.problem && { error: closeResult.problem.message }) };
   } catch (error) {
     return stoppedStage(io, campaign, stage, error);

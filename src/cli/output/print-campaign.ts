@@ -204,8 +204,8 @@ function printStages(io: Io, { deployed = [] }: CampaignOutput): void {
  * Prints a campaign's verdict, findings and statistics, followed by the report path and the rerun
  * command.
  */
-export function printCampaign(io: Io, finished: FinishedCampaign, rerunCommand: string): void {
-  const { result, closeResult, folder } = finished;
+export function printCampaign(io: Io, finished: FinishedCampaign): void {
+  const { result, closeResult, folder, rerunCommand } = finished;
   const { system, host, cases, casesPerSecond, operations, virtualMs } = result;
   const findingCount = folder.findings.length;
   const verdict = campaignVerdict(finished.output);

@@ -7,7 +7,6 @@
 // coverage of earlier cases guides the generation of later cases.
 
 import { joinWithAnd } from '../faults/describe.ts';
-import type { FaultKind } from '../faults/fault.ts';
 import type { Generator } from '../generate/generate.ts';
 import { defaultPlan, generateCase, newGenerator, scenarioFrom } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
@@ -18,18 +17,18 @@ import type { Backend } from './execution/backend.ts';
 import { localBackend } from './execution/backend.ts';
 import type { BatchQueue, PendingBatch } from './execution/batch-queue.ts';
 import {
-  isTimeUp,
   shouldStopCampaign,
   newBatchQueue,
   truncateAtPlateau,
   withdrawAtEnd,
 } from './execution/batch-queue.ts';
 import type { BatchResult } from './execution/batch.ts';
-import type { BatchWatch } from './execution/execute-batch.ts';
+import type { BatchSettings, BatchWatch } from './execution/execute-batch.ts';
 import { mergeSum, sumOfBrokenCase } from './execution/batch.ts';
 import { Deadline, deadlineSecondsOf } from './execution/deadline.ts';
-import { describeLeavingOut, FaultWait } from './fault-wait.ts';
-import type { Evidence, Gap } from './statistics/evidence.ts';
+import { enabledFaults, missingFaults, newExtraQueue } from './execution/extra-cases.ts';
+import { faultGaps } from './fault-gaps.ts';
+import type { Evidence } from './statistics/evidence.ts';
 import { addEvidence, emptyEvidence } from './statistics/evidence.ts';
 import type { ExaminerContext } from './findings/examiner.ts';
 import { Examiner, hasEnoughFindings, isUnfinishedCase } from './findings/examiner.ts';
@@ -54,13 +53,7 @@ import {
 import { ProgressReporter } from './reporter.ts';
 import type { CampaignRequest, CampaignResult, StopReason } from './request.ts';
 import type { Tally } from './statistics/tally.ts';
-import {
-  awaitedFaults,
-  newTally,
-  ratePerSecond,
-  checkpointOf,
-  frozenCheckpointOf,
-} from './statistics/tally.ts';
+import { newTally, ratePerSecond, checkpointOf, frozenCheckpointOf } from './statistics/tally.ts';
 import { withBatchDeadline, withRunDeadline } from './execution/time-limits.ts';
 import { newHintFilter } from './execution/wait-hint.ts';
 
@@ -135,20 +128,10 @@ interface CampaignContext extends ExaminerContext {
   readonly examiner: Examiner;
 }
 
-/** The deadline follows the cases that run beyond the limits. Returns whether a further one is needed. */
-function extendForFaults({ request, tally, deadline }: CampaignContext): boolean {
-  const isAtLimit = tally.sum.cases >= (request.casesMax ?? Infinity) || isTimeUp(request, tally);
-  if (!isAtLimit || awaitedFaults(tally).length === 0) return false;
-  const endMs = performance.now() + 1000 * deadlineSecondsOf(request);
-  if (endMs > deadline.endMs) deadline.set(endMs);
-  return true;
-}
-
 async function runCases(context: CampaignContext): Promise<void> {
   const { request, backend, queue, generator, tally, examiner, reporter } = context;
   let lastYieldAt = performance.now();
   const takeHint = newHintFilter(request.system, request.guarantees);
-  let isExtended = false;
   reporter.enter('running');
   // The campaign can be resumed even if it is killed while it examines its first failure.
   request.onState?.(checkpointOf(tally));
@@ -166,12 +149,6 @@ async function runCases(context: CampaignContext): Promise<void> {
     tally.unfinished.push(...unfinished.map((each) => each.case));
     recordBatch(tally, generator, request, next, result);
     reserveTime(context, next);
-    if (extendForFaults(context) && !isExtended) {
-      isExtended = true;
-      const faults = joinWithAnd(awaitedFaults(tally));
-      reporter.report('running', `continuing beyond the default limit, to apply ${faults}`);
-    }
-    if (isExtended && shouldStopCampaign(request, tally)) backend.withdraw();
     const hint = takeHint(result.waitHint);
     if (hint !== undefined) reporter.report('running', hint);
     if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
@@ -201,24 +178,33 @@ function noveltySearchFor(
   return newNoveltySearch(generator, seed, before?.knowledge ?? INITIAL_NOVELTY_STATE);
 }
 
-function backendFor(context: ExaminerContext, { announcer }: Examiner): Backend {
-  const { request, hosts, generator, tally, deadline, reporter } = context;
-  const { system, host, seed, guarantees, statesMax, untilPlan: endsWithPlan = false } = request;
-  const { planner, observations } = tally;
-  const shouldStop = (): boolean => shouldStopCampaign(request, tally);
-  const settings = { generator, seed, guarantees, statesMax };
+function batchSettingsOf(
+  { request: { seed, guarantees, statesMax }, generator, deadline, reporter }: ExaminerContext,
+  { announcer }: Examiner,
+  shouldStop: () => boolean,
+): BatchSettings & { readonly watch: BatchWatch } {
   const watch: BatchWatch = {
     signal: deadline.runSignal,
     onWait: (index, phrase) => reporter.onWait(index, phrase),
     onEarlyResult: announcer.early,
   };
+  return { generator, seed, guarantees, statesMax, shouldStop, watch };
+}
+
+function backendFor(context: ExaminerContext, examiner: Examiner): Backend {
+  const { request, hosts, generator, tally, deadline } = context;
+  const { system, host, seed, guarantees, statesMax, untilPlan: endsWithPlan = false } = request;
+  const { planner, observations } = tally;
+  const shouldStop = (): boolean => shouldStopCampaign(request, tally);
+  const settings = batchSettingsOf(context, examiner, shouldStop);
   const size =
     host === 'sim' && !capabilitiesOf(system, host).isExpensive ? SIMULATED_BATCH_SIZE : 1;
   const given = request.backend;
-  given?.watch?.(watch);
+  given?.watch?.(settings.watch);
+  const isLive = host === 'live';
   const backend = given
-    ? withBatchDeadline(given, deadline, { ...settings, isLive: host === 'live' })
-    : localBackend(hosts.running, { ...settings, shouldStop, watch }, size);
+    ? withBatchDeadline(given, deadline, { generator, seed, guarantees, statesMax, isLive })
+    : localBackend(hosts.running, settings, size);
   if (planner === null) return backend;
   return new PlannedBackend({
     backend,
@@ -231,8 +217,23 @@ function backendFor(context: ExaminerContext, { announcer }: Examiner): Backend 
   });
 }
 
-const enabledFaults = ({ settings }: Generator): readonly FaultKind[] =>
-  settings.faultsMax === 0 ? [] : settings.faults;
+/** The extra cases run in this process, and each gets the whole time that the deadline allows for one. */
+async function runExtraCases(context: ExaminerContext, examiner: Examiner): Promise<void> {
+  const { request, hosts, generator, tally, deadline, reporter } = context;
+  const { seed, shard } = request;
+  const { signal } = deadline;
+  const missing = missingFaults(generator, tally);
+  if (missing.length === 0 || signal.aborted) return;
+  reporter.report('running', `running extra cases to apply ${joinWithAnd(missing)}`);
+  const backend = localBackend(
+    hosts.running,
+    batchSettingsOf(context, examiner, () => signal.aborted),
+    1,
+  );
+  const onStart = (): void => deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
+  const queue = newExtraQueue({ backend, generator, seed, shard, tally, signal, onStart });
+  await runCases({ ...context, backend, queue, examiner });
+}
 
 async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tally> {
   const { request, hosts, generator, deadline, reporter } = started;
@@ -240,9 +241,7 @@ async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tall
   if (hasOpened(request, before?.sum.cases ?? 0))
     deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
   const planner = await plannerFor(request, generator, hosts.running, before?.planStart ?? 0);
-  const faultWait = request.awaitsFaults ? new FaultWait(request, enabledFaults(generator)) : null;
-  const novelty = noveltySearchFor(request, generator);
-  const tally = (reporter.tally = newTally(before, novelty, planner, faultWait));
+  const tally = (reporter.tally = newTally(before, noveltySearchFor(request, generator), planner));
   const context = { ...started, tally };
   const examiner = new Examiner(context);
   const backend = backendFor(context, examiner);
@@ -250,6 +249,8 @@ async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tall
   const cleanup = withdrawAtEnd(request, backend, tally);
   try {
     await runCases({ ...context, backend, queue, examiner });
+    queue.end();
+    if (request.awaitsFaults) await runExtraCases(context, examiner);
   } finally {
     queue.end();
     cleanup();
@@ -318,24 +319,12 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
   }
 }
 
-function unavailableGaps(request: CampaignRequest, enabled: readonly FaultKind[]): Gap[] {
-  const listed = request.leftOut?.filter(({ isListed }) => isListed) ?? [];
-  if (listed.length === 0) return [];
-  const faults = listed.map(({ fault }) => fault);
-  const causes = listed.map(({ why }) => why).join('. ');
-  return [
-    {
-      reason: `the definition lists ${joinWithAnd(faults)}, which did not run (${causes})`,
-      remedy: describeLeavingOut(request, enabled, faults),
-    },
-  ];
-}
-
 /** Returns what the campaign was to cover, and what it could not. Real servers have no plan to finish. */
 function expectedEvidence(request: CampaignRequest, generator: Generator, tally: Tally): Evidence {
-  const { planner, faultWait, sum } = tally;
+  const { planner } = tally;
+  const hasTriedAll = request.awaitsFaults === true && !request.signal.aborted;
   const enabled = enabledFaults(generator);
-  const gaps = [...unavailableGaps(request, enabled), ...(faultWait?.gaps(sum) ?? [])];
+  const gaps = faultGaps(request, enabled, hasTriedAll ? missingFaults(generator, tally) : []);
   return {
     ...emptyEvidence(request.system, enabled),
     ...(planner?.settings.hasProbes && { plan: planner.coverage() }),
@@ -367,6 +356,7 @@ function resultOf(request: CampaignRequest, generator: Generator, tally: Tally):
       ({ signature }) => !isReported(tally.findings.values(), signature),
     ),
     unknowns: [...tally.unknowns.values()],
+    ...(tally.extraCases > 0 && { extraCases: tally.extraCases }),
     interrupted,
     ended: interrupted ? { kind: 'interrupt' } : endReasonOf(request, tally),
   };

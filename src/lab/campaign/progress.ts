@@ -58,7 +58,7 @@ export function progressOf(
   return {
     phase,
     cases,
-    casesMax,
+    casesMax: casesMax && casesMax + tally.extraCases,
     seconds: (performance.now() - tally.startedAt) / 1000,
     secondsMax: secondsMax === null ? null : secondsMax + tally.extraSeconds,
     casesPerSecond: ratePerSecond(tally),

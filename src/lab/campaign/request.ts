@@ -138,6 +138,8 @@ export interface CampaignResult extends CaseStatistics, Assessment {
    * The first ten cases for which the checker reached no verdict. `verdicts.unknown` has the total.
    */
   readonly unknowns: readonly UnknownCase[];
+  /** The last cases, which ran beyond the default limit to apply further faults. Absent if there were none. */
+  readonly extraCases?: number;
   /** True if the campaign was aborted before it reached its limits. */
   readonly interrupted: boolean;
   /** The reason why the campaign ended. Null for merged shards that ended for different reasons. */

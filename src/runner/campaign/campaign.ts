@@ -96,8 +96,8 @@ export interface CampaignConfig
   readonly printsLogs?: boolean;
   /** Saved scenarios to run before generating cases, or null for none. */
   readonly corpus: Corpus | null;
-  /** Returns the command that reruns the campaign, given the final number of cases. */
-  readonly rerunCommand: (cases: number) => string;
+  /** Returns the command that reruns the campaign, given its cases. Null leaves the default limit. */
+  readonly rerunCommand: (cases: number | null) => string;
   /** The campaigns that follow this one's own cases, and share its limits. Default: none. */
   readonly stages?: Stages | undefined;
   /** For such a stage: the directory of the whole campaign. */
@@ -140,6 +140,7 @@ export interface FinishedCampaign {
   readonly folder: CampaignFolder;
   readonly broken: readonly HostErrorGroup[];
   readonly closeResult: CloseFolderResult;
+  readonly rerunCommand: string;
 }
 
 /**
@@ -420,16 +421,18 @@ export async function performCampaign(
       : { leftOut: leftOut.map(({ fault, why }) => ({ fault, why })) }),
     ...(corpus === null ? {} : { corpus: corpus.results }),
   };
-  const { others, cases } = result;
+  const { others, cases, extraCases } = result;
+  // `--cases` would run other cases in place of the extra ones.
+  const rerunCommand = config.rerunCommand(extraCases === undefined ? cases : null);
   const artifacts = {
     campaign: output,
     counts: result,
     broken,
     others,
-    rerunCommand: config.rerunCommand(cases),
+    rerunCommand,
   };
   const closeResult = await closeFolder(io, folder, artifacts);
   checkpointer.close(result.interrupted);
   live.close(closeResult.problem?.message ?? null);
-  return { marks, result, output, folder, broken, closeResult };
+  return { marks, result, output, folder, broken, closeResult, rerunCommand };
 }

@@ -8,7 +8,6 @@ import { TIMER_MS_MAX } from './deadline.ts';
 import { endOfEpoch } from './epoch.ts';
 import { findPlateauEnd, mergeFirstSeen } from '../statistics/plateau.ts';
 import type { Tally } from '../statistics/tally.ts';
-import { awaitedFaults } from '../statistics/tally.ts';
 
 /**
  * One of several equal parts of a campaign. For example, shard 2 of 3 runs cases 1, 4, 7, and so
@@ -30,19 +29,13 @@ interface DispatchLimits {
   readonly signal: AbortSignal;
 }
 
-export function isTimeUp(
-  { secondsMax }: Pick<DispatchLimits, 'secondsMax'>,
+export function shouldStopCampaign(
+  { signal, secondsMax }: Pick<DispatchLimits, 'signal' | 'secondsMax'>,
   tally: Tally,
 ): boolean {
   const seconds = (performance.now() - tally.startedAt) / 1000;
-  return secondsMax !== null && seconds >= secondsMax + tally.extraSeconds;
+  return signal.aborted || (secondsMax !== null && seconds >= secondsMax + tally.extraSeconds);
 }
-
-export const shouldStopCampaign = (
-  request: Pick<DispatchLimits, 'signal' | 'secondsMax'>,
-  tally: Tally,
-): boolean =>
-  request.signal.aborted || (isTimeUp(request, tally) && awaitedFaults(tally).length === 0);
 
 /**
  * Returns how many cases may have been dispatched in total after the next batch.
@@ -53,12 +46,10 @@ export const shouldStopCampaign = (
  */
 function dispatchLimit(
   { casesMax, plateauChance }: DispatchLimits,
-  tally: Tally,
+  { novelty, sum }: Tally,
   dispatchedCases: number,
 ): number {
-  const { novelty, sum } = tally;
-  // Further cases run one at a time, so that their number does not depend on the backend.
-  const limit = Math.max(casesMax ?? Infinity, awaitedFaults(tally).length > 0 ? sum.cases + 1 : 0);
+  const limit = casesMax ?? Infinity;
   if (novelty !== null) return Math.min(limit, endOfEpoch(sum.cases));
   return plateauChance === null ? limit : Math.min(limit, endOfEpoch(dispatchedCases));
 }
@@ -171,8 +162,7 @@ export function withdrawAtEnd(request: DispatchLimits, backend: Backend, tally: 
   };
   signal.addEventListener('abort', onEnd);
   // Add a margin, because timers can fire slightly early.
-  const ms =
-    secondsMax === null ? null : Math.min(Math.max(0, secondsMax) * 1000 + 20, TIMER_MS_MAX);
+  const ms = secondsMax === null ? null : Math.min(secondsMax * 1000 + 20, TIMER_MS_MAX);
   const timer = ms === null ? null : setTimeout(onEnd, ms);
   return () => {
     signal.removeEventListener('abort', onEnd);

@@ -51,8 +51,6 @@ export interface Evidence {
   readonly faults: Counts;
   /** One explanation for each kind of fault that was injected and never had an effect. */
   readonly ineffectiveFaults: Messages;
-  /** For each kind of fault that was never applied, the cases that scheduled it. Default: none. */
-  readonly missedFaults?: Counts | undefined;
   /** The gaps that the counts do not show, such as a fault that the machine cannot inject. Default: none. */
   readonly gaps?: readonly Gap[] | undefined;
   /** One of the errors that the system's adapter left uncaught, or null. */
@@ -100,7 +98,7 @@ export function emptyEvidence(system: SystemUnderTest, enabled: readonly string[
 function faultEvidence(
   scenario: Scenario,
   { faultPeriods, ineffectiveFaults = [] }: RunOutcome,
-): Pick<Evidence, 'faults' | 'ineffectiveFaults' | 'missedFaults'> {
+): Pick<Evidence, 'faults' | 'ineffectiveFaults'> {
   const kinds = scenario.faults.map(listedKindOf);
   const kindOf = (fault: number): string => kinds[fault] ?? 'unknown';
   const faults: Record<string, number> = {};
@@ -112,13 +110,7 @@ function faultEvidence(
   return {
     faults,
     ineffectiveFaults: unresolvedMessages(faults, Object.fromEntries(reasons)),
-    ...missedFaultsField(faults, Object.fromEntries(kinds.map((kind) => [kind, 1]))),
   };
-}
-
-function missedFaultsField(applied: Counts, scheduled: Counts): Pick<Evidence, 'missedFaults'> {
-  const missed = Object.entries(scheduled).filter(([kind]) => (applied[kind] ?? 0) === 0);
-  return missed.length === 0 ? {} : { missedFaults: Object.fromEntries(missed) };
 }
 
 /** Keeps one gap for each remedy, whatever the order of the sources. */
@@ -230,7 +222,6 @@ export function addEvidence(left?: Evidence, right?: Evidence): Evidence | undef
     concurrentCases: left.concurrentCases + right.concurrentCases,
     faults,
     ineffectiveFaults: unresolvedMessages(faults, left.ineffectiveFaults, right.ineffectiveFaults),
-    ...missedFaultsField(faults, addCounts(left.missedFaults ?? {}, right.missedFaults ?? {})),
     ...gapsField(left, right),
     uncaughtError:
       right.uncaughtError === null

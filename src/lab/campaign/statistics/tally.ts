@@ -9,7 +9,6 @@ import type { NoveltySearch, NoveltyState } from '../execution/novelty.ts';
 import type { Finding, OtherFailure } from '../findings/finding.ts';
 import { newCoverageByStrategy } from './coverage-attribution.ts';
 import type { UnknownCase } from '../findings/unknown.ts';
-import type { FaultWait } from '../fault-wait.ts';
 import type { Observation } from '../../plan/observation.ts';
 import type { Planner } from '../../plan/planner.ts';
 
@@ -38,8 +37,6 @@ export interface Tally {
   readonly novelty: NoveltySearch | null;
   /** Null unless the campaign injects faults into servers. */
   readonly planner: Planner | null;
-  /** Null if the campaign ends at its limits, whichever faults it has applied. */
-  readonly faultWait: FaultWait | null;
   readonly observations: Record<string, Observation>;
   readonly findings: Map<string, Finding>;
   /** Failures that were not shrunk or confirmed, by signature. */
@@ -60,6 +57,8 @@ export interface Tally {
   examiningMs: number;
   /** The time added to the limit because the opening cases took long. */
   extraSeconds: number;
+  /** The cases that ran beyond the default limit. */
+  extraCases: number;
   lastCaseAt: number;
   /** The cached discovery statistics and the time at which they were computed. */
   discoveryCache: { readonly atMs: number; readonly seen: DiscoveryStats } | null;
@@ -69,14 +68,12 @@ export function newTally(
   before: CampaignState | null,
   novelty: NoveltySearch | null,
   planner: Planner | null = null,
-  faultWait: FaultWait | null = null,
 ): Tally {
   const now = performance.now();
   return {
     sum: mergeSum(newSum(), before?.sum ?? EMPTY_SUM),
     novelty,
     planner,
-    faultWait,
     observations: { ...before?.observations },
     findings: new Map(before?.findings.map((finding) => [finding.signature, finding])),
     others: new Map(before?.others.map((other) => [other.signature, other])),
@@ -86,13 +83,11 @@ export function newTally(
     earlierMs: before?.runningMs ?? 0,
     examiningMs: 0,
     extraSeconds: 0,
+    extraCases: 0,
     lastCaseAt: now,
     discoveryCache: null,
   };
 }
-
-export const awaitedFaults = ({ faultWait, sum }: Tally): readonly string[] =>
-  faultWait?.awaited(sum) ?? [];
 
 function runningMs(tally: Tally): number {
   return tally.earlierMs + tally.lastCaseAt - tally.startedAt - tally.examiningMs;
