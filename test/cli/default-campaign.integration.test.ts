@@ -56,8 +56,14 @@ describe('a default campaign that is interrupted in its second stage', () => {
       ],
     });
     expect(campaign.untested).toBeUndefined();
-    expect(resumed.stdout.match(/^[✓✗?!] .*/gm)).toEqual([
-      '✓ kvpaxos and kvpaxos:deployed: 7 linearizable, 0 violations, 0 unknown; 0 findings',
+    expect(JSON.parse(cli.read('out/campaign.json'))).toMatchObject({
+      verdict: 'linearizable',
+      cases: 7,
+    });
+    expect(resumed.stdout.match(/^[✓✗?] .*/gm)).toEqual([
+      expect.stringContaining(
+        '✓ kvpaxos and kvpaxos:deployed: 7 linearizable, 0 violations, 0 unknown; 0 findings; partial pass',
+      ),
     ]);
     expect(resumed.stdout).toContain('rerun:  npx linlab run --seed 1 --replicas 3 --cases 3');
   });

@@ -144,7 +144,7 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
       );
       forgetFailure();
       const shown = await runCampaign({ system, seed: 1, casesMax: CASES, shrink: false }).then(
-        ({ findings, verdicts }) => (findings.length > 0 ? '✗' : verdicts.unknown > 0 ? '?' : '✓'),
+        ({ findings }) => (findings.length > 0 ? '✗' : '✓'),
         (error) => error.name === 'InconclusiveError' && '?',
       );
       expect(shown).toBe(sign);

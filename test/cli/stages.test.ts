@@ -5,6 +5,7 @@ import type { Stage } from '../../src/builtin/default-campaign.ts';
 import { DEFAULT_STAGES, listUntested } from '../../src/builtin/default-campaign.ts';
 import { limitsOf } from '../../src/cli/commands/run-stages.ts';
 import { describeCounts } from '../../src/cli/output/format.ts';
+import { emptyEvidence } from '../../src/lab/campaign/statistics/evidence.ts';
 import { campaignVerdict } from '../../src/lab/campaign/verdict.ts';
 import { rerunCommandOf } from '../../src/report/campaign/stages.ts';
 import {
@@ -13,7 +14,10 @@ import {
   formatJUnit,
   renderCampaignReport,
 } from '../../src/report/report.ts';
+import { resultJsonOf } from '../../src/runner/campaign/result-json.ts';
 import type { StageOutput } from '../../src/schemas/output.ts';
+import { parseCampaign } from '../../src/schemas/output.ts';
+import { mapSystem } from '../lab/campaign/map-system.ts';
 import { gapsFor, NO_STATISTICS } from '../report/statistics.ts';
 
 const [SIM, LIVE] = DEFAULT_STAGES as [Stage, Stage];
@@ -86,7 +90,9 @@ describe('a campaign whose own cases pass', () => {
     ...passed,
     system: 'kvpaxos',
     host: 'zeromq' as const,
-    deployed: [{ ...passed, ...SIM, rerun: 'rerun the stage', ...changes }],
+    deployed: [
+      { ...passed, system: SIM.system, host: SIM.host, rerun: 'rerun the stage', ...changes },
+    ],
   });
 
   it('passes with its stages, and counts their cases in the headline', () => {
@@ -96,6 +102,51 @@ describe('a campaign whose own cases pass', () => {
       'kvpaxos and kvpaxos:deployed: 10 linearizable, 0 violations, 0 unknown; 0 findings',
     );
     expect(rerunCommandOf(campaign, 'rerun all')).toBe('rerun all');
+  });
+
+  describe('and whose stages each lack a fault', () => {
+    const evidenceWith = (faults: Record<string, number>) => ({
+      ...emptyEvidence(mapSystem()),
+      faults,
+    });
+    const campaign = {
+      ...campaignWith({ evidence: evidenceWith({ crash: 0, tear: 3 }) }),
+      evidence: evidenceWith({ crash: 2, wipe: 0 }),
+    };
+    const HEADLINE =
+      'kvpaxos on zeromq never applied wipe; kvpaxos:deployed on sim never applied crash';
+
+    it('has the counts and the faults of all stages in JSON', () => {
+      expect(resultJsonOf(campaign)).toMatchObject({
+        verdict: 'linearizable',
+        cases: 10,
+        operations: 100,
+        verdicts: { linearizable: 10 },
+        faults: ['crash', 'wipe', 'tear'],
+        evidence: { faults: { crash: 2, tear: 3, wipe: 0 } },
+        unappliedFaults: [
+          { host: 'zeromq', faults: ['wipe'] },
+          { host: 'sim', faults: ['crash'] },
+        ],
+        firstStage: { cases: 5 },
+      });
+    });
+
+    it('is read back from that JSON with each stage apart', () => {
+      const undecided = campaignWith({ inconclusive: gapsFor('no overlap') });
+      for (const each of [campaign, undecided])
+        expect(parseCampaign(JSON.stringify(resultJsonOf(each)), 'campaign.json')).toEqual(each);
+    });
+
+    it('has them in every report', async () => {
+      const page = await renderCampaignReport(campaign, [], { command: 'all', version: '1' });
+      expect(page).toContain(HEADLINE);
+      expect(page).toMatch(/Cases<\/dt>\s*<dd>10,/);
+      const [headline, ...rest] = formatCampaignMarkdown(campaign, []).split('\n');
+      expect(headline).toContain(`in 10 cases; partial pass: ${HEADLINE}`);
+      expect(rest.join()).toContain('5 faults applied');
+      expect(formatJUnit(campaign, []).match(/never applied \w+/g)).toHaveLength(2);
+    });
   });
 
   const others = [{ signature: 'stale-read', case: 1, scenario: 'out/others/01.json' }];
@@ -121,10 +172,11 @@ describe('a campaign whose own cases pass', () => {
     expect(page).toContain(`<header class="verdict ${verdict}">`);
     expect(page).toContain(text);
     expect(page + markdown).not.toMatch(/<budget>|<served/);
-    expect(formatGitHubAnnotations(campaign, [])).toHaveLength(1);
+    expect(formatGitHubAnnotations(campaign, [])).toEqual([expect.stringMatching(/^::error/)]);
     const [, own, stage] = formatJUnit(campaign, []).split('<testsuite ');
     expect(own).not.toMatch(/<failure|<skipped/);
-    expect(stage).toMatch(/<failure|<skipped/);
+    expect(stage).toContain('<failure');
+    expect(resultJsonOf(campaign).verdict).toBe(verdict);
   });
 
   it('passes if only a stage that accepts missing evidence lacks it', () => {

@@ -3,9 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { parseProgress } from '../../src/builtin/formats.ts';
 import { EMPTY_SUM } from '../../src/lab/campaign/execution/batch.ts';
+import { emptyEvidence } from '../../src/lab/campaign/statistics/evidence.ts';
 import { campaignVerdict } from '../../src/lab/campaign/verdict.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { PLAN_VERSION } from '../../src/schemas/progress.ts';
+import { mapSystem } from '../lab/campaign/map-system.ts';
 import { gapsFor, NO_STATISTICS } from '../report/statistics.ts';
 
 const OUTSIDE = 'n0 uses db. Real processes would reach that server, and could change its data';
@@ -23,6 +25,24 @@ const TOTALS = {
   findings: [],
   out: 'out',
 };
+
+const DOUBTFUL = {
+  evidence: {
+    ...emptyEvidence(mapSystem()),
+    doubts: [{ id: 'exit:n', observation: 'n0 exited', remedy: 'Add `exitsOnPurpose`' }],
+  },
+  result: {
+    scenario: 'corpus/a.json',
+    verdict: 'linearizable',
+    signature: null,
+    doubts: [{ id: 'results', observation: 'nothing succeeded', remedy: 'Check `perform`' }],
+  },
+};
+
+const GAPS = [
+  { reason: 'n0 exited', remedy: 'Add `exitsOnPurpose`' },
+  { reason: 'nothing succeeded', remedy: 'Check `perform`' },
+];
 
 const campaignWith = (fields: object) =>
   parseCampaign(JSON.stringify({ ...TOTALS, ...NO_STATISTICS, ...fields }), 'campaign.json');
@@ -50,6 +70,12 @@ describe('an old campaign result', () => {
     const inconclusive = gapsFor('no overlap');
     const campaign = campaignWith({ inconclusive, vacuous: ['no overlap'] });
     expect(campaign.inconclusive).toEqual(inconclusive);
+  });
+
+  it('is undecided if it passed with doubts, which keep their remedies', () => {
+    const campaign = campaignWith({ evidence: DOUBTFUL.evidence, corpus: [DOUBTFUL.result] });
+    expect(campaign.inconclusive).toMatchObject(GAPS);
+    expect(campaignVerdict(campaign)).toBe('unknown');
   });
 
   it('keeps a stage that stopped without statistics', () => {
@@ -113,6 +139,12 @@ describe('an old checkpoint', () => {
     [PLAN_VERSION, 0],
   ])('with plan version %i continues a plan that starts at case %i', (planVersion, planStart) => {
     expect(progressWith({ planVersion, planStart: 0 }).planStart).toBe(planStart);
+  });
+
+  it('keeps its doubts as gaps', () => {
+    const corpus = { folder: 'corpus', recordsStatus: false, results: [DOUBTFUL.result] };
+    const { sum } = progressWith({ sum: { ...EMPTY_SUM, evidence: DOUBTFUL.evidence }, corpus });
+    expect(sum.evidence?.gaps).toEqual(GAPS);
   });
 
   it('marks only the cases that contacted an outside server', () => {

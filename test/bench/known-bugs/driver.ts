@@ -160,6 +160,7 @@ async function countToFirstFailure(
       guarantees,
       seed,
       casesMax: Number(CASES),
+      allowInconclusive: true,
       findingsMax: 1,
       shrink: false,
     },
