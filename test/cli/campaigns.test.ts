@@ -76,7 +76,7 @@ describe('linlab run on a correct system', () => {
         ({ reason }) => reason,
       ),
     ).toContain(reason);
-    expect(cli.read('idle/report.html')).toContain('but low coverage');
+    expect(cli.read('idle/report.html')).toContain('</span> undecided');
   });
 
   it(

@@ -70,9 +70,9 @@ async function signsOf(out: string, stdout: string) {
   await linlab('report', `${out}/campaign.json`, '--out', `${out}.html`);
   return {
     terminal: stdout[0],
-    annotations: signOf(stdout, /^::error/m, /^::warning/m),
+    annotations: signOf(stdout, /^::error(?!.*; undecided)/m, /^::error/m),
     markdown: cli.read(`${out}/summary.md`)[3],
-    junit: signOf(cli.read(`${out}/junit.xml`), /<failure type="(?!vacuous)/, /<failure|<skipped/),
+    junit: signOf(cli.read(`${out}/junit.xml`), /<failure type="(?!vacuous|undecided)/, /<failure/),
     html: badgeOf(`${out}/report.html`),
     report: badgeOf(`${out}.html`),
     watch: /^[✓✗?]/m.exec(watched.stdout)?.[0],

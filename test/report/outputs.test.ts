@@ -83,9 +83,9 @@ describe('JUnit output', () => {
   it('reports each finding as a failed test with its replay command', () => {
     const xml = formatJUnit(CAMPAIGN, [createFindingReport(null)]);
     expect(parseElementNames(xml)).toEqual([
-      ...['testsuites', 'testsuite', 'testcase', 'failure', 'testcase', 'testcase', 'skipped'],
+      ...['testsuites', 'testsuite', 'testcase', 'failure', 'testcase', 'testcase', 'failure'],
     ]);
-    expect(xml).toContain('tests="3" failures="1" errors="0" skipped="1" time="2.000"');
+    expect(xml).toContain('tests="3" failures="2" errors="0" skipped="0" time="2.000"');
     expect(xml).toContain('linlab replay x.json</failure>');
     expect(xml).toContain('name="97 of 100 cases are linearizable"/>');
   });
