@@ -30,10 +30,10 @@ describe('linlab run on a correct system', () => {
     expect(result.stderr).toBe('');
     expect(output).toMatchObject({ system: 'kvpaxos', host: 'sim', seed: 7, cases: 12 });
     expect(output.verdicts).toEqual({ linearizable: 12, violation: 0, unknown: 0 });
-    expect(output.findings).toEqual([]);
+    expect(JSON.parse(result.stdout)).toMatchObject({ verdict: 'linearizable', findings: [] });
     expect(output.out).toBe('reports/kvpaxos-7');
     expect(cli.read('reports/kvpaxos-7/campaign.json')).toBe(
-      `${JSON.stringify(output, null, 2)}\n`,
+      `${JSON.stringify(JSON.parse(result.stdout), null, 2)}\n`,
     );
     const html = cli.read('reports/kvpaxos-7/report.html');
     expect(html.startsWith('<!doctype html>')).toBe(true);

@@ -48,7 +48,7 @@ export function formatGitHubAnnotations(
   });
   const verdict = campaignVerdict(campaign);
   const totals = { ...campaign, ...totalsOf(campaign) };
-  const stages = [campaign, ...(campaign.deployed ?? [])];
+  const stages = verdict === 'unknown' ? [campaign, ...(campaign.deployed ?? [])] : [];
   const gaps = [
     ...describeGaps(totals).map((reason) => `inconclusive: ${reason}`),
     ...stages.flatMap((stage) => describeUnknownCases(stage) ?? []),
