@@ -36,14 +36,15 @@ export class InputError extends Error {
   /** The problems, in the order in which they occur in the file. */
   readonly problems: readonly InputProblem[];
 
-  /** `omittedCount` is the number of additional problems that `problems` does not list. */
+  /** `omittedCount` is the number of additional problems that `problems` does not list, or Infinity if they were too many to count. */
   constructor(
     file: string,
     problems: readonly [InputProblem, ...InputProblem[]],
     omittedCount = 0,
   ) {
     const lines = problems.map((problem) => formatProblem(file, problem));
-    if (omittedCount > 0) lines.push(`${file}: … and ${String(omittedCount)} more`);
+    const count = omittedCount === Infinity ? 'many' : String(omittedCount);
+    if (omittedCount > 0) lines.push(`${file}: … and ${count} more`);
     super(lines.join('\n'));
     const [first] = problems;
     this.file = file;

@@ -2,6 +2,8 @@
 // and the reason instead of a system call.
 
 import {
+  accessSync,
+  constants,
   existsSync,
   mkdirSync,
   realpathSync,
@@ -84,7 +86,7 @@ function discard(path: string): void {
  * Creates a directory and its parents. Node's recursive mkdir hangs if the parent cannot contain
  * new directories, as in /proc.
  */
-function makeFolders(absolute: string): void {
+export function makeFolders(absolute: string): void {
   try {
     mkdirSync(absolute);
   } catch (error) {
@@ -140,6 +142,11 @@ export function makeFolder(io: Workspace, path: string): void {
     makeFolders(resolve(io.cwd, path));
   } catch (error) {
     throw fileError('create directory', path, error);
+  }
+  try {
+    accessSync(resolve(io.cwd, path), constants.W_OK);
+  } catch (error) {
+    throw fileError('write to', path, error);
   }
 }
 

@@ -4,6 +4,9 @@
 
 import { endOfString } from './json-token.ts';
 
+/** The default limit on nesting. Deeper values would overflow the stack of recursive code. */
+export const DEPTH_MAX = 1000;
+
 /** The source offsets of each key and value in one object or array. */
 type MemberOffsets = ReadonlyMap<string, { readonly key: number; readonly value: number }>;
 
@@ -229,7 +232,7 @@ export function readJson(
     tracksOffsets: false,
     only: null,
     isCheckOnly: false,
-    depthMax: 1000,
+    depthMax: DEPTH_MAX,
     parseNumber: Number,
   };
   const chunks = (typeof text === 'string' ? [text] : text)[Symbol.iterator]();

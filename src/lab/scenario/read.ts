@@ -190,6 +190,45 @@ function inputError(
  */
 const ISSUES_MAX = 1000;
 
+/** Returns a copy in which no list has more than `length` items. */
+function withShortLists(value: unknown, length: number): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value))
+    return value.slice(0, length).map((item) => withShortLists(item, length));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, item]) => [name, withShortLists(item, length)]),
+  );
+}
+
+/**
+ * zod overflows the stack on about 100,000 issues. This function then bisects the length of the lists until
+ * zod can report the first issues, and `isPartial` is true.
+ */
+function validate<Schema extends z.ZodType>(
+  schema: Schema,
+  value: unknown,
+): z.ZodSafeParseResult<z.output<Schema>> & { readonly isPartial: boolean } {
+  let valid = 0;
+  let overflowing = Infinity;
+  for (
+    let length = Infinity;
+    ;
+    length = Math.min(2 * valid + ISSUES_MAX, Math.ceil((valid + overflowing) / 2))
+  ) {
+    const isPartial = length < Infinity;
+    try {
+      const result = schema.safeParse(isPartial ? withShortLists(value, length) : value, {
+        error: describeExpected,
+      });
+      if (!isPartial || !result.success) return { ...result, isPartial };
+      valid = length;
+    } catch (error) {
+      if (!(error instanceof RangeError) || (isPartial && length === overflowing)) throw error;
+      overflowing = length;
+    }
+  }
+}
+
 /**
  * Parses `text` and validates it against `schema`. `fileName` appears in errors and selects JSON or
  * YAML. Numbers that would lose precision are rejected, unless `isExact` is set, which converts
@@ -207,9 +246,9 @@ export function parseWithSchema<Schema extends z.ZodType>(
     const problems = located.map((problem) => ({ ...problem, field: '' }));
     throw inputError(fileName, content, problems);
   }
-  const parse = () => schema.safeParse(located.value, { error: describeExpected });
-  let parsed = parse();
-  if (!parsed.success && replaceReplicaNames(located.value, parsed.error.issues)) parsed = parse();
+  let parsed = validate(schema, located.value);
+  while (!parsed.success && replaceReplicaNames(located.value, parsed.error.issues))
+    parsed = validate(schema, located.value);
   if (parsed.success) return parsed.data;
   const { issues } = parsed.error;
   const listed = issues.slice(0, ISSUES_MAX);
@@ -226,6 +265,6 @@ export function parseWithSchema<Schema extends z.ZodType>(
     fileName,
     content,
     oneForEachMistake(problems),
-    Math.max(0, issues.length - ISSUES_MAX),
+    parsed.isPartial ? Infinity : Math.max(0, issues.length - ISSUES_MAX),
   );
 }

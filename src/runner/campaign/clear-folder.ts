@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from 
 import { join, resolve } from 'node:path';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { CliError } from '../errors.ts';
-import { displayPath, fileError, partialPathOf } from '../files.ts';
+import { displayPath, fileError, makeFolders, partialPathOf } from '../files.ts';
 import { quoteArgument } from '../replay-command.ts';
 import type { Workspace } from '../workspace.ts';
 import { warn } from '../workspace.ts';
@@ -52,7 +52,8 @@ function moveToPrevious(folder: string, entries: readonly Entry[]): string {
   let number = 1;
   while (existsSync(join(folder, PREVIOUS_FOLDER, String(number)))) number++;
   const target = join(folder, PREVIOUS_FOLDER, String(number));
-  mkdirSync(target, { recursive: true });
+  // A recursive mkdir would report a read-only disk as a missing directory.
+  makeFolders(target);
   for (const { name, stats, role } of entries) {
     // The files of the nodes have moved with their directory.
     if (existsSync(join(target, name))) continue;

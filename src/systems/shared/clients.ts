@@ -2,6 +2,7 @@
 // the operations. The driver uses callbacks, so that it adds no delay of its own in virtual time.
 
 import type { HistoryEvent } from 'linlab/porcupine';
+import { exactNumber } from 'linlab/porcupine/internal/text';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { processStride } from '../../lab/scenario/size.ts';
@@ -240,10 +241,16 @@ export class ClientDriver {
   }
 }
 
-/** Converts a result to the form that it has in a JSON file. `undefined` becomes null. */
+/** A BigInt becomes a number. If that would round it, it becomes the tagged string that a history file gives. */
+const withoutBigInt = (_key: string, value: unknown): unknown =>
+  typeof value === 'bigint' ? exactNumber(String(value)) : value;
+
+/** Converts a result to the form that it has in a JSON file. `undefined` becomes null. Throws a TypeError if it has none. */
 export function toJsonValue(result: unknown): unknown {
-  if (typeof result !== 'object' || result === null) return result ?? null;
-  return JSON.parse(JSON.stringify(result)) as unknown;
+  if (typeof result === 'function' || typeof result === 'symbol')
+    throw new TypeError(`the result must be a JSON value, but is a ${typeof result}`);
+  if (typeof result !== 'object' || result === null) return withoutBigInt('', result ?? null);
+  return JSON.parse(JSON.stringify(result, withoutBigInt)) as unknown;
 }
 
 /** Measures the real time since the start of a run. */

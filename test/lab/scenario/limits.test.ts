@@ -27,6 +27,16 @@ describe('JSON strings', () => {
   );
 });
 
+describe('a file with more mistakes than zod can collect', { tags: 'slow' }, () => {
+  const schema = z.object({ lists: z.array(z.array(z.number().min(0))) });
+  it.each([0, 5000])('lists the first ones after %i valid items', (valid) => {
+    const items = [...Array<number>(valid).fill(0), ...Array<number>(600_000).fill(-1)];
+    expect(() => parseWithSchema(schema, JSON.stringify({ lists: [items] }), 'x.json')).toThrow(
+      new RegExp(`^x.json:1:\\d+: lists.0.${String(valid)}: [^]*and many more$`),
+    );
+  });
+});
+
 describe('nesting in YAML', () => {
   const nestingError = 'nesting of at most 200 levels';
   it.each([

@@ -5,14 +5,14 @@
  * Source: RFC 8259.
  */
 
-import { readJson } from '../../text/json-parser.ts';
+import { DEPTH_MAX, readJson } from '../../text/json-parser.ts';
 import { endOfString, parseExactly } from '../../text/json-token.ts';
 import { errorAt, previewValue } from '../format-error.ts';
 import type { FormatError, Source } from '../format-error.ts';
 
 /**
  * Parses the JSON between two offsets. See `parseExactly` for the handling of large numbers. Throws
- * `FormatError` for invalid JSON.
+ * `FormatError` for invalid JSON, or JSON that is nested too deeply.
  */
 export function parseJson(
   source: Source,
@@ -21,11 +21,25 @@ export function parseJson(
   parse: (text: string) => unknown = parseExactly,
 ): unknown {
   const { text } = source;
+  // `JSON.parse` has no such limit. Each level takes two characters.
+  if (to - from > 2 * DEPTH_MAX && isTooDeep(text, from, to))
+    throw findSyntaxError(source, from, to);
   try {
     return parse(from === 0 && to === text.length ? text : text.slice(from, to));
   } catch {
     throw findSyntaxError(source, from, to);
   }
+}
+
+function isTooDeep(text: string, from: number, to: number): boolean {
+  let depth = 0;
+  for (let offset = from; offset >= from && offset < to && depth <= DEPTH_MAX; offset++) {
+    const code = text.charCodeAt(offset);
+    if (code === 34) offset = endOfString(text, offset) - 1;
+    else if (code === 123 || code === 91) depth++;
+    else if (code === 125 || code === 93) depth--;
+  }
+  return depth > DEPTH_MAX;
 }
 
 /**
@@ -136,8 +150,7 @@ function skipValue(cursor: Cursor): void {
 }
 
 /**
- * Returns the first syntax error between two offsets. Call this function only after parsing has
- * failed.
+ * Returns the first syntax error between two offsets. Call this function only if there is one.
  */
 function findSyntaxError(source: Source, from: number, to: number): FormatError {
   const result = readJson(source.text.slice(from, to), { isCheckOnly: true });
