@@ -9,16 +9,31 @@ import { isWindows } from './host.ts';
  * Each input line lists the running process groups, a colon, and the process tree tags (see
  * `createTag`). A dying process may still fork or write files, so both killing and deleting are
  * retried. Without /proc, `ps` finds the descendants that have left their group. The script also
- * removes the shared memory that libfaketime leaves behind when killed.
+ * removes the shared memory that libfaketime leaves behind when killed, and the System V segments of programs
+ * such as PostgreSQL. A segment from before `sinceSeconds` belongs to an earlier process with the same PID.
  */
-const SCRIPT = `
+const scriptFor = (sinceSeconds: number): string => `
+segments=
+note() {
+  [ -r /proc/sysvipc/shm ] || return
+  while read -r key id mode size creator last users uid gid cuid cgid attached detached changed rest; do
+    for pid; do
+      if [ "$pid" = "$creator" ] && [ "$changed" -ge ${String(sinceSeconds)} ]; then segments="$segments $id"; fi
+    done
+  done </proc/sysvipc/shm
+}
 tidy() {
   for group in $groups; do
     case " $1 " in *" $group "*) continue ;; esac
+    note "$group"
     for file in "/dev/shm/faketime_shm_$group" "/dev/shm/sem.faketime_sem_$group"; do
       if [ -e "$file" ]; then rm -f "$file"; fi
     done
   done
+}
+[ /proc/self -ef "/proc/$$" ] && hasProc=1 || hasProc=
+tagged() {
+  [ -n "$hasProc" ] && grep -ls "^Max file locks  *$1 " /proc/[0-9]*/limits | cut -d / -f 3
 }
 groups= tags=
 while IFS=: read -r line rest; do tidy "$line"; groups=$line; tags=$rest; done
@@ -32,15 +47,19 @@ if [ -n "$groups" ] && [ ! -e /proc/self/stat ]; then
     { parent[$1] = $2; if (index(groups, " " $3 " ")) roots[$1] = 1 }
     END { for (pid in roots) visit(pid) }')
 fi
+# A killed process can no longer be found by its tag.
+[ -n "$groups" ] && for tag in $tags; do note $(tagged "$tag"); done
 for group in $groups; do kill -s KILL -- "-$group"; done
 for tag in $tags; do
   for attempt in 1 2 3; do
-    pids=$(grep -ls "^Max file locks  *$tag " /proc/[0-9]*/limits | cut -d / -f 3)
-    [ -n "$pids" ] && [ /proc/self -ef "/proc/$$" ] || break
+    pids=$(tagged "$tag")
+    [ -n "$pids" ] || break
+    note $pids
     kill -s KILL $pids
   done
 done
 tidy ''
+for id in $segments; do ipcrm -m "$id"; done
 rm -rf -- "$@" || { sleep 1; rm -rf -- "$@"; }`;
 
 /** Does the same in Node.js, which needs far more time and memory than a shell. */
@@ -61,7 +80,7 @@ process.on('exit', () => {
 function spawnShell(directories: readonly string[]) {
   const [file, ...script] = isWindows
     ? [process.execPath, '-e', WINDOWS_SCRIPT]
-    : ['/bin/sh', '-c', SCRIPT];
+    : ['/bin/sh', '-c', scriptFor(Math.floor(Date.now() / 1000) - 1)];
   return spawn(file, [...script, 'linlab-watchdog', ...directories], {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Use a separate process group, so that Ctrl-C does not kill the watchdog.

@@ -16,6 +16,13 @@ import { missing } from '../../setup/prerequisites.ts';
 /** A command that prints its pid, then closes its output streams and clears its environment. */
 const SERVER = `sh -c 'echo $$; exec env -i sleep 300 >&- 2>&-'`;
 const DAEMON = `setsid --fork ${SERVER}`;
+/** A command that prints the ID of its new shared memory segment. */
+const WITH_SEGMENT = `python3 -uc 'import ctypes, time; print(ctypes.CDLL(None).shmget(0, 64, 0o600)); time.sleep(300)'`;
+
+const hasSegment = (id: number): boolean =>
+  readProc('sysvipc/shm')
+    .split('\n')
+    .some((row) => Number(row.trim().split(/ +/)[1]) === id);
 
 /** Starts a command and returns the first number that it prints. */
 async function start(command: string): Promise<[Program, number]> {
@@ -98,13 +105,25 @@ describe.skipIf(missing('proc', 'util-linux'))('a process tree', () => {
   it.skipIf(missing('python'))(
     'disposing of a program removes its shared memory but not that of another program',
     async () => {
-      const command = `python3 -uc 'import ctypes, time; print(ctypes.CDLL(None).shmget(0, 64, 0o600)); time.sleep(300)'`;
-      const [[program, own], [, other]] = await Promise.all([start(command), start(command)]);
+      const [[program, own], [, other]] = await Promise.all([
+        start(WITH_SEGMENT),
+        start(WITH_SEGMENT),
+      ]);
       await program.dispose();
-      const ids = readProc('sysvipc/shm')
-        .split('\n')
-        .map((row) => Number(row.trim().split(/ +/)[1]));
-      expect([ids.includes(own), ids.includes(other)]).toEqual([false, true]);
+      expect([own, other].map(hasSegment)).toEqual([false, true]);
+    },
+  );
+
+  it.skipIf(missing('python')).each(['running', 'crashed'])(
+    'the watchdog removes the shared memory of a %s program, but not that of another program',
+    async (state) => {
+      const watchdog = new Watchdog();
+      const command = `exec ${WITH_SEGMENT}`;
+      const [[program, own], [, other]] = await Promise.all([start(command), start(command)]);
+      watchdog.track([program.group].filter((group) => group !== null));
+      if (state === 'crashed') await program.kill().then(() => watchdog.track([]));
+      await watchdog.finish();
+      await expect.poll(() => [own, other].map(hasSegment)).toEqual([false, true]);
     },
   );
 });
