@@ -87,7 +87,7 @@ describe.skipIf(missing('bash'))('the linlab process', () => {
       if (text.includes('seed 1')) setTimeout(() => child.kill('SIGINT'), 1000);
       if (text.includes('press Ctrl-C again')) {
         notices.push(text);
-        setTimeout(() => child.kill('SIGINT'), 300);
+        setTimeout(() => child.kill('SIGINT'), 1000);
       }
     });
     expect((await exit).code).toBe(130);

@@ -9,8 +9,13 @@ const FATAL_CODES = ['exit', 'endless-loop', 'out-of-memory'];
 /** Recognizes a `HostError` or a broken case with one of these codes. */
 export const isFatal = ({ code }: { readonly code: string }): boolean => FATAL_CODES.includes(code);
 
+/** Rethrows an error that is not fatal. */
+export function assertFatal(error: unknown): asserts error is HostError {
+  if (!(error instanceof HostError && isFatal(error))) throw error;
+}
+
 /** Returns a run without a verdict for a fatal error, and rethrows any other. */
 export function undecidedIfFatal(error: unknown): RunOutcome {
-  if (!(error instanceof HostError && isFatal(error))) throw error;
+  assertFatal(error);
   return { ...EMPTY_OUTCOME, undecided: error.message };
 }

@@ -3,7 +3,7 @@
 
 import timers from 'node:timers';
 import { guardExits } from '../../lab/run/exit-guard.ts';
-import { isFatal, undecidedIfFatal } from '../../lab/run/fatal-error.ts';
+import { assertFatal } from '../../lab/run/fatal-error.ts';
 import type { RunningSystem, SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError, withStart } from '../../lab/run/system.ts';
 import type { EarlyResult, WatchOptions } from '../../lab/run/watch.ts';
@@ -47,8 +47,8 @@ class ContainedSystem implements RunningSystem {
   readonly #isLive: boolean;
   /** The runs that have not ended, although `execute` may have rejected. */
   #unfinished = 0;
-  /** The error after which no further run starts. */
-  #lastingError: HostError | null = null;
+  /** The memory may still be in use, so no further run starts after this error. */
+  #fullHeap: HostError | null = null;
   #hasFailed = false;
 
   constructor(running: RunningSystem, isLive: boolean) {
@@ -57,11 +57,8 @@ class ContainedSystem implements RunningSystem {
   }
 
   readonly execute: RunningSystem['execute'] = async (scenario, options: WatchOptions = {}) => {
-    if (this.#lastingError !== null)
-      throw new HostError(
-        this.#lastingError.code,
-        `in an earlier run, ${this.#lastingError.message}`,
-      );
+    if (this.#fullHeap !== null)
+      throw new HostError('out-of-memory', `in an earlier run, ${this.#fullHeap.message}`);
     const { signal, onEarlyResult } = options;
     let violation = null as EarlyResult | null;
     try {
@@ -81,11 +78,9 @@ class ContainedSystem implements RunningSystem {
         return this.#running.execute(scenario, watched).finally(() => this.#unfinished--);
       });
     } catch (error) {
-      if (!(error instanceof HostError && isFatal(error))) throw error;
+      assertFatal(error);
       this.#hasFailed = true;
-      // The memory may still be in use. A trial is not a case, so the next case reports its error.
-      if (error.code === 'out-of-memory' || options.purpose?.kind === 'trial')
-        this.#lastingError = error;
+      if (error.code === 'out-of-memory') this.#fullHeap = error;
       // A violation from before the error still counts.
       if (violation !== null) return violation.outcome;
       throw error;
@@ -96,23 +91,33 @@ class ContainedSystem implements RunningSystem {
   readonly stop = async (): Promise<void> => {
     // Stopping would wait for a run that never ends.
     if (this.#hasFailed && this.#unfinished > 0) return;
-    await contain(this.#isLive, () => this.#running.stop()).catch(undecidedIfFatal);
+    await contain(this.#isLive, () => this.#running.stop()).catch(assertFatal);
   };
 }
 
+/** After a fatal error in the start, the first run reports it, so that it gets a case and a report. */
+const failedSystem = ({ code, message }: HostError): RunningSystem => ({
+  execute: () => Promise.reject(new HostError(code, `while the system started, ${message}`)),
+  stop: () => Promise.resolve(),
+});
+
 export function withContainment(system: SystemUnderTest): SystemUnderTest {
+  let probeError: HostError | null = null;
   const contained = withStart(system, async (host, request = {}) => {
     const isLive = host === 'live';
-    await startWatchdog();
     let running: RunningSystem | undefined;
     try {
+      if (probeError !== null) throw probeError;
+      await startWatchdog();
       return await contain(isLive, async (fatal) => {
         const options = { ...request, ...signalFor(isLive, fatal, request.signal) };
         return (running = new ContainedSystem(await system.start(host, options), isLive));
       });
     } catch (error) {
+      probeError = null;
       await running?.stop();
-      throw error;
+      assertFatal(error);
+      return failedSystem(error);
     }
   });
   const { impossible } = system;
@@ -120,7 +125,13 @@ export function withContainment(system: SystemUnderTest): SystemUnderTest {
   return {
     ...contained,
     // The probe may start real servers.
-    impossible: (kinds, host) =>
-      startWatchdog().then(() => contain(true, () => impossible(kinds, host))),
+    async impossible(kinds, host) {
+      await startWatchdog();
+      return contain(true, () => impossible(kinds, host)).catch((error: unknown) => {
+        assertFatal(error);
+        probeError = error;
+        return [];
+      });
+    },
   };
 }

@@ -5,6 +5,7 @@ import { generateCase, scenarioFrom } from '../../generate/generate.ts';
 import { missedPoint, observeFiles, observe } from '../../plan/observation.ts';
 import { checkVerdict } from '../../run/check-run.ts';
 import { describeCheckerError } from '../../run/checker-errors.ts';
+import { isFatal } from '../../run/fatal-error.ts';
 import { sessionMapping } from '../../run/guarantees.ts';
 import type { RunArtifacts } from '../../run/outcome.ts';
 import type { RunningSystem } from '../../run/system.ts';
@@ -124,6 +125,7 @@ export async function executeBatch(
       }
     } catch (error) {
       sum = mergeSum(sum, sumOfBrokenCase(scenario, index, asHostError(error)));
+      if (sum.broken.some(isFatal)) break;
     }
     if (shouldStop?.()) break;
   }
