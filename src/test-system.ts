@@ -190,7 +190,9 @@ async function saveFailure(
   options: TestOptions,
   { path, unshrunk = [] }: UnshrunkFiles,
 ): Promise<{ scenario: string | null; report: string | null }> {
-  const { system, seed, cases, others } = result;
+  const { system, seed, others } = result;
+  // An explicit limit would not repeat the cases beyond the default one.
+  const cases = result.extraCases === undefined ? result.cases : undefined;
   const io = workspace();
   const folder = await openFolder(io, {
     path,
