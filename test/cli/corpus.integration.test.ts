@@ -79,7 +79,7 @@ describe('host errors in corpus scenarios', () => {
       broken: { code: 'process-died', message: 'r2 died' },
     });
     for (const page of ['summary.md', 'report.html', 'junit.xml']) {
-      expect(cli.read(`lost/${page}`)).toMatch(/1 unknown|skipped message="unknown/);
+      expect(cli.read(`lost/${page}`)).toMatch(/1 unknown|failure type="undecided"/);
     }
   });
 

@@ -12,8 +12,10 @@ const WITHOUT_FAKETIME = ['--system', resolve(import.meta.dirname, 'fixtures/ign
 const readCampaign = (out: string) =>
   JSON.parse(cli.read(`${out}/campaign.json`)) as CampaignOutput;
 
-it('skips an unavailable fault, prints a notice and records it in campaign.json', async () => {
-  const { stderr } = await cli.run('run', ...WITHOUT_FAKETIME, '--cases', '1', '--out', 'skipped');
+it('is undecided without a listed fault that is unavailable, and records it in campaign.json', async () => {
+  const flags = ['--cases', '1', '--out', 'skipped'];
+  const { code, stdout, stderr } = await cli.run('run', ...WITHOUT_FAKETIME, ...flags);
+  expect([code, stdout]).toEqual([2, expect.stringContaining("set `faults: ['crash']`")]);
   expect(stderr).toContain('\nfaults: crash\n');
   expect(stderr).toContain('skipped fault: cannot inject the fault clock: ');
   const { faults, leftOut } = readCampaign('skipped');
