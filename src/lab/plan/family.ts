@@ -23,8 +23,6 @@ export interface PlannerSettings extends CaseSettings, Pick<PlanSettings, 'settl
   readonly finalFaults: readonly FaultKind[];
   /** The settings of the cases that wait for the recovery. Default: none waits. */
   readonly quiet?: QuietSettings | undefined;
-  /** The faults that the cluster is spared, each with a remedy. */
-  readonly gaps: readonly string[];
 }
 
 /** The state that all families of one campaign share. */

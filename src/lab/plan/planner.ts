@@ -190,10 +190,7 @@ export class Planner {
       rows: mergeRows(entries.map(rowOf), (left, right) => left + right),
       isGrowing:
         this.#awaitsEntries || sources.some(({ cases }) => cases.queue.some(mayAddEntries)),
-      gaps: [
-        ...this.settings.gaps,
-        ...sources.flatMap(({ cases }) => cases.gaps?.(this.isFinished) ?? []),
-      ],
+      gaps: sources.flatMap(({ cases }) => cases.gaps?.(this.isFinished) ?? []),
     };
   }
 }

@@ -103,6 +103,5 @@ export async function plannerFor(
     finalFaults: system.finalFaults ?? [],
     tolerances: tolerancesOf(stage, system.toleratedFailures, system.toleratedFaults),
     quiet: quietSettingsOf(system, guarantees),
-    gaps: [],
   });
 }

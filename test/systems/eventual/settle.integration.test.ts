@@ -80,7 +80,7 @@ describe('convergence', () => {
     [
       'cannot be read at one node',
       ({ node }) => (node === 0 ? ['a'] : fail()),
-      /^unknown.*n1 failed/,
+      /^unknown.*n1 kept failing.*also fails without faults/,
     ],
     [
       'refuses reads at one node',
@@ -179,7 +179,7 @@ describe('convergence', () => {
 
   test('does not call a failure fixed if a nearby schedule has no verdict', async () => {
     let runs = 0;
-    const system = define(eventual, ({ nth }) => {
+    const system = define({ ...eventual, strict: false }, ({ nth }) => {
       if (nth === 0) runs++;
       return runs === 7 ? fail() : ['a'];
     });

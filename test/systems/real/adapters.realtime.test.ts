@@ -39,7 +39,7 @@ describe('roles', () => {
       [[during(0, 10, put('1')), during(2000, 2010, get())]],
       [crash(DB, 100, 1500), crash(0, 200, 100)],
     );
-    const { outcome, judgement } = await runOnce(appSystem(), plan);
+    const { outcome, judgement } = await runOnce(appSystem('', { exitsOnPurpose: true }), plan);
     expect(judgement).toMatchObject({ verdict: 'linearizable' });
     expect(outcome.faultsBegun).toBe(2);
   });
@@ -211,7 +211,8 @@ describe('triggers', () => {
     );
     const plan = scenario([[later(300, put('1')), later(500, get())]], faults);
     const { outcome } = await runOnce(appSystem('', { sometimes: { stored: /^stored / } }), plan);
-    expect([...outcome.marks]).toEqual([['stored', 1]]);
+    // The final write prints the line again.
+    expect([...outcome.marks]).toEqual([['stored', 2]]);
     expect(outcome.faultPeriods.map(({ fault, fromMs }) => [fault, fromMs >= 300])).toEqual([
       [0, true],
     ]);

@@ -19,6 +19,7 @@ import { shrink } from '../../../src/lab/shrink/shrink.ts';
 import { loadShrinkOptions } from '../../../src/lab/shrink/system-options.ts';
 import { operationsIn } from '../../../src/systems/shared/probes.ts';
 import { scenarioWith } from '../simulated/systems.ts';
+import { wrapping } from './wrapper.ts';
 
 type Input = Record<string, unknown>;
 /** `ms` is the time since the start, and `nth` counts the earlier calls of the rule. */
@@ -52,12 +53,13 @@ const define = (rule: Rule, options = {}) =>
       return outcome === 'empty' ? {} : { order: { id: `id-${cart}` } };
     },
     rules: {
-      paid: (system) =>
+      paid: wrapping(rule, (system) =>
         rule({
           ...(system as unknown as SettledSystem),
           ms: Date.now() - system.context.startMs,
           nth: system.context.checks++,
         }),
+      ),
     },
     ...options,
   });

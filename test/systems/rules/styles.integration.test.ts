@@ -11,6 +11,7 @@ import { checkRun, defineSystem, fresh, resultOf, runCampaign } from '../../../s
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { scenarioWith } from '../simulated/systems.ts';
+import { wrapping } from './wrapper.ts';
 
 interface Order {
   readonly id: string;
@@ -38,12 +39,13 @@ const define = (rule: Rule, { chargeMs = 0, sweepMs = 0, pollMs = 0, ...options 
     },
     settleMs: 1000,
     rules: {
-      charged: (system) =>
+      charged: wrapping(rule, (system) =>
         rule(
           system.acknowledged('place').map(({ result }) => result.id),
           (id) => get(`${system.nodes[0].url}/read/${id}`),
           system as unknown as SettledSystem,
         ),
+      ),
     },
     ...(options as object),
   });
