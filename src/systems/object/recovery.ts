@@ -125,6 +125,7 @@ export class RecoveryCheck {
  * Returns the runs without faults in which every call of the stuck kind must succeed. An object may reject
  * it in some states, such as a held lock or a full queue, and a failed call may have led to that state or
  * not. The runs therefore try it after each of all calls, of the successful ones, and of its own kind.
+ * Time may lead to such a state too, as with a session that expires, so one call follows a long pause.
  */
 export function controlsFor(
   scenario: Scenario,
@@ -137,10 +138,15 @@ export function controlsFor(
     .filter(({ outcome }) => outcome === 'ok')
     .sort((left, right) => Number(left.completeIndex) - Number(right.completeIndex));
   const ownKind = calls.filter(({ input }) => input.kind === stuck.kind);
+  const late = {
+    afterMs: Math.ceil(history.at(-1)?.time ?? 0),
+    operation: callLike(operations, stuck, 2 * history.length),
+  };
   return [ownKind, calls, successes].map((sequence) => {
     const planned = sequence
       .flatMap(({ input }, nth) => [input, callLike(operations, stuck, history.length + nth)])
       .map((operation) => ({ afterMs: 0, operation }));
+    if (sequence === ownKind) planned.push(late);
     const withoutFaults = { faults: [], noise: null, overrides: [], progressWithinMs: null };
     return { ...scenario, ...withoutFaults, clients: [{ operations: planned }] };
   });

@@ -152,7 +152,9 @@ async function acceptsWithoutFaults(
   { kind }: Operation,
 ): Promise<boolean> {
   for (const control of controls) {
-    const attempt = { stepsMax: stepsFor(control), exemptKinds: operations.kinds };
+    // The long pause of a control run must fit wherever the wait for the recovery did.
+    const stepsMax = stepsFor(control) + 2 * RECOVERY_STEPS;
+    const attempt = { stepsMax, exemptKinds: operations.kinds };
     const { driver } = (await run(subject, operations, control, attempt)).clients;
     const isRejected = pairEvents(driver.history).some(
       ({ input, outcome }) => input.kind === kind && outcome !== 'ok',

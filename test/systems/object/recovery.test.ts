@@ -65,6 +65,12 @@ function leakedLock(): Guard {
   };
 }
 
+/** Rejects all calls once it is 100 ms old, with or without faults. */
+function expiringSession(): Guard {
+  const endMs = Date.now() + 100;
+  return (call) => (Date.now() < endMs ? call() : Promise.reject(new Refused('expired')));
+}
+
 /** Rejects all calls for five minutes after a failure. */
 function circuitBreaker(): Guard {
   let closesMs = 0;
@@ -94,6 +100,7 @@ it.for([
 
 it.for([
   ['recovers after five minutes', circuitBreaker, {}],
+  ['expires on purpose', expiringSession, {}],
   ['never recovers, with `strict: false`', rejectedQueues, { strict: false }],
 ] as const)('an object that %s passes', async ([, guard, options]) => {
   expect((await judge(store(guard, options))).verdict).toBe('linearizable');

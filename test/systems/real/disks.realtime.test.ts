@@ -32,12 +32,14 @@ afterEach(async () => {
 });
 
 const DISK_FULL: Fault = { kind: 'disk-full', target: 0, atMs: 10, forMs: 10 };
+/** The store has no handler for a failed write. */
+const EXITING_STORE = { ...STORE, exitsOnPurpose: ['disk-full'] } as const;
 /** A value too large to fit in the unused space of a file's last page. */
 const LARGE_VALUE = 'x'.repeat(9000);
 
 describe.skipIf(missing('namespaces'))('the disk-full fault', () => {
   it('rejects writes, preserves existing data and accepts writes again afterward', async () => {
-    running = await processSystem(STORE).start('live');
+    running = await processSystem(EXITING_STORE).start('live');
     const operations = [
       during(0, 1, put('1')),
       during(11, 12, put(LARGE_VALUE)),
@@ -56,7 +58,7 @@ describe.skipIf(missing('namespaces'))('the disk-full fault', () => {
   });
 
   it('recovers a server that crashed on a full disk once space is available', async () => {
-    running = await processSystem(STORE).start('live');
+    running = await processSystem(EXITING_STORE).start('live');
     const crash: Fault = { kind: 'crash', target: 0, atMs: 12, forMs: 2 };
     const operations = [during(0, 1, put('1')), during(21, 22, get())];
     const { outcome, judgement } = await executeAndCheck(
