@@ -65,8 +65,8 @@ async function runPhase(
   const { seed } = flags;
   const { host } = phase;
   const name = phase.system.name;
-  const rerunCommand = (cases: number): string =>
-    `${io.command} run --system ${name} --host ${host} --seed ${String(seed)} --cases ${String(Math.max(1, cases))}`;
+  const rerunCommand = (cases: number | null): string =>
+    `${io.command} run --system ${name} --host ${host} --seed ${String(seed)} --cases ${String(Math.max(1, cases ?? 0))}`;
   const singleWorker = { id: newCampaignId(), workers: 1, redis: null };
   const execution = { shard: { index: 1, of: 1 }, ...singleWorker, resumed: null, corpus: null };
   const defaults = {
