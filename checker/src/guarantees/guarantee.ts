@@ -97,6 +97,8 @@ export interface SessionViolation {
    */
   readonly core: readonly number[];
   readonly minimal: boolean;
+  /** IDs of the operations to show: `core`, and the writes that `sentences` quote. */
+  readonly conflict: readonly number[];
   /** A step-by-step explanation of the violation. */
   readonly sentences: readonly string[];
   readonly states: number;

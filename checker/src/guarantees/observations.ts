@@ -6,7 +6,6 @@
  * value with several possible sources is ambiguous: the check ignores it and records the reason.
  */
 
-import { item } from '../base/ints.ts';
 import type { Operation } from '../history.ts';
 import type { KvInput, KvOutput } from '../models/kv-operations.ts';
 
@@ -46,6 +45,8 @@ interface KeyWrites {
   readonly puts: Map<string, number[]>;
   readonly appends: Map<string, number[]>;
   readonly deletes: number[];
+  /** The lengths of the texts in `puts` and `appends`. */
+  readonly lengths: Set<number>;
   /**
    * The reason why this key's values cannot be split uniquely into appends, or null if they can.
    */
@@ -61,7 +62,14 @@ function getOrCreateList(map: Map<string, number[]>, text: string): number[] {
 }
 
 function newKeyWrites(key: string): KeyWrites {
-  return { key, puts: new Map(), appends: new Map(), deletes: [], ambiguity: null };
+  return {
+    key,
+    puts: new Map(),
+    appends: new Map(),
+    deletes: [],
+    lengths: new Set(),
+    ambiguity: null,
+  };
 }
 
 export function indexWritesByKey(operations: readonly KvHistoryOperation[]): WritesByKey {
@@ -77,7 +85,11 @@ export function indexWritesByKey(operations: readonly KvHistoryOperation[]): Wri
     if (input.kind === 'cas') getOrCreateList(keyWrites.puts, input.to).push(id);
     if (input.kind === 'delete') keyWrites.deletes.push(id);
   });
-  for (const keyWrites of writesByKey.values()) keyWrites.ambiguity = findAmbiguity(keyWrites);
+  for (const keyWrites of writesByKey.values()) {
+    keyWrites.ambiguity = findAmbiguity(keyWrites);
+    for (const text of [...keyWrites.puts.keys(), ...keyWrites.appends.keys()])
+      keyWrites.lengths.add(text.length);
+  }
   return writesByKey;
 }
 
@@ -122,17 +134,17 @@ function describeDuplicateWrite({ key }: KeyWrites, text: string): string {
 /** Decodes a value into an optional put followed by appends. */
 function decodeAppendChain(keyWrites: KeyWrites, value: string): Observation {
   if (keyWrites.ambiguity !== null) return { kind: 'ambiguous', reason: keyWrites.ambiguity };
-  const chain: number[] = [];
-  let rest = value;
-  while (rest !== '') {
-    const next = matchNextWrite(keyWrites, rest, chain.length === 0);
-    if (next === null || chain.includes(next.id)) return { kind: 'impossible' };
-    chain.push(next.id);
+  const ids = new Set<number>();
+  let startsFromAbsent = false;
+  for (let rest = value; rest !== '';) {
+    const next = matchNextWrite(keyWrites, rest, ids.size === 0);
+    if (next === null || ids.has(next.id)) return { kind: 'impossible' };
+    if (ids.size === 0) startsFromAbsent = keyWrites.appends.has(next.text);
+    ids.add(next.id);
     rest = rest.slice(next.text.length);
   }
-  const first = item(chain, 0);
-  if (first === undefined) return { kind: 'impossible' };
-  const startsFromAbsent = [...keyWrites.appends.values()].some((ids) => ids[0] === first);
+  if (ids.size === 0) return { kind: 'impossible' };
+  const chain = [...ids];
   if (!startsFromAbsent || keyWrites.deletes.length === 0)
     return { kind: 'writes', chain, startsFromAbsent };
   const reason = `the appends to ${JSON.stringify(keyWrites.key)} may follow either the initial state or a delete`;
@@ -140,14 +152,14 @@ function decodeAppendChain(keyWrites: KeyWrites, value: string): Observation {
 }
 
 function matchNextWrite(
-  { puts, appends }: KeyWrites,
+  { puts, appends, lengths }: KeyWrites,
   rest: string,
   isFirst: boolean,
 ): { readonly id: number; readonly text: string } | null {
-  for (const writes of isFirst ? [puts, appends] : [appends]) {
-    for (const [text, [id]] of writes) {
-      if (id !== undefined && rest.startsWith(text)) return { id, text };
-    }
+  for (const length of lengths) {
+    const text = rest.slice(0, length);
+    const [id] = appends.get(text) ?? (isFirst ? puts.get(text) : undefined) ?? [];
+    if (id !== undefined) return { id, text };
   }
   return null;
 }

@@ -11,30 +11,33 @@
 
 import { item } from '../base/ints.ts';
 import type { Bits } from './bits.ts';
-import { addBit, hasBit, membersIn, newBits, unionInto } from './bits.ts';
+import { addBit, copyRange, findMember, hasBit, newBits, removeBit, unionInto } from './bits.ts';
 import type { GuaranteeOptions, SessionGuarantee } from './guarantee.ts';
 import type { KvHistoryOperation, Observation } from './observations.ts';
 import { observationOf, indexWritesByKey } from './observations.ts';
 import { sessionsOf } from './sessions.ts';
 import type { SessionHistory, Visibility } from './visibility.ts';
 import { computeVisibility, numberWrites } from './visibility.ts';
+import { orderWrites } from './write-order.ts';
 
 /** The reason why the guarantees are violated. All numbers are operation IDs. */
 export type Contradiction =
   /** No combination of writes produces the value that `read` returned. */
   | { readonly kind: 'never-written'; readonly read: number }
-  /** `writes` must be visible to `read`, but its result does not reflect them. */
-  | { readonly kind: 'not-seen'; readonly read: number; readonly writes: readonly number[] }
+  /** `write` must be visible to `read`, but its result does not reflect that. */
+  | { readonly kind: 'not-seen'; readonly read: number; readonly write: number }
   /** Each write must precede the next, and the last must precede the first. */
   | { readonly kind: 'cycle'; readonly writes: readonly number[] };
 
+export interface ViolationDecision {
+  readonly kind: 'violation';
+  readonly contradiction: Contradiction;
+  readonly analysis: SessionAnalysis;
+}
+
 export type Decision =
   | { readonly kind: 'holds'; readonly writeOrder: readonly number[] }
-  | {
-      readonly kind: 'violation';
-      readonly contradiction: Contradiction;
-      readonly analysis: SessionAnalysis;
-    }
+  | ViolationDecision
   | { readonly kind: 'ambiguous'; readonly reason: string }
   | { readonly kind: 'stopped' };
 
@@ -110,7 +113,7 @@ function observationsOf(operations: readonly KvHistoryOperation[]): Map<number, 
   const writesByKey = indexWritesByKey(operations);
   const observations = new Map<number, Observation>();
   const queue = operations.flatMap(({ return: end }, id) => (end === null ? [] : [id]));
-  for (let id = queue.shift(); id !== undefined; id = queue.shift()) {
+  for (const id of queue) {
     if (observations.has(id)) continue;
     const observation = observationOf(writesByKey, item(operations, id));
     if (observation === null) continue;
@@ -122,9 +125,9 @@ function observationsOf(operations: readonly KvHistoryOperation[]): Map<number, 
 }
 
 /** Returns the numbers of the writes that are visible to operation `id` and affect its key. */
-function visibleTo({ writes, visibleWrites, operations }: SessionAnalysis, id: number): number[] {
+function visibleTo({ writes, visibleWrites, operations }: SessionAnalysis, id: number): Bits {
   const [from, to] = writes.rangeOf.get(item(operations, id).input.key) ?? [0, 0];
-  return membersIn(visibleWrites.get(id) ?? newBits(0), from, to);
+  return copyRange(visibleWrites.get(id) ?? newBits(0), from, to);
 }
 
 function isDelete({ writes, operations }: SessionAnalysis, number: number): boolean {
@@ -141,7 +144,7 @@ function isUnresolved(analysis: SessionAnalysis, id: number, observation: Observ
     case 'absent':
       return (
         observation.deletes.length > 0 &&
-        visibleTo(analysis, id).some((number) => !isDelete(analysis, number))
+        findMember(visibleTo(analysis, id), (number) => !isDelete(analysis, number)) >= 0
       );
     case 'other-than':
       return canExplain(analysis, id, observation.expected);
@@ -158,10 +161,14 @@ function canExplain(analysis: SessionAnalysis, id: number, observation: Observat
   switch (observation.kind) {
     case 'writes': {
       const numbers = observation.chain.map((write) => item(analysis.writes.numberOf, write));
-      return numbers.every((number) => visible.includes(number));
+      return numbers.every((number) => hasBit(visible, number));
     }
     case 'absent':
-      return visible.length === 0 || visible.some((number) => isDelete(analysis, number));
+      return (
+        findMember(visible) < 0 ||
+        (observation.deletes.length > 0 &&
+          findMember(visible, (number) => isDelete(analysis, number)) >= 0)
+      );
     case 'impossible':
       return false;
     case 'other-than':
@@ -199,13 +206,12 @@ function decideWriteOrder(analysis: SessionAnalysis, ambiguities: readonly strin
   const constraints = predecessors.map((bits) => bits.slice());
   addSessionOrder(analysis, constraints);
   for (const [id, observation] of observations) {
-    const writesNotSeen = addObservation(analysis, constraints, id, observation);
-    if (writesNotSeen === null) continue;
-    const ids = writesNotSeen.map((number) => item(writes.ids, number));
-    const contradiction = { kind: 'not-seen', read: id, writes: ids } as const;
+    const unseen = addObservation(analysis, constraints, id, observation);
+    if (unseen < 0) continue;
+    const contradiction = { kind: 'not-seen', read: id, write: item(writes.ids, unseen) } as const;
     return { kind: 'violation', contradiction, analysis };
   }
-  const sorted = sortTopologically(constraints);
+  const sorted = orderWrites(constraints);
   if (sorted.kind === 'cycle') {
     const ids = sorted.numbers.map((number) => item(writes.ids, number));
     return { kind: 'violation', contradiction: { kind: 'cycle', writes: ids }, analysis };
@@ -242,74 +248,31 @@ function addSessionOrder(
 }
 
 /**
- * Adds the ordering constraints implied by an observation. Returns the visible writes that
- * contradict the observation, or null if there are none.
+ * Adds the ordering constraints implied by an observation. Returns the number of a visible write
+ * that contradicts the observation, or -1 if there is none.
  */
 function addObservation(
   analysis: SessionAnalysis,
   constraints: readonly Bits[],
   id: number,
   observation: Observation,
-): number[] | null {
-  if (observation.kind === 'absent' && observation.deletes.length === 0) {
-    const visible = visibleTo(analysis, id);
-    return visible.length === 0 ? null : visible;
-  }
+): number {
   const { numberOf } = analysis.writes;
   const ownNumber = item(numberOf, id);
-  if (observation.kind === 'absent' && ownNumber >= 0) {
-    for (const number of visibleTo(analysis, id)) addBit(item(constraints, ownNumber), number);
+  if (observation.kind === 'absent') {
+    if (observation.deletes.length === 0) return findMember(visibleTo(analysis, id));
+    if (ownNumber >= 0) unionInto(item(constraints, ownNumber), visibleTo(analysis, id));
   }
-  if (observation.kind !== 'writes') return null;
+  if (observation.kind !== 'writes') return -1;
   const chain = observation.chain.map((write) => item(numberOf, write));
-  const others = visibleTo(analysis, id).filter((number) => !chain.includes(number));
-  if (observation.startsFromAbsent && others.length > 0) return others;
-  const first = item(constraints, item(chain, 0));
-  for (const other of others) addBit(first, other);
+  const others = visibleTo(analysis, id);
+  for (const number of chain) removeBit(others, number);
+  const unseen = observation.startsFromAbsent ? findMember(others) : -1;
+  if (unseen >= 0) return unseen;
+  unionInto(item(constraints, item(chain, 0)), others);
   const sequence = ownNumber < 0 ? chain : [...chain, ownNumber];
   sequence.forEach((number, index) => {
     if (index > 0) addBit(item(constraints, number), item(sequence, index - 1));
   });
-  return null;
-}
-
-type SortResult =
-  | { readonly kind: 'order'; readonly numbers: readonly number[] }
-  | { readonly kind: 'cycle'; readonly numbers: readonly number[] };
-
-/**
- * Sorts the writes topologically by a depth-first search over their predecessors, or returns a
- * cycle.
- */
-function sortTopologically(predecessors: readonly Bits[]): SortResult {
-  const order: number[] = [];
-  const isPlaced = newBits(predecessors.length);
-  const isOnPath = newBits(predecessors.length);
-  for (let start = 0; start < predecessors.length; start++) {
-    const path: { readonly number: number; readonly remaining: number[] }[] = [];
-    const enter = (number: number): void => {
-      addBit(isOnPath, number);
-      path.push({
-        number,
-        remaining: membersIn(item(predecessors, number), 0, predecessors.length),
-      });
-    };
-    if (!hasBit(isPlaced, start)) enter(start);
-    for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
-      const next = top.remaining.pop();
-      if (next === undefined) {
-        addBit(isPlaced, top.number);
-        order.push(top.number);
-        path.pop();
-      } else if (!hasBit(isPlaced, next)) {
-        if (hasBit(isOnPath, next)) {
-          const from = path.findIndex(({ number }) => number === next);
-          const cycle = path.slice(from).map(({ number }) => number);
-          return { kind: 'cycle', numbers: cycle.reverse() };
-        }
-        enter(next);
-      }
-    }
-  }
-  return { kind: 'order', numbers: order };
+  return -1;
 }

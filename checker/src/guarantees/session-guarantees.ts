@@ -14,16 +14,17 @@
 import { assertKnownOptions, optionNames } from '../base/option-names.ts';
 import { newBudget, stopCause } from '../check/budget.ts';
 import type { Budget } from '../check/budget.ts';
-import { reduceToCore } from '../explain/reduce.ts';
-import type { ReducedCore, SubsetChecker } from '../explain/reduce.ts';
+import { formatOperation } from '../explain/format-operation.ts';
 import { HistoryError } from '../history-error.ts';
+import { kvModel } from '../models/kv.ts';
 import type { UnknownCause } from '../result.ts';
 import { item } from '../base/ints.ts';
 import type { GuaranteeOptions, SessionGuarantee, SessionResult } from './guarantee.ts';
 import { GUARANTEE_OPTIONS, SESSION_GUARANTEES, undecidedResult } from './guarantee.ts';
 import type { KvHistoryOperation } from './observations.ts';
-import type { Decision } from './session-check.ts';
+import type { Decision, ViolationDecision } from './session-check.ts';
 import { decideSessionGuarantees } from './session-check.ts';
+import { findSessionCore } from './session-core.ts';
 import { describeSessionViolation } from './session-messages.ts';
 import type { TimeFormatOptions, TimeFormatter } from '../explain/format-operation.ts';
 
@@ -35,11 +36,6 @@ export interface SessionOptions extends GuaranteeOptions, TimeFormatOptions {
 
 /** Number of steps between checks of the deadline and the abort signal. */
 const LIMIT_CHECK_INTERVAL = 1 << 7;
-
-/** The limit on the subsets checked for one core, multiplied by the square of the history's length. */
-const MAX_CORE_WORK = 100_000_000;
-/** This many subsets are enough to find a core of two or three operations in a long history. */
-const MIN_TRIALS = 100;
 
 interface Check {
   readonly operations: readonly KvHistoryOperation[];
@@ -86,7 +82,7 @@ export function checkSessionGuarantees(
   const budget = newBudget(options, 1);
   const check: Check = { operations, guarantees, options, budget, cause: null };
   if (!fitsInMemory(check)) return undecidedResult('memory', 0);
-  const decision = decideWithinBudget(check, operations);
+  const decision = decideWithinBudget(check);
   const states = budget.statesUsed;
   switch (decision.kind) {
     case 'holds':
@@ -113,8 +109,8 @@ function fitsInMemory({ operations, budget }: Check): boolean {
   return bytes <= budget.memoryMax;
 }
 
-function decideWithinBudget(check: Check, operations: readonly KvHistoryOperation[]): Decision {
-  const { guarantees, options, budget } = check;
+function decideWithinBudget(check: Check): Decision {
+  const { operations, guarantees, options, budget } = check;
   const { maxStates = Infinity } = options;
   const chargeStep = (): boolean => {
     if (budget.statesUsed >= maxStates) check.cause = 'states';
@@ -129,52 +125,29 @@ function decideWithinBudget(check: Check, operations: readonly KvHistoryOperatio
 /** Builds a violation result with a minimal violating subset and its explanation. */
 function explainViolation(
   check: Check,
-  decision: Decision & { readonly kind: 'violation' },
+  violation: ViolationDecision,
   formatTime: TimeFormatter,
 ): SessionResult {
-  const { operations, budget } = check;
-  const { core, minimal } = findCore(check);
-  const kept = new Set(core);
-  const coreDecision = decideWithinBudget(
-    { ...check, cause: null },
-    relaxAllExcept(operations, kept),
+  const { guarantees, options, budget } = check;
+  const { maxStates = Infinity, sessionOf } = options;
+  const countStep = (): boolean => ++budget.statesUsed > 0;
+  const { core, minimal, decision, ids } = findSessionCore(
+    violation,
+    (operations) => decideSessionGuarantees(operations, guarantees, sessionOf, countStep),
+    () => budget.statesUsed >= maxStates || stopCause(budget, budget.statesUsed) !== undefined,
   );
-  const { contradiction, analysis } = coreDecision.kind === 'violation' ? coreDecision : decision;
+  const conflict = new Set(core);
+  const sentences = describeSessionViolation(decision.analysis, decision.contradiction, (index) => {
+    const id = item(ids, index);
+    conflict.add(id);
+    return formatOperation(kvModel, item(check.operations, id), formatTime);
+  });
   return {
     verdict: 'violation',
     core: core.toSorted((a, b) => a - b),
     minimal,
-    sentences: describeSessionViolation(analysis, operations, contradiction, formatTime),
+    conflict: [...conflict].sort((a, b) => a - b),
+    sentences,
     states: budget.statesUsed,
   };
-}
-
-/** Makes all operations except `kept` pending, which discards their results. IDs are unchanged. */
-function relaxAllExcept(operations: readonly KvHistoryOperation[], kept: ReadonlySet<number>) {
-  return operations.map((operation, id): KvHistoryOperation => {
-    if (kept.has(id)) return operation;
-    const { process, input, call } = operation;
-    return { process, input, call, return: null };
-  });
-}
-
-function findCore(check: Check): ReducedCore {
-  const { operations, budget } = check;
-  let trialsLeft = Math.max(MIN_TRIALS, MAX_CORE_WORK / operations.length ** 2);
-  const returnOf = (id: number): number => item(operations, id).return ?? Infinity;
-  const checker: SubsetChecker = {
-    isExhausted: () =>
-      check.cause !== null || trialsLeft <= 0 || stopCause(budget, budget.statesUsed) !== undefined,
-    checkSubset(kept) {
-      trialsLeft--;
-      const { kind } = decideWithinBudget(check, relaxAllExcept(operations, new Set(kept)));
-      if (kind === 'violation') return 'violation';
-      return kind === 'holds' ? 'linearizable' : 'unknown';
-    },
-  };
-  const completed = operations.map((_, id) => id).filter((id) => returnOf(id) < Infinity);
-  return reduceToCore(
-    checker,
-    completed.sort((a, b) => returnOf(b) - returnOf(a)),
-  );
 }

@@ -1,35 +1,25 @@
 /** Explains violations of session guarantees in plain text. */
 
 import { item } from '../base/ints.ts';
-import { formatOperation } from '../explain/format-operation.ts';
-import type { TimeFormatter } from '../explain/format-operation.ts';
-import { kvModel } from '../models/kv.ts';
 import { hasBit } from './bits.ts';
-import type { KvHistoryOperation } from './observations.ts';
 import type { Contradiction, SessionAnalysis } from './session-check.ts';
+import { isIssuedBefore } from './sessions.ts';
 
-/**
- * Returns one sentence for each step of the contradiction. `recorded` holds the original
- * operations, including their results.
- */
+/** Returns one sentence for each step of the contradiction. `describe` formats an operation. */
 export function describeSessionViolation(
   analysis: SessionAnalysis,
-  recorded: readonly KvHistoryOperation[],
   contradiction: Contradiction,
-  formatTime: TimeFormatter,
+  describe: (id: number) => string,
 ): string[] {
-  const describe = (id: number): string => formatOperation(kvModel, item(recorded, id), formatTime);
   switch (contradiction.kind) {
     case 'never-written':
       return [
         `${describe(contradiction.read)} saw a value that the writes in this history cannot produce.`,
       ];
-    case 'not-seen': {
-      const writes = contradiction.writes.map(describe).join(' and ');
+    case 'not-seen':
       return [
-        `${writes} must be visible to ${describe(contradiction.read)}, but its result shows otherwise.`,
+        `${describe(contradiction.write)} must be visible to ${describe(contradiction.read)}, but its result shows otherwise.`,
       ];
-    }
     case 'cycle':
       return contradiction.writes.map((write, index) => {
         const next = item(contradiction.writes, (index + 1) % contradiction.writes.length);
@@ -46,7 +36,8 @@ function explainWriteOrder(
   next: number,
   describe: (id: number) => string,
 ): string {
-  if (isIssuedBefore(analysis, write, next)) return 'their session issued them in this order';
+  if (isIssuedBefore(analysis.sessions, write, next))
+    return 'their session issued them in this order';
   const { writes, visibleWrites, observations } = analysis;
   for (const [id, observation] of observations) {
     if (observation.kind !== 'writes') continue;
@@ -68,12 +59,4 @@ function explainWriteOrder(
 
 function keyOf({ operations }: SessionAnalysis, id: number): string {
   return item(operations, id).input.key;
-}
-
-function isIssuedBefore({ sessions }: SessionAnalysis, write: number, next: number): boolean {
-  return sessions.some(({ calls, returns, predecessorCounts }) => {
-    const index = calls.indexOf(next);
-    const returnIndex = returns.indexOf(write);
-    return index >= 0 && returnIndex >= 0 && returnIndex < item(predecessorCounts, index);
-  });
 }

@@ -51,3 +51,16 @@ function buildSession<I, O>(
   });
   return { calls, returns, predecessorCounts };
 }
+
+/** Returns whether one session contains both operations, and orders `first` before `second`. */
+export function isIssuedBefore(
+  sessions: readonly Session[],
+  first: number,
+  second: number,
+): boolean {
+  return sessions.some(({ calls, returns, predecessorCounts }) => {
+    const index = calls.indexOf(second);
+    const returnIndex = index < 0 ? -1 : returns.indexOf(first);
+    return returnIndex >= 0 && returnIndex < item(predecessorCounts, index);
+  });
+}

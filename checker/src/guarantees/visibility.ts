@@ -100,15 +100,36 @@ export function computeVisibility(
     dependencies,
     predecessors: writes.ids.map(() => newBits(size)),
   };
-  for (let hasChanged = true; hasChanged;) {
-    hasChanged = false;
-    for (const session of history.sessions) {
-      const hasSessionChanged = propagateSession(history, session, state, chargeStep);
-      if (hasSessionChanged === null) return null;
-      hasChanged ||= hasSessionChanged;
+  const events = listEvents(history);
+  for (;;) {
+    const hasChanged = propagate(history, events, state, chargeStep);
+    if (hasChanged === null) return null;
+    if (!hasChanged) return state;
+  }
+}
+
+interface Event {
+  readonly id: number;
+  readonly session: Session;
+  readonly time: number;
+  readonly isReturn: boolean;
+}
+
+/**
+ * Lists the calls and returns by time, with calls first among equal times. That respects session
+ * order. A read rarely returns before its write is called, so one round usually reaches the fixed
+ * point.
+ */
+function listEvents({ sessions, operations }: SessionHistory): Event[] {
+  const events: Event[] = [];
+  for (const session of sessions) {
+    for (const id of session.calls) {
+      const { call, return: end } = item(operations, id);
+      events.push({ id, session, time: call, isReturn: false });
+      if (end !== null) events.push({ id, session, time: end, isReturn: true });
     }
   }
-  return state;
+  return events.sort((a, b) => a.time - b.time || Number(a.isReturn) - Number(b.isReturn));
 }
 
 /** The writes that a session has issued and observed so far. */
@@ -118,28 +139,36 @@ interface SessionPast {
 }
 
 /**
- * Applies the visibility rules to a session once. Returns whether any set grew, or null if a limit
- * was reached.
+ * Applies the visibility rules to each operation once. Returns whether any set grew, or null if a
+ * limit was reached.
  */
-function propagateSession(
+function propagate(
   history: SessionHistory,
-  { calls, returns, predecessorCounts }: Session,
+  events: readonly Event[],
   state: VisibilityState,
   chargeStep: () => boolean,
 ): boolean | null {
   const size = history.writes.ids.length;
-  const past: SessionPast = { written: newBits(size), seen: newBits(size) };
+  const pasts = new Map<Session, SessionPast>();
   let hasChanged = false;
-  let returnCount = 0;
-  for (const [index, id] of calls.entries()) {
-    if (!chargeStep()) return null;
-    for (; returnCount < item(predecessorCounts, index); returnCount++) {
-      addToPast(history, state, past, item(returns, returnCount));
+  const grow: Grow = (bits, additions) => {
+    if (unionInto(bits, additions)) hasChanged = true;
+  };
+  for (const { id, session, isReturn } of events) {
+    const past = pasts.get(session) ?? { written: newBits(size), seen: newBits(size) };
+    pasts.set(session, past);
+    if (!isReturn) {
+      if (!chargeStep()) return null;
+      applyPast(history, state, past, id, grow);
     }
-    if (applyGuarantees(history, state, past, id)) hasChanged = true;
+    if (isReturn || item(history.operations, id).return === null)
+      applyObservation(history, state, id, grow);
+    if (isReturn) addToPast(history, state, past, id);
   }
   return hasChanged;
 }
+
+type Grow = (bits: Bits, additions: Bits) => void;
 
 function addToPast(
   { writes }: SessionHistory,
@@ -153,35 +182,42 @@ function addToPast(
   if (number >= 0) unionInto(past.written, item(dependencies, number));
 }
 
-function applyGuarantees(
-  history: SessionHistory,
-  state: VisibilityState,
+/** Applies the rules that relate an operation to the earlier ones of its session. */
+function applyPast(
+  { guarantees, writes }: SessionHistory,
+  { visibleWrites, dependencies, predecessors }: VisibilityState,
   past: SessionPast,
   id: number,
-): boolean {
-  const { guarantees, writes, observations } = history;
-  const { visibleWrites, dependencies, predecessors } = state;
-  let hasChanged = false;
-  const grow = (bits: Bits, additions: Bits): void => {
-    if (unionInto(bits, additions)) hasChanged = true;
-  };
+  grow: Grow,
+): void {
   const visible = visibleWrites.get(id);
   if (visible !== undefined) {
-    const observation = observations.get(id);
-    const chain = observation?.kind === 'writes' ? observation.chain : [];
-    for (const write of chain) grow(visible, item(dependencies, item(writes.numberOf, write)));
     if (guarantees.has('read-your-writes')) grow(visible, past.written);
     if (guarantees.has('monotonic-reads')) grow(visible, past.seen);
   }
   const number = item(writes.numberOf, id);
-  if (number < 0) return hasChanged;
+  if (number < 0) return;
   const earlier = item(predecessors, number);
   if (guarantees.has('monotonic-writes')) grow(earlier, past.written);
-  if (guarantees.has('writes-follow-reads')) {
-    grow(earlier, past.seen);
-    // A compare-and-set reads before it writes, so the writes visible to it precede its own write.
-    if (visible !== undefined) grow(earlier, visible);
-  }
+  if (guarantees.has('writes-follow-reads')) grow(earlier, past.seen);
   grow(item(dependencies, number), earlier);
-  return hasChanged;
+}
+
+/** Applies the rules that follow from the value that an operation saw. */
+function applyObservation(
+  { guarantees, writes, observations }: SessionHistory,
+  { visibleWrites, dependencies, predecessors }: VisibilityState,
+  id: number,
+  grow: Grow,
+): void {
+  const visible = visibleWrites.get(id);
+  if (visible === undefined) return;
+  const observation = observations.get(id);
+  const chain = observation?.kind === 'writes' ? observation.chain : [];
+  for (const write of chain) grow(visible, item(dependencies, item(writes.numberOf, write)));
+  const number = item(writes.numberOf, id);
+  if (number < 0 || !guarantees.has('writes-follow-reads')) return;
+  // A compare-and-set reads before it writes, so the writes visible to it precede its own write.
+  grow(item(predecessors, number), visible);
+  grow(item(dependencies, number), visible);
 }

@@ -68,7 +68,12 @@ describe('session guarantees', () => {
     );
     const guarantees = ['monotonic-reads'] as const;
     const result = checkSessionGuarantees(operations, { guarantees });
-    expect(result).toMatchObject({ verdict: 'violation', core: [1, 4, 5], minimal: true });
+    expect(result).toMatchObject({
+      verdict: 'violation',
+      core: [1, 4, 5],
+      minimal: true,
+      conflict: [1, 3, 4, 5],
+    });
     const sentences = result.verdict === 'violation' ? result.sentences.toSorted() : [];
     expect(sentences).toEqual([
       `process 0's "put x "a"" [2, 3] comes before process 0's "put x "b"" [6, 7]: their session issued them in this order.`,
@@ -134,6 +139,49 @@ describe('session guarantees', () => {
       expect(holdsCount).toBeGreaterThan(100);
     },
   );
+
+  it('reduces a violation to a core that is one by itself, and needs each operation', () => {
+    const subsets = fc.subarray([...SESSION_GUARANTEES], { minLength: 1 });
+    const history = sessionHistory({ count: 40, keys: 3, kinds: KINDS, hasStaleReads: true });
+    let violations = 0;
+    fc.assert(
+      fc.property(history, subsets, (operations, guarantees) => {
+        const result = checkSessionGuarantees(operations, { guarantees });
+        if (result.verdict !== 'violation') return;
+        violations++;
+        const verdictWith = (kept: readonly number[]): string => {
+          const relaxed = operations.map((operation, id) => {
+            const { process, input, call } = operation;
+            return kept.includes(id) ? operation : { process, input, call, return: null };
+          });
+          return checkSessionGuarantees(relaxed, { guarantees }).verdict;
+        };
+        expect(verdictWith(result.core)).toBe('violation');
+        for (const id of result.minimal ? result.core : [])
+          expect(verdictWith(result.core.filter((other) => other !== id))).toBe('holds');
+      }),
+      { numRuns: runs(3000) },
+    );
+    expect(violations).toBeGreaterThan(runs(500));
+  });
+
+  it.each([
+    ['a recent value', 1900],
+    ['the first value', 0],
+  ])('explains a read of %s among 4,000 operations with a few steps more than a pass', (_, old) => {
+    const lines = Array.from({ length: 2000 }, (_, index) => [
+      `${index % 7} put x v${index}`,
+      `${(index * index) % 11} get x -> v${index}`,
+    ]).flat();
+    const pass = checkSessionGuarantees(parseHistory(...lines));
+    const result = checkSessionGuarantees(parseHistory(...lines, `3 get x -> v${old}`));
+    if (result.verdict !== 'violation') throw new Error(`the verdict is ${result.verdict}`);
+    expect(result.minimal).toBe(true);
+    expect(result.conflict).toContain(4000);
+    expect(result.conflict.length).toBeLessThan(10);
+    expect(pass.verdict).toBe('holds');
+    expect(result.states).toBeLessThan(2 * pass.states);
+  });
 
   it('agrees with the brute-force oracle on random histories', { tags: 'slow' }, () => {
     const subsets = [...SESSION_GUARANTEES.map((guarantee) => [guarantee]), SESSION_GUARANTEES];

@@ -143,7 +143,11 @@ function checkSessions(
     case 'unknown':
       return { verdict: 'unknown', explanation: result.reason, core: [] };
     case 'violation':
-      return { verdict: 'violation', explanation: result.sentences.join(' '), core: result.core };
+      return {
+        verdict: 'violation',
+        explanation: result.sentences.join(' '),
+        core: result.conflict,
+      };
   }
 }
 
