@@ -85,7 +85,6 @@ function checkKeys<I, O>(
   return (
     results.find(({ verdict }) => verdict === 'violation') ??
     results.find(({ verdict }) => verdict === 'unknown') ??
-    results.find(({ warnings }) => warnings.length > 0) ??
     results[0] ??
     check([], {})
   );

@@ -18,7 +18,7 @@ export interface EventualOptions<I> {
    * only if it also started after all adds. Default: the last operation of each process.
    */
   readonly isFinal?: (read: Operation<I, unknown>) => boolean;
-  /** Operations that had no effect. A failed final read makes a pass inconclusive. Default: `[]`. */
+  /** Operations that had no effect. A failed final read rules out a pass. Default: `[]`. */
   readonly failed?: readonly PendingOperation<I>[];
 }
 
@@ -26,19 +26,26 @@ export interface EventualOptions<I> {
 export interface EventualResult {
   readonly verdict: 'holds' | 'violation' | 'unknown';
   /** The reason for `unknown`, or null for other verdicts. */
-  readonly cause: 'no-final-read' | 'no-acknowledged-add' | 'amounts' | null;
+  readonly cause:
+    | 'no-final-read'
+    | 'missing-final-read'
+    | 'no-acknowledged-add'
+    | 'not-converged'
+    | 'amounts'
+    | null;
   /** The kind of violation, or null for other verdicts. */
   readonly anomaly: 'invented-value' | 'lost-value' | 'wrong-sum' | null;
-  /** IDs of the wrong read and, for a lost value, of the operation that shows the value existed. */
+  /**
+   * IDs of the wrong operation and, for a lost value, of the one that shows the value existed. With
+   * the cause `not-converged`, IDs of two final reads that disagree.
+   */
   readonly core: readonly number[];
   readonly sentences: readonly string[];
-  /** The reasons why a pass is inconclusive. Empty for other verdicts. */
-  readonly warnings: readonly string[];
 }
 
 type Read<I, O> = CompletedOperation<I, O> & { readonly id: number };
 
-const BLANK = { cause: null, anomaly: null, core: [], warnings: [] };
+const BLANK = { cause: null, anomaly: null, core: [] };
 
 function violation(
   anomaly: EventualResult['anomaly'],
@@ -61,7 +68,7 @@ function completedReads<I extends { readonly kind: string }, O>(
 }
 
 /**
- * Selects the final reads and passes them to `findProblem`. `summarize` must return the same number
+ * Selects the final reads and passes them to `findProblem`. `summarize` must return the same value
  * for final reads that agree.
  */
 function checkFinalReads<I extends { readonly kind: string }, O>(
@@ -79,7 +86,8 @@ function checkFinalReads<I extends { readonly kind: string }, O>(
   const lastAdd = maxOf(adds.map((add) => add.return ?? add.call));
   const isLate = (read: Operation<I, O>): boolean => read.call > lastAdd;
   const finalReads = completedReads(operations).filter((read) => isLate(read) && isFinal(read));
-  if (finalReads.length === 0)
+  const [first] = finalReads;
+  if (first === undefined)
     return unknown(
       'no-final-read',
       'No final read completed after the last add. Stop adding, wait for the system to converge, and then read from every node.',
@@ -97,14 +105,17 @@ function checkFinalReads<I extends { readonly kind: string }, O>(
       isFinal(read) &&
       (options.isFinal !== undefined || isLate(read)),
   );
-  const gaps = [];
+  const expected = summarize(first.output);
+  const other = finalReads.find(({ output }) => summarize(output) !== expected);
+  // An add with an unknown outcome may take effect between two reads, so this proves no violation.
+  if (other !== undefined) {
+    const sentence = `The final reads of process ${first.process} and process ${other.process} disagree about adds with an unknown outcome, so the nodes had not converged. Wait longer before the final reads.`;
+    return { ...unknown('not-converged', sentence), core: [first.id, other.id] };
+  }
   if (intended.length > finalReads.length)
-    gaps.push(
-      `only ${finalReads.length} of ${intended.length} final reads completed after the last add. Retry them.`,
-    );
-  if (new Set(finalReads.map(({ output }) => summarize(output))).size > 1)
-    gaps.push(
-      'the final reads disagree about adds with an unknown outcome. Wait longer before them.',
+    return unknown(
+      'missing-final-read',
+      `Only ${finalReads.length} of ${intended.length} final reads completed after the last add. Retry each one until it completes.`,
     );
   return {
     ...BLANK,
@@ -112,7 +123,6 @@ function checkFinalReads<I extends { readonly kind: string }, O>(
     sentences: [
       `Every acknowledged add is reflected in the final reads (${finalReads.length} checked).`,
     ],
-    warnings: gaps.map((gap) => `the pass is inconclusive: ${gap}`),
   };
 }
 
@@ -121,7 +131,7 @@ const EVENTUAL_OPTIONS = optionNames<EventualOptions<unknown>>({ isFinal: true, 
 /**
  * Checks a grow-only set, such as a broadcast system, for eventual consistency. Every element that
  * is read must have been added. A final read must contain every element that was acknowledged or
- * read before it started. Without a final read, the verdict is `unknown`.
+ * read before it started. The verdict is `unknown` unless the final reads all complete and agree.
  *
  * @example
  * ```ts
@@ -207,8 +217,9 @@ function rangeOf(start: number, amounts: readonly number[]): readonly [min: numb
 
 /**
  * Checks a counter for eventual consistency. A final read must equal `initial` (default: `0`), plus
- * all acknowledged amounts, plus any subset of the amounts with an unknown outcome. Other reads must
- * lie within the range of all attempted amounts. Without a final read, the verdict is `unknown`.
+ * all acknowledged amounts, plus any subset of the amounts with an unknown outcome. Every other count,
+ * also one that an add returns, must lie within the range of the amounts attempted by then. The
+ * verdict is `unknown` unless the final reads all complete and agree.
  *
  * @example
  * ```ts
@@ -242,12 +253,12 @@ export function checkEventualCounter(
   const findWrongSum = (
     finalReads: readonly Read<CounterInput, CounterOutput>[],
   ): EventualResult | undefined => {
-    const doubtful = finalReads.filter(
+    const unexplained = finalReads.filter(
       ({ output }) => output !== min && output !== max && output !== sum,
     );
-    if (doubtful.length === 0) return undefined;
+    if (unexplained.length === 0) return undefined;
     const sums = subsetSums(uncertain);
-    const wrong = doubtful.find(
+    const wrong = unexplained.find(
       ({ output }) =>
         output === null || output < min || output > max || sums?.has(output - sum) === false,
     );
@@ -268,14 +279,72 @@ export function checkEventualCounter(
       `The final read of process ${wrong.process} returned ${wrong.output}, but the acknowledged adds give ${sum}${rest}.`,
     );
   };
-  const result = checkFinalReads(operations, options, findWrongSum, (output) => output);
-  const invented = completedReads(operations).find(
-    ({ output }) => output !== null && (output < lowest || output > highest),
+  const counts = countsOf(operations);
+  const onlyGrows = amounts.every((amount) => amount >= 0);
+  const result = checkFinalReads(
+    operations,
+    options,
+    (finalReads) =>
+      findWrongSum(finalReads) ?? (onlyGrows ? findLostCount(counts, finalReads) : undefined),
+    (output) => output,
   );
-  if (result.verdict === 'violation' || invented === undefined) return result;
-  return violation(
-    'invented-value',
-    [invented.id],
-    `Process ${invented.process} read ${invented.output}, but the adds allow only ${lowest} to ${highest}.`,
-  );
+  if (result.verdict === 'violation') return result;
+  return findInventedCount(operations, counts, initial) ?? result;
+}
+
+type Count = Read<CounterInput, number>;
+
+/** Returns the reads and adds that returned a count, by return time. */
+function countsOf(operations: readonly Operation<CounterInput, CounterOutput>[]): Count[] {
+  return operations
+    .flatMap((operation, id) =>
+      operation.return === null || typeof operation.output !== 'number'
+        ? []
+        : [{ ...operation, output: operation.output, id }],
+    )
+    .sort((a, b) => a.return - b.return);
+}
+
+/** Finds a final read below a count that was returned before. No amount may be negative. */
+function findLostCount(
+  counts: readonly Count[],
+  finalReads: readonly Read<CounterInput, CounterOutput>[],
+): EventualResult | undefined {
+  for (const { id, process, call, output } of finalReads) {
+    const higher = counts.find((count) => count.return < call && count.output > (output ?? 0));
+    if (higher === undefined) continue;
+    return violation(
+      'lost-value',
+      [higher.id, id],
+      `Process ${higher.process} saw ${higher.output}, but the final read of process ${process} later returned ${output}.`,
+    );
+  }
+  return undefined;
+}
+
+/** Finds a count outside the range of the adds that had been called when it was returned. */
+function findInventedCount(
+  operations: readonly Operation<CounterInput, CounterOutput>[],
+  counts: readonly Count[],
+  initial: number,
+): EventualResult | undefined {
+  const laterAdds = operations
+    .flatMap(({ input, call }) => (input.kind === 'add' ? [{ amount: input.amount, call }] : []))
+    .sort((a, b) => b.call - a.call);
+  let lowest = initial;
+  let highest = initial;
+  for (const { id, process, output, return: end } of counts) {
+    for (let add = laterAdds.at(-1); add && add.call <= end; add = laterAdds.at(-1)) {
+      lowest += Math.min(0, add.amount);
+      highest += Math.max(0, add.amount);
+      laterAdds.pop();
+    }
+    if (output >= lowest && output <= highest) continue;
+    return violation(
+      'invented-value',
+      [id],
+      `Process ${process} saw ${output}, but the adds until then allow only ${lowest} to ${highest}.`,
+    );
+  }
+  return undefined;
 }

@@ -31,14 +31,14 @@ describe('check --eventual', () => {
     ['no-final-read', 2, ['0 ok add 4', '1 fail read nil final']],
     ['no-final-read', 2, ['0 ok add 4']],
     ['no-acknowledged-add', 2, ['0 info broadcast 1', '1 ok read []']],
-    ['inconclusive', 2, ['0 ok add 1', '1 ok read 1 final', '2 fail read nil final']],
-    ['inconclusive', 2, ['0 ok add 1', '1 info add 2', '2 ok read 1', '3 ok read 3']],
+    ['missing-final-read', 2, ['0 ok add 1', '1 ok read 1 final', '2 fail read nil final']],
+    ['not-converged', 2, ['0 ok add 1', '1 info add 2', '2 ok read 1', '3 ok read 3']],
     ['holds', 0, ['0 ok add 5', '1 info add -2', '2 info add 7', '3 ok read 0', '3 ok read 10']],
     ['wrong-sum', 1, ['0 ok add 5', '1 info add -2', '2 info add 7', '3 ok read 6']],
     ['invented-value', 1, ['0 ok add 5', '1 ok read 6', '1 ok read 5']],
     ['amounts', 2, ['0 ok add 0.5', '1 ok read 0.5']],
   ])('reports %s with exit code %i for %j', async (expected, code, operations) => {
-    const result = await check('--eventual --strict --json', toEdn(...operations));
+    const result = await check('--eventual --json', toEdn(...operations));
     const { anomaly, cause, verdict } = parseJsonOutput(result);
     expect([anomaly ?? cause ?? verdict, result.code]).toEqual([expected, code]);
   });

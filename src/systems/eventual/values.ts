@@ -70,7 +70,9 @@ export const wrongSum =
   ({ writes, finalReads }) => {
     const [read] = finalReads.flat();
     if (read === undefined) return null;
-    const operations = [...writes, read] as unknown as Parameters<typeof checkEventualCounter>[0];
+    // The reply to an addition need not be a total.
+    const adds = writes.map((write) => ({ ...write, output: null }));
+    const operations = [...adds, read] as unknown as Parameters<typeof checkEventualCounter>[0];
     const { verdict, cause, sentences } = checkEventualCounter(operations, { initial });
     if (cause === 'amounts') throw new RangeError(sentences.join(' '));
     if (verdict !== 'violation') return null;
