@@ -1,25 +1,29 @@
 /** Renders the HTML report for `check --html`. */
 
 import type { Fault } from '../internal/formats.ts';
-import type { VerdictDoubt } from '../formats/index.ts';
 import { partialLinearizations } from '../index.ts';
 import type { CheckOptions, CheckResult, Model, Operation } from '../index.ts';
 import { renderPage } from '../page/index.ts';
+import { formatRemarks } from './remarks.ts';
+import type { Remarks } from './remarks.ts';
 
-/** The content of the report. `core` and `sentences` are empty if there is no explanation. */
 interface ReportInput {
-  readonly title: string;
-  readonly result: CheckResult;
-  readonly anomaly: string | null;
+  /** The output that the terminal shows. Its verdict overrides that of `result`. */
+  readonly output: Remarks & {
+    readonly file: string;
+    readonly verdict: string;
+    readonly cause: string | null;
+    readonly anomaly: string | null;
+    readonly warnings: readonly string[];
+  };
   readonly sentences: readonly string[];
-  readonly core: readonly number[];
-  readonly closeUp: readonly number[] | null;
+  /** The IDs of the operations that show the violation. */
+  readonly conflict: readonly number[];
+  readonly result: CheckResult;
   readonly model: Model<unknown, unknown, unknown>;
   readonly operations: readonly Operation<unknown, unknown>[];
   readonly faults: readonly Fault[];
   readonly limits: CheckOptions;
-  readonly doubt: VerdictDoubt | undefined;
-  readonly warnings: readonly string[];
 }
 
 /**
@@ -31,16 +35,23 @@ const PARTIALS_STATES_MAX = 100_000;
 const PARTIALS_OPERATIONS_MAX = 200_000;
 
 export function renderCheckReport(input: ReportInput): Promise<string> {
-  const { title, model, operations, faults, warnings, result, doubt } = input;
-  const history = { title, model, operations, faults, warnings };
-  if (doubt) {
-    const explanation = { anomaly: doubt.cause, sentences: [doubt.explanation], core: [] };
-    return renderPage({ ...history, result: { verdict: 'unknown' }, explanation });
-  }
-  const { anomaly, sentences, core, closeUp } = input;
-  const content = { ...history, result, partials: findPartials(input) };
-  if (anomaly === null) return renderPage(content);
-  return renderPage({ ...content, explanation: { anomaly, sentences, core, closeUp } });
+  const { output, sentences, conflict, result, model, operations, faults } = input;
+  const { file: title, warnings } = output;
+  const anomaly = output.anomaly ?? output.cause;
+  const isWithdrawn = output.verdict !== result.verdict;
+  const explanation = anomaly !== null && { anomaly, sentences, core: isWithdrawn ? [] : conflict };
+  return renderPage({
+    title,
+    model,
+    operations,
+    faults,
+    notes: formatRemarks(output),
+    warnings,
+    ...(isWithdrawn
+      ? { result: { verdict: 'unknown' } }
+      : { result, partials: findPartials(input) }),
+    ...(explanation && { explanation }),
+  });
 }
 
 /**

@@ -78,28 +78,55 @@ export function reduceViolation<S, I, O>(
   deadline: number | undefined,
 ): CoreResult {
   const trials = newTrials(model, operations, violation, options, deadline);
-  const checker: SubsetChecker = {
+  const checker = checkerOf(trials);
+  const reduction =
+    reduceSuspects(trials, checker, citedBy(violation)) ??
+    reduceToCore(checker, completedLatestFirst(trials));
+  return toResult(trials, reduction);
+}
+
+/** Returns a core among `suspects`, or undefined if they are not shown to be a violation. */
+export function findCoreAmong<S, I, O>(
+  suspects: readonly number[],
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  violation: Violation,
+  options: CheckOptions,
+  deadline: number | undefined,
+): CoreResult | undefined {
+  const trials = newTrials(model, operations, violation, options, deadline);
+  const reduction = reduceSuspects(trials, checkerOf(trials), new Set(suspects));
+  return reduction && toResult(trials, reduction);
+}
+
+function checkerOf<S, I, O>(trials: Trials<S, I, O>): SubsetChecker {
+  return {
     isExhausted: () => areTrialsExhausted(trials),
     checkSubset: (kept) => runTrial(trials, kept),
   };
-  const { core, minimal } = reduce(trials, checker, violation);
+}
+
+function toResult<S, I, O>(trials: Trials<S, I, O>, { core, minimal }: ReducedCore): CoreResult {
   const ids = core.toSorted((a, b) => a - b).map((position) => item(trials.ids, position));
   return { core: ids, minimal, states: trials.statesUsed };
 }
 
-function reduce<S, I, O>(
-  { recorded, ids }: Trials<S, I, O>,
-  checker: SubsetChecker,
-  violation: Violation,
-): ReducedCore {
+function completedLatestFirst<S, I, O>({ recorded }: Trials<S, I, O>): number[] {
   const returnOf = (position: number): number => item(recorded, position).return ?? Infinity;
-  const completed = ids.map((_, position) => position).filter((p) => returnOf(p) < Infinity);
-  completed.sort((a, b) => returnOf(b) - returnOf(a));
-  const cited = citedBy(violation);
-  const citedPositions = completed.filter((position) => cited.has(item(ids, position)));
-  if (citedPositions.length > 0 && checker.checkSubset(citedPositions) === 'violation')
-    return minimizeSubset(checker, citedPositions);
-  return reduceToCore(checker, completed);
+  const completed = [...recorded.keys()].filter((position) => returnOf(position) < Infinity);
+  return completed.sort((a, b) => returnOf(b) - returnOf(a));
+}
+
+function reduceSuspects<S, I, O>(
+  trials: Trials<S, I, O>,
+  checker: SubsetChecker,
+  suspects: ReadonlySet<number>,
+): ReducedCore | undefined {
+  const positions = completedLatestFirst(trials).filter((position) =>
+    suspects.has(item(trials.ids, position)),
+  );
+  const isViolation = positions.length > 0 && checker.checkSubset(positions) === 'violation';
+  return isViolation ? minimizeSubset(checker, positions) : undefined;
 }
 
 function citedBy({ certificate }: Violation): ReadonlySet<number> {

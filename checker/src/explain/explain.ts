@@ -6,7 +6,7 @@
 import { assertKnownOptions, optionNames } from '../base/option-names.ts';
 import { CHECK_OPTIONS } from '../check/budget.ts';
 import { nowMs } from '../base/clock.ts';
-import { item } from '../base/ints.ts';
+import { item, maxOf } from '../base/ints.ts';
 import { checkOperations } from '../check/check.ts';
 import type { Operation, PendingOperation } from '../history.ts';
 import { isInPartition } from '../model.ts';
@@ -14,10 +14,12 @@ import type { Model, PartitionKey } from '../model.ts';
 import type { CheckOptions, Linearizable, Undecided, UnknownCause, Violation } from '../result.ts';
 import { findCloseUp } from './close-up.ts';
 import type { CloseUp } from './close-up.ts';
-import { reduceViolation } from './core.ts';
+import { findCoreAmong, reduceViolation } from './core.ts';
 import type { CoreOptions, CoreResult } from './core.ts';
 import { formatOperation } from './format-operation.ts';
 import type { TimeFormatOptions } from './format-operation.ts';
+import { newQuotations } from './quotations.ts';
+import type { Quotations } from './quotations.ts';
 import { newWorkLimiter } from './view.ts';
 import type { Anomaly, CoreOperation, CoreView } from './view.ts';
 
@@ -41,10 +43,14 @@ export interface ViolationExplained {
   readonly anomaly: string;
   /**
    * One to three sentences that state which operations conflict and why no other operation resolves
-   * the conflict. If the core is large, they may cite other operations of the partition whose
-   * conflict is simpler. An extra sentence is added if the core may not be minimal.
+   * the conflict. An extra sentence is added if the core may not be minimal.
    */
   readonly sentences: readonly string[];
+  /**
+   * IDs of the operations to show beside `sentences`, in call order. They include every operation
+   * of the history that the sentences quote.
+   */
+  readonly conflict: readonly number[];
   /** IDs of the completed operations that form a violation by themselves, in call order. */
   readonly core: readonly number[];
   /**
@@ -136,8 +142,9 @@ export function explain<S, I, O>(
       return explainUndecided(result);
     case 'violation': {
       const reduction = reduceViolation(model, operations, result, limits, deadline);
+      const quotations = newQuotations(operations, result.operations, describe);
       return explainViolation(
-        { model, operations, violation: result, failed, describe, limits, deadline },
+        { model, operations, violation: result, failed, ...quotations, limits, deadline },
         reduction,
       );
     }
@@ -173,71 +180,105 @@ function explainUndecided({ cause, partition, states, explained }: Undecided): U
   return { verdict: 'unknown', cause, partition, sentences: [text], states };
 }
 
-interface ViolationContext<S, I, O> {
+interface ViolationContext<S, I, O> extends Quotations<I, O> {
   readonly model: Model<S, I, O>;
   readonly operations: readonly Operation<I, O>[];
   readonly violation: Violation;
   readonly failed: readonly PendingOperation<I>[];
-  readonly describe: DescribeOperation<I, O>;
   readonly limits: CheckOptions;
   readonly deadline: number | undefined;
 }
 
+/** An anomaly, with a core and the operations that show it. */
+interface Diagnosis extends Anomaly, CoreResult {
+  readonly isClassified: boolean;
+  /** The operations that take part in this violation. A history may have several violations. */
+  readonly involved: readonly number[];
+}
+
+function diagnose<S, I, O>(context: ViolationContext<S, I, O>, reduction: CoreResult): Diagnosis {
+  const { model, operations, violation, limits, deadline } = context;
+  const { core, minimal, states } = reduction;
+  const view = viewOf(context, core);
+  const ofCore = model.classify?.(view);
+  if (ofCore !== undefined) return { ...ofCore, ...reduction, isClassified: true, involved: core };
+  const ofPartition = classifyWholePartition(context, view);
+  if (ofPartition === undefined) {
+    const generic = describeUnclassified(view, minimal);
+    return { ...generic, ...reduction, isClassified: false, involved: core };
+  }
+  // The classifier may have found another violation than the reduction did.
+  const quoted = context.quotedIn(ofPartition.sentences);
+  const isInCore = new Set(core);
+  if (minimal && quoted.every((id) => isInCore.has(id)))
+    return { ...ofPartition, ...reduction, isClassified: true, involved: core };
+  const ownCore = findCoreAmong(
+    quoted,
+    model,
+    operations,
+    { ...violation, states },
+    limits,
+    deadline,
+  );
+  return { ...ofPartition, ...(ownCore ?? reduction), isClassified: true, involved: quoted };
+}
+
 function explainViolation<S, I, O>(
   context: ViolationContext<S, I, O>,
-  { core, minimal, states }: CoreResult,
+  reduction: CoreResult,
 ): ViolationExplained {
-  const { partition } = context.violation;
-  const view = viewOf(context, core);
-  const classification = context.model.classify?.(view) ?? classifyWholePartition(context, view);
-  const isSimple = classification !== undefined && core.length < LARGE_CORE_SIZE;
-  const closeUpResult = isSimple ? undefined : findSmallerCloseUp(context, core.length, states);
-  const { anomaly, sentences } = classification ?? describeUnclassified(view, minimal);
-  const violation = { verdict: 'violation', partition, anomaly, core, minimal } as const;
-  const limitNote = minimal
-    ? []
-    : [
-        `Minimization stopped after ${states} states, so some of these operations may be irrelevant.`,
-      ];
-  if (closeUpResult === undefined) {
-    return { ...violation, sentences: [...sentences, ...limitNote], closeUp: null, states };
-  }
-  const closeUpSentences = describeCloseUp(
-    viewOf(context, closeUpResult.core),
-    context.violation.operations.length,
-  );
-  const isAlreadyMentioned = closeUpResult.core.every((id) =>
-    sentences.join().includes(context.describe(item(context.operations, id))),
-  );
-  const extraSentences = isAlreadyMentioned ? [] : closeUpSentences.slice(0, 1);
+  const diagnosis = diagnose(context, reduction);
+  const { anomaly, core, minimal, states, isClassified, involved } = diagnosis;
+  const isSimple = isClassified && core.length < LARGE_CORE_SIZE;
+  const closeUp = isSimple ? undefined : findSmallerCloseUp(context, diagnosis);
+  const sentences = closeUp ? withCloseUp(context, diagnosis, closeUp) : diagnosis.sentences;
+  const quoted = context.quotedIn(sentences);
+  const isToldByQuotes = isClassified && quoted.length > 0 && involved.length > MAX_LISTED;
+  const shown = new Set([...quoted, ...(closeUp?.core ?? (isToldByQuotes ? [] : involved))]);
+  const conflict = context.violation.operations.filter((id) => shown.has(id));
+  const limitNote = `Minimization stopped after ${states} states, so some of these operations may be irrelevant.`;
   return {
-    ...violation,
-    sentences: [
-      ...(classification === undefined
-        ? closeUpSentences
-        : [...sentences.slice(0, 2), ...extraSentences]),
-      ...limitNote,
-    ],
-    closeUp: closeUpResult.core,
-    states: states + closeUpResult.states,
+    verdict: 'violation',
+    partition: context.violation.partition,
+    anomaly,
+    sentences: minimal ? sentences : [...sentences, limitNote],
+    conflict: conflict.length > 0 ? conflict : core,
+    core,
+    minimal,
+    closeUp: closeUp?.core ?? null,
+    states: states + (closeUp?.states ?? 0),
   };
+}
+
+/** Returns the sentences of a diagnosis, so that they mention every operation of its close-up. */
+function withCloseUp<S, I, O>(
+  context: ViolationContext<S, I, O>,
+  { sentences, isClassified }: Diagnosis,
+  { core }: CloseUp,
+): string[] {
+  const own = describeCloseUp(viewOf(context, core), context.violation.operations.length);
+  if (!isClassified) return own;
+  const kept = sentences.slice(0, 2);
+  const quoted = context.quotedIn(kept);
+  return core.every((id) => quoted.includes(id)) ? kept : [...kept, ...own.slice(0, 1)];
 }
 
 /**
  * Uses the remaining state budget to look for a smaller set of conflicting operations than the one
- * already found. See `findCloseUp`.
+ * already found. It must not show another violation than the one that has a name. See `findCloseUp`.
  */
 function findSmallerCloseUp<S, I, O>(
   { model, operations, violation, limits, deadline }: ViolationContext<S, I, O>,
-  coreSize: number,
-  states: number,
+  { core, states, isClassified, involved }: Diagnosis,
 ): CloseUp | undefined {
   const { maxStates = Infinity } = limits;
   const remainingLimits = { ...limits, maxStates: Math.max(0, maxStates - states) };
-  const closeUpResult = findCloseUp(model, operations, violation, remainingLimits, deadline);
-  return closeUpResult === undefined || closeUpResult.core.length >= coreSize
-    ? undefined
-    : closeUpResult;
+  const closeUp = findCloseUp(model, operations, violation, remainingLimits, deadline);
+  if (closeUp === undefined || closeUp.core.length >= core.length) return undefined;
+  const returnOf = (id: number): number => item(operations, id).return ?? Infinity;
+  const end = maxOf(closeUp.core.map(returnOf));
+  const isSame = closeUp.core.some((id) => returnOf(id) === end && involved.includes(id));
+  return isSame || !isClassified ? closeUp : undefined;
 }
 
 function describeCloseUp<I, O>({ core, tell }: CoreView<I, O>, count: number): string[] {

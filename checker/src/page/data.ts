@@ -23,15 +23,13 @@ export interface PageData {
   readonly texts: readonly string[];
   readonly parts: readonly string[];
   /**
-   * `witness` is a valid linearization, `core` is a minimal violating subset, and `partials` are
+   * `witness` is a valid linearization, `core` holds the conflicting operations, and `partials` are
    * the longest linearizable prefixes. All three contain operation IDs and are empty if not
    * applicable.
    */
   readonly witness: readonly number[];
   readonly core: readonly number[];
   readonly partials: readonly (readonly number[])[];
-  /** The IDs of the operations that the page zooms to when it opens. */
-  readonly closeUp: readonly number[];
   readonly faults: readonly PageFault[];
 }
 
@@ -45,10 +43,7 @@ export interface PageFault {
   readonly to: number | null;
 }
 
-export type PageAnnotations = Pick<
-  PageData,
-  'witness' | 'core' | 'partials' | 'closeUp' | 'faults'
->;
+export type PageAnnotations = Pick<PageData, 'witness' | 'core' | 'partials' | 'faults'>;
 
 export function encodePageData<S, I, O>(
   model: Model<S, I, O>,
@@ -87,7 +82,6 @@ export function encodePageData<S, I, O>(
     witness: deltaEncode(annotations.witness),
     core: annotations.core,
     partials: annotations.partials,
-    closeUp: annotations.closeUp,
     faults: annotations.faults,
   };
 }

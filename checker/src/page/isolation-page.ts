@@ -7,7 +7,7 @@ import {
   formatMicroOperation,
   formatTransactionName,
 } from '../internal/index.ts';
-import { escapeHtml } from './markup.ts';
+import { escapeHtml, renderNotes } from './markup.ts';
 import { STYLE } from './style.ts';
 
 const LABELS = {
@@ -89,8 +89,15 @@ ${items.length === 0 ? '' : `<ul>${items.join('')}</ul>`}
 <p>${escapeHtml(anomaly.summary)} <span class="soft">The weakest level that forbids this is ${anomaly.level}.</span></p>`;
 }
 
-/** Renders a page with the verdict, a diagram of each anomaly, and the verdict for every level. */
-export function renderIsolationPage(title: string, result: IsolationResult): string {
+/**
+ * Renders a page with the verdict, a diagram of each anomaly, and the verdict for every level.
+ * `notes` are lines to show below the verdict. Default: `[]`.
+ */
+export function renderIsolationPage(
+  title: string,
+  result: IsolationResult,
+  notes: readonly string[] = [],
+): string {
   const { verdict, isolation, workload, levels, anomalies, allowedAnomalies, counts } = result;
   const classOf = (each: string): string =>
     `verdict ${each === 'violation' ? each : each === 'unknown' ? '' : 'linearizable'}`;
@@ -112,7 +119,7 @@ export function renderIsolationPage(title: string, result: IsolationResult): str
 <main>
 <h1>${escapeHtml(title)}</h1>
 <p class="${classOf(verdict)}">${isolation}: ${LABELS[verdict]}</p>
-<p class="soft">${workload} transactions: ${counts.committed} committed, ${counts.aborted} aborted, ${counts.indeterminate} indeterminate.</p>
+<p class="soft">${workload} transactions: ${counts.committed} committed, ${counts.aborted} aborted, ${counts.indeterminate} indeterminate.</p>${renderNotes(notes)}
 ${anomalies.map(renderAnomaly).join('\n')}
 <h2>Isolation levels</h2>
 <table><tr><th>Level</th><th>Result</th></tr>${rows.join('')}</table>

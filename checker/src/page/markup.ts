@@ -26,3 +26,7 @@ export async function compressToBase64(value: unknown): Promise<string> {
 
 /** The number of bytes passed to each `String.fromCharCode` call. */
 const CHUNK_BYTES = 1 << 13;
+
+export function renderNotes(notes: readonly string[]): string {
+  return notes.map((text) => `<p class="soft">${escapeHtml(text.trim())}</p>`).join('');
+}

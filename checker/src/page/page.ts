@@ -10,7 +10,7 @@ import { CLIENT } from './client-source.ts';
 import { renderCoreDiagram } from './core-diagram.ts';
 import { formatOperationLabel, encodePageData, truncateMiddle } from './data.ts';
 import type { PageFault } from './data.ts';
-import { escapeHtml, compressToBase64 } from './markup.ts';
+import { escapeHtml, compressToBase64, renderNotes } from './markup.ts';
 import { STYLE } from './style.ts';
 
 /** The history and check result that `renderPage` displays. */
@@ -31,8 +31,8 @@ export interface PageInput<S, I, O> {
     readonly anomaly: string;
     readonly sentences: readonly string[];
     readonly core: readonly number[];
-    /** The indices of the operations to draw in the conflict diagram. Default: `core`. */
-    readonly closeUp?: readonly number[] | null;
+    /** The indices of the operations to draw, list and highlight. Default: `core`. */
+    readonly conflict?: readonly number[];
   };
   /** The longest linearizable prefixes, from `partialLinearizations()`. Default: `[]`. */
   readonly partials?: readonly (readonly number[])[];
@@ -41,6 +41,8 @@ export interface PageInput<S, I, O> {
    * Default: `[]`.
    */
   readonly faults?: readonly PageFault[];
+  /** Lines to show below the verdict, such as counts of skipped input. Default: `[]`. */
+  readonly notes?: readonly string[];
   /** Warnings to show below the verdict, such as those of `checkFile()`. Default: `[]`. */
   readonly warnings?: readonly string[];
 }
@@ -53,6 +55,7 @@ const PAGE_INPUTS = optionNames<PageInput<unknown, unknown, unknown>>({
   explanation: true,
   partials: true,
   faults: true,
+  notes: true,
   warnings: true,
 });
 
@@ -71,9 +74,8 @@ export async function renderPage<S, I, O>(input: PageInput<S, I, O>): Promise<st
   assertKnownOptions('renderPage', input, PAGE_INPUTS);
   const { title, model, operations, result, explanation, partials = [], faults = [] } = input;
   const witness = result.verdict === 'linearizable' ? result.witness : [];
-  const core = explanation?.core ?? [];
-  const closeUp = explanation?.closeUp ?? core;
-  const data = encodePageData(model, operations, { witness, core, partials, closeUp, faults });
+  const core = explanation?.conflict ?? explanation?.core ?? [];
+  const data = encodePageData(model, operations, { witness, core, partials, faults });
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -85,8 +87,8 @@ export async function renderPage<S, I, O>(input: PageInput<S, I, O>): Promise<st
 </head>
 <body>
 <main>
-${renderHeadline(input)}${renderWarnings(input.warnings ?? [])}
-${renderExplanation(input)}
+${renderHeadline(input)}${renderNotes(input.notes ?? [])}${renderWarnings(input.warnings ?? [])}
+${renderExplanation(input, core)}
 ${renderTimeline(input, data.parts.length)}
 </main>
 <script type="application/octet-stream" id="history">${await compressToBase64(data)}</script>
@@ -133,18 +135,17 @@ const GENERIC_ANOMALY = 'non-linearizable';
 
 const formatAnomaly = (anomaly: string): string => anomaly.replace(/(?<!non)-/g, ' ');
 
-function renderExplanation<S, I, O>(input: PageInput<S, I, O>): string {
+function renderExplanation<S, I, O>(input: PageInput<S, I, O>, core: readonly number[]): string {
   const { model, operations, explanation } = input;
   if (explanation === undefined) return '';
-  const { sentences, core, closeUp } = explanation;
-  const paragraphs = sentences
+  const paragraphs = explanation.sentences
     .map((sentence) => `<p>${escapeHtml(truncateMiddle(sentence, MAX_CELL_LENGTH))}</p>`)
     .join('\n');
   const rows = core.slice(0, 200).map((id) => renderCoreRow(model, operations, id));
   const omittedCount = core.length - rows.length;
   return `<section aria-labelledby="why"><h2 id="why">Explanation</h2>
 ${paragraphs}
-${core.length === 0 ? '' : makeScrollable(renderCoreDiagram(model, operations, closeUp ?? core))}
+${core.length === 0 ? '' : makeScrollable(renderCoreDiagram(model, operations, core))}
 <table><thead><tr><th>operation</th><th>process</th><th>called</th><th>returned</th></tr></thead>
 <tbody>${rows.join('\n')}</tbody></table>
 ${omittedCount > 0 ? `<p class="soft">${omittedCount} more conflicting operations appear only in the timeline below.</p>` : ''}

@@ -105,18 +105,16 @@ function formatExplanation<S, I, O>(
     case 'unknown':
       return ['could not determine whether the history is linearizable', ...sentences].join('\n');
     case 'violation': {
-      const core = explanation.core.slice(0, MAX_LISTED_OPERATIONS).flatMap((id) => {
+      const listed = explanation.conflict.slice(0, MAX_LISTED_OPERATIONS).flatMap((id) => {
         const operation = operations[id];
         return operation === undefined ? [] : [`  ${formatOperation(model, operation, String)}`];
       });
-      const omittedCount = explanation.core.length - core.length;
-      if (omittedCount > 0) core.push(`  and ${omittedCount} more`);
+      const omittedCount = explanation.conflict.length - listed.length;
+      if (omittedCount > 0) listed.push(`  and ${omittedCount} more`);
       const { anomaly } = explanation;
       const name = anomaly === 'non-linearizable' ? '' : `: ${anomaly.replaceAll('-', ' ')}`;
       const heading = `not linearizable${name}`;
-      return [heading, ...sentences, 'These operations alone contradict each other:', ...core].join(
-        '\n',
-      );
+      return [heading, ...sentences, 'Conflicting operations:', ...listed].join('\n');
     }
   }
 }

@@ -75,6 +75,14 @@ function findExplanationError<S, T, I extends HasKind, O>(
     const reduced = kept.map((operation, other) => (other === id ? relax(operation) : operation));
     if (!isLinearizable(spec, reduced)) return `${id} can be relaxed: ${details}`;
   }
+  const isQuoted = (operation: Operation<I, O>): boolean =>
+    [operation, relax(operation)].some((form) =>
+      sentences.join().includes(formatOperation(model, form, String)),
+    );
+  const hidden = operations.findIndex(
+    (operation, id) => isQuoted(operation) && !explanation.conflict.includes(id),
+  );
+  if (hidden >= 0) return `${hidden} is quoted, but not in the conflict: ${details}`;
   const problem = findSentenceError(model, operations, sentences);
   return problem === undefined ? undefined : `${problem}: ${details}`;
 }

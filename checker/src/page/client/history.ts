@@ -24,7 +24,7 @@ export interface PageHistory {
   /** The longest linearizable prefixes, as lists of operation positions. */
   readonly partials: readonly (readonly number[])[];
   /** The positions of the operations that the page zooms to when it opens. */
-  readonly closeUp: readonly number[];
+  readonly conflict: readonly number[];
   readonly faults: PageData['faults'];
   /** The positions of each lane's operations, in call order. */
   readonly positionsByLane: readonly Int32Array[];
@@ -60,7 +60,7 @@ export function readHistory(data: PageData): PageHistory {
   const positionOf = (operationId: number): number => positions.get(operationId) ?? -1;
   const { lane, lanes } = assignLanes(data);
   const isCore = new Uint8Array(count);
-  for (const operationId of [...data.core, ...data.closeUp]) isCore[positionOf(operationId)] = 1;
+  for (const operationId of data.core) isCore[positionOf(operationId)] = 1;
   return {
     count,
     id: Int32Array.from(id),
@@ -73,7 +73,7 @@ export function readHistory(data: PageData): PageHistory {
     isCore,
     linearizationPoint: computeLinearizationPoints(deltaDecode(data.witness), call, positionOf),
     partials: data.partials.map((ids) => ids.map(positionOf)),
-    closeUp: data.closeUp.map(positionOf),
+    conflict: data.core.map(positionOf),
     faults: data.faults,
     positionsByLane: groupByLane(lane, lanes.length),
     from: call[0] ?? 0,

@@ -189,17 +189,17 @@ const MIN_VISIBLE_WIDTH = 8;
  * that returned last.
  */
 function showConflict(): void {
-  const { closeUp } = history;
-  if (closeUp.length === 0 || canvas === null) return;
+  const { conflict } = history;
+  if (conflict.length === 0 || canvas === null) return;
   const { clientWidth } = canvas;
   const call = (position: number): number => history.call[position] ?? 0;
-  showRange(camera, Math.min(...closeUp.map(call)), Math.max(...closeUp.map(endOf)));
-  camera.top = Math.min(...closeUp.map((position) => history.lane[position] ?? 0)) * LANE_HEIGHT;
+  showRange(camera, Math.min(...conflict.map(call)), Math.max(...conflict.map(endOf)));
+  camera.top = Math.min(...conflict.map((position) => history.lane[position] ?? 0)) * LANE_HEIGHT;
   const widthOf = (position: number): number =>
     xOf(camera, clientWidth, endOf(position)) - xOf(camera, clientWidth, call(position));
-  if (closeUp.some((position) => widthOf(position) < MIN_VISIBLE_WIDTH)) {
+  if (conflict.some((position) => widthOf(position) < MIN_VISIBLE_WIDTH)) {
     focusOperation(
-      closeUp.reduce((last, position) => (endOf(position) > endOf(last) ? position : last)),
+      conflict.reduce((last, position) => (endOf(position) > endOf(last) ? position : last)),
     );
   }
   redraw();
@@ -312,7 +312,7 @@ function wireControls(): void {
   element('out')?.addEventListener('click', () => zoomBy(2));
   element('fit')?.addEventListener('click', showAll);
   element('core')?.addEventListener('click', showConflict);
-  if (history.closeUp.length === 0) element('core')?.remove();
+  if (history.conflict.length === 0) element('core')?.remove();
   const part = element<HTMLSelectElement>('part');
   history.parts
     .slice(0, 5000)
