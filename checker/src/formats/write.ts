@@ -36,6 +36,8 @@ export function writeHistory(history: HistoryFile, format: OutputFormat): string
 
 /** Yields the text of `writeHistory` in small pieces. It may throw `FormatError` after some of them. */
 export function streamHistory(history: HistoryFile, format: OutputFormat): Iterable<string> {
+  if ('checkedResults' in history && format !== 'lin-hist')
+    throw unsupportedError(format, 'results of updates');
   switch (format) {
     case 'lin-hist':
       return streamLinHist(history);
@@ -163,19 +165,26 @@ function toEvents(history: HistoryFile): OutputEvent[] {
 
 /**
  * Returns a process number for each operation such that no process has two operations pending at
- * once.
+ * once. A client returns to its earlier numbers when they are free.
  */
 function renumberProcesses(operations: readonly AnyOperation[]): number[] {
   let nextProcess = operations.reduce((max, { process }) => Math.max(max, process), -1) + 1;
-  const current = new Map<number, number>();
+  const numbersOf = new Map<number, number[]>();
   const busyUntil = new Map<number, number>();
   return operations.map(({ process, call, return: end }) => {
-    let number = current.get(process) ?? process;
-    if ((busyUntil.get(number) ?? -Infinity) >= call) {
-      number = nextProcess++;
-      current.set(process, number);
-    }
+    const numbers = numbersOf.get(process) ?? [process];
+    const free = numbers.find((number) => (busyUntil.get(number) ?? -Infinity) < call);
+    const number = free ?? nextProcess++;
+    if (free === undefined) numbers.push(number);
+    numbersOf.set(process, end === null ? numbers.filter((other) => other !== number) : numbers);
     busyUntil.set(number, end ?? Infinity);
     return number;
   });
+}
+
+/** Maps the process numbers that the formats with events use for a history to its own numbers. */
+export function originalProcesses(history: HistoryFile): ReadonlyMap<number, number> {
+  const operations = sortByCall(history);
+  const numbers = renumberProcesses(operations);
+  return new Map(operations.map(({ process }, index) => [numbers[index] ?? process, process]));
 }
