@@ -5,6 +5,7 @@ import type { Request } from './protocol.ts';
 export interface RedisRequest extends Request {
   /** The command's name in lower case. */
   readonly name: string;
+  readonly argumentCount: number;
   readonly mayBlock?: boolean;
   database(): string;
   /** The keys that the command may create, or whose expiry it may set or read. */

@@ -6,6 +6,7 @@ import type { Parser, Reader } from './reader.ts';
 import type { RedisRequest } from './redis-commands.ts';
 import { encodeCommand, toUtf8 } from './redis-commands.ts';
 import { createRedisInspector } from './redis-inspector.ts';
+import { Subscriptions } from './redis-subscriptions.ts';
 
 type Value = string | null | readonly Value[];
 
@@ -99,7 +100,9 @@ class RedisCodec implements Codec<RedisRequest> {
   #database: string;
   /** The commands since MULTI, or null outside a transaction. */
   #queued: (readonly string[])[] | null = null;
+  /** Whether the server may send messages on its own. */
   #hasSubscribed = false;
+  readonly #subscriptions = new Subscriptions();
   #isMonitoring = false;
 
   /** Whether the server queues commands. Unlike `#queued`, this follows the responses. */
@@ -128,7 +131,8 @@ class RedisCodec implements Codec<RedisRequest> {
     this.#isMonitoring ||= name === 'monitor';
     this.#hasSubscribed ||=
       name.endsWith('subscribe') || (name === 'client' && command[1]?.toLowerCase() === 'tracking');
-    const base = { name, database: () => this.#database, keys: [], numbers: [] };
+    const argumentCount = command.length - 1;
+    const base = { name, argumentCount, database: () => this.#database, keys: [], numbers: [] };
     if (isOwn || LOGIN.test(name)) return Object.assign(base, HANDSHAKE);
     if (name === 'multi') this.#queued = [];
     this.#queued?.push(command);
@@ -138,6 +142,7 @@ class RedisCodec implements Codec<RedisRequest> {
     const isSilent = this.#queued !== null || SILENT.test(name);
     return {
       name,
+      argumentCount,
       database: base.database,
       keys: [],
       numbers: [],
@@ -159,15 +164,11 @@ class RedisCodec implements Codec<RedisRequest> {
   *readResponse(reader: Reader, request: RedisRequest | null): Parser<Response> {
     const type = (yield* reader.peek(1)).toString();
     const value = yield* readValue(reader);
-    const topic = Array.isArray(value) ? String(value[0]) : '';
-    // A message can arrive before CLIENT INFO has revealed the subscription.
-    const mayBePush = this.#hasSubscribed || request?.name === 'client';
-    const isPush =
-      type === '>' ||
-      (this.#isMonitoring && /^\d/.test(String(value))) ||
-      (mayBePush && /^[ps]?(message|(un)?subscribe)$/.test(topic));
+    const isPush = this.#isMonitoring
+      ? type === '+' && /^\d/.test(String(value))
+      : this.#subscriptions.isPush(type, value, request);
     const error = '-!'.includes(type) ? toUtf8(String(value)) : undefined;
-    const isNotification = request === null || (isPush && topic !== request.name);
+    const isNotification = request === null || isPush;
     if (isNotification) this.#hasSubscribed = true;
     else if (/^(exec|discard|reset)$/.test(request.name)) this.#isInMulti = false;
     else if (error === undefined && request.name === 'multi') this.#isInMulti = true;
@@ -195,10 +196,15 @@ class RedisCodec implements Codec<RedisRequest> {
     const info = (await query(encodeCommand('client', 'info'))).rows?.[0]?.[0] ?? '';
     const [, id, database] = /\bid=(\d+) .* db=(\d+)/.exec(info) ?? [];
     this.#database = database ?? this.#database;
-    // A RESP2 subscriber may not run the command. Only subscribers are intercepted without a request.
-    this.#hasSubscribed ||=
-      id === undefined ? next === null || /subscribe/i.test(info) : / flags=\w*[Pt]/.test(info);
-    return id === undefined ? null : { id: Number(id) };
+    if (id !== undefined) {
+      this.#hasSubscribed ||= / flags=\w*[Pt]/.test(info);
+      return { id: Number(id) };
+    }
+    // The user may lack the permission. Only a RESP2 subscriber gets a list in response to PING.
+    const { value } = await query(encodeCommand('ping'));
+    // Only subscribers are intercepted without a request.
+    this.#hasSubscribed ||= next === null || Array.isArray(value);
+    return null;
   }
 }
 
