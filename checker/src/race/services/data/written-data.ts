@@ -34,7 +34,8 @@ const EMPTY = snapshotOf([]);
 interface Entry {
   readonly service: string;
   readonly source: Source;
-  before?: Promise<Snapshot> | undefined;
+  /** It is or resolves to undefined if the source was not read before its first write. */
+  before?: Promise<Snapshot | undefined> | undefined;
   isWritten?: boolean;
 }
 
@@ -160,7 +161,7 @@ export class WrittenData implements Recording {
           entry.source.name,
           'it is written in a transaction that no call commits',
         );
-      if (this.isRecording) await (entry.before ??= this.#read(entry.source, true));
+      if (this.isRecording) await (entry.before ??= this.#readAmidCalls(entry.source));
     });
     await Promise.all(reads);
   }
@@ -186,10 +187,13 @@ export class WrittenData implements Recording {
     const { changes } = this.requests;
     for (const { service, source, before, isWritten } of this.#entries.values()) {
       if (isWritten !== true) continue;
+      const initial = await before;
+      // All its rows would count as changed.
+      if (initial === undefined && source.isTable && this.needsRepeat) continue;
       const after = await this.#read(source);
       const { name, isTable, idColumns = [], references = {}, revealed } = source;
       if (this.unreadable.has(name)) continue;
-      const diff = diffSnapshots((await before) ?? EMPTY, after, revealed);
+      const diff = diffSnapshots(initial ?? EMPTY, after, revealed);
       if (isTable && Math.max(diff.added.length, diff.removed.length) > ROWS_MAX) {
         this.unreadable.set(name, `one run changes more than ${ROWS_MAX} of its rows`);
         continue;
@@ -270,6 +274,14 @@ export class WrittenData implements Recording {
   #read(source: Source, isInitial = false): Promise<Snapshot> {
     if (this.#skipsSnapshots) return Promise.resolve(EMPTY);
     return this.#attempt(source.name, EMPTY, () => this.#snapshot(source, isInitial));
+  }
+
+  /** A call may have locked the table. The run is then repeated, and reads it before the calls. */
+  async #readAmidCalls(source: Source): Promise<Snapshot | undefined> {
+    const mayRepeat = source.isTable && this.#repeats < REPEATS_MAX;
+    if (!mayRepeat || this.#skipsSnapshots || this.unreadable.has(source.name))
+      return this.#read(source, true);
+    return this.#snapshot(source, true).catch(() => void this.revision++);
   }
 
   async #attempt<T>(name: string, fallback: T, read: () => Promise<T>): Promise<T> {
