@@ -14,6 +14,8 @@ export interface Conditions {
   readonly rotatesRows?: boolean;
   /** Whether only the results matter, so that the run takes no snapshots of the data. */
   readonly skipsSnapshots?: boolean;
+  /** With services: whether the requests that `object` has left pending belong to the run. */
+  readonly overlapsStartup?: boolean;
   /** Selects other random values than those of every ordinary run. */
   readonly seed?: number;
 }

@@ -30,9 +30,12 @@ export interface Plan {
 /**
  * A mode is an entry of a plan's order that names no event. With `concurrent`, events are not
  * scheduled. With `data`, the written data is compared. With `backlog`, the run ends with a look
- * at the workers' queues.
+ * at the workers' queues. With `startup`, the calls do not wait for the work that `object` has begun.
+ * With `reuse`, a replay is repeated, because its damage to a shared client may have to add up.
  */
-type Mode = 'concurrent' | 'data' | 'backlog';
+type Mode = 'concurrent' | 'data' | 'backlog' | 'startup' | 'reuse';
+
+export const modeStep = (name: Mode): Step => ({ name, ticks: null, lateMs: 0, mishap: null });
 
 export const hasMode = ({ order }: Plan, mode: Mode): boolean =>
   order.some(({ name }) => name === mode);
@@ -40,10 +43,7 @@ export const hasMode = ({ order }: Plan, mode: Mode): boolean =>
 export const withMode = ({ calls, last, order }: Plan, mode: Mode): Plan => ({
   calls,
   last,
-  order: [
-    { name: mode, ticks: null, lateMs: 0, mishap: null },
-    ...order.filter(({ name }) => name !== mode),
-  ],
+  order: [modeStep(mode), ...order.filter(({ name }) => name !== mode)],
 });
 
 /** The letter of the client that makes the final (`then`) calls. */

@@ -3,6 +3,7 @@
 import type { PendingEvent, Step } from './pending-event.ts';
 import { ExecutedStep } from './pending-event.ts';
 import type { Plan } from './plan.ts';
+import { hasMode, modeStep } from './plan.ts';
 
 /**
  * A plan with the event order that a run actually followed. The order is computed lazily, because
@@ -13,22 +14,21 @@ export class RecordedPlan implements Plan {
   readonly last: Plan['last'];
   readonly #trace: readonly ExecutedStep[];
   readonly #pendingEvents: readonly PendingEvent[];
+  readonly #modes: readonly Step[];
   #order: Plan['order'] | undefined;
 
-  constructor(
-    { calls, last }: Plan,
-    trace: readonly ExecutedStep[],
-    pendingEvents: readonly PendingEvent[],
-  ) {
-    this.calls = calls;
-    this.last = last;
+  constructor(plan: Plan, trace: readonly ExecutedStep[], pendingEvents: readonly PendingEvent[]) {
+    this.calls = plan.calls;
+    this.last = plan.last;
+    // The other modes do not affect which events occur.
+    this.#modes = hasMode(plan, 'startup') ? [modeStep('startup')] : [];
     this.#trace = trace;
     this.#pendingEvents = pendingEvents;
   }
 
   get order(): Plan['order'] {
     // Events that were still pending go last, so that a replay delays them too.
-    this.#order ??= [...this.#trace, ...this.#pendingEvents].map(stepOf);
+    this.#order ??= [...this.#modes, ...[...this.#trace, ...this.#pendingEvents].map(stepOf)];
     return this.#order;
   }
 }

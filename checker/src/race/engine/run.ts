@@ -20,6 +20,7 @@ import type { Backlog } from './real-services.ts';
 import { RecordedPlan } from './recorded-plan.ts';
 import type { Reference } from './references.ts';
 import { Results, referencesIn } from './references.ts';
+import { instanceByInstance } from './schedules.ts';
 import { describeServerError, toPlainResult } from '../libraries/service-results.ts';
 import { drain, finishBackground, runCalls, runOption } from './settle.ts';
 import type { KnownFacts, ObjectTools, Slow } from './slow.ts';
@@ -71,18 +72,31 @@ export interface Subject extends ObjectFactory {
   readonly onLateReturn: (method: string) => void;
 }
 
-export interface Run extends Readonly<
-  Pick<
-    World,
-    | 'skippedMs'
-    | 'hasLedServer'
-    | 'hasLagged'
-    | 'hasExpiredKey'
-    | 'hasWritten'
-    | 'isConcurrent'
-    | 'requests'
-  >
-> {
+type WorldFacts = Pick<
+  World,
+  | 'skippedMs'
+  | 'hasLedServer'
+  | 'hasLagged'
+  | 'hasExpiredKey'
+  | 'hasWritten'
+  | 'hasStartup'
+  | 'overlapsStartup'
+  | 'requests'
+>;
+
+const factsOf = (world: World): WorldFacts => ({
+  skippedMs: world.skippedMs,
+  hasLedServer: world.hasLedServer,
+  hasLagged: world.hasLagged,
+  hasExpiredKey: world.hasExpiredKey,
+  hasWritten: world.hasWritten,
+  hasStartup: world.hasStartup,
+  overlapsStartup: world.overlapsStartup,
+  requests: world.requests,
+});
+
+export interface Run extends Readonly<WorldFacts> {
+  readonly isConcurrent: boolean;
   readonly plan: Plan;
   readonly provenance: Provenance;
   /** All runs of a test share it. */
@@ -135,7 +149,10 @@ export async function execute(
   for (;;) {
     const world = new World({ seed: conditions.seed });
     world.tracksJobs = hasMode(plan, 'backlog');
-    const run = await executeOnce(subject, plan, schedule, world, conditions);
+    const run = await executeOnce(subject, plan, schedule, world, {
+      ...conditions,
+      overlapsStartup: hasMode(plan, 'startup'),
+    });
     if (world.learned && run.timedOut === null) continue;
     if (world.services === null || !world.tracksJobs) return run;
     return { ...run, backlog: await world.services.gate.readBacklog(world) };
@@ -201,12 +218,7 @@ async function executeOnce(
     assertion: broken?.assertion ?? '',
     changes,
     isConcurrent,
-    skippedMs: world.skippedMs,
-    hasLedServer: world.hasLedServer,
-    hasLagged: world.hasLagged,
-    hasExpiredKey: world.hasExpiredKey,
-    hasWritten: world.hasWritten,
-    requests: world.requests,
+    ...factsOf(world),
     pendingEvents,
     hasFinished,
     limitsReached: new Set(world.limitsReached),
@@ -246,10 +258,13 @@ export async function createObject(
     make(Object.assign(slow, { slow, instance: 0 })),
   );
   if (outcome.status === 'rejected') throw outcome.reason;
-  // Workers connect in the background.
-  if (world.services?.deployment) await drain(world);
+  world.hasStartup = world.pending.some(({ dueMs }) => dueMs === null);
+  // Most runs leave the startup of workers out, because it would shift the events of every job.
+  if (world.services?.deployment && !world.overlapsStartup) await drain(world);
   world.setupSteps = world.trace.length;
   if (world.services !== null) await world.services.beginCalls(knownFacts);
+  // Sequential calls expect a startup that has had no race of its own.
+  if (world.overlapsStartup && world.direct) await drain(world, undefined, instanceByInstance);
   const object = outcome.value;
   if (typeof object === 'object' && object !== null) return object;
   throw new TypeError(`race: \`object\` must return an object, not ${String(object)}`);
@@ -405,7 +420,8 @@ class Clients {
       outcome = unwrap(result);
       output = this.#subject.capture(result, this.#object);
       if (services !== null) note = describeServerError(output);
-      else if (this.hasEnded) this.#subject.onLateReturn(plannedCall.call[0]);
+      else if (this.hasEnded && !this.#world.isClosing)
+        this.#subject.onLateReturn(plannedCall.call[0]);
     } catch (error) {
       outcome = error;
       output = toThrown(error);

@@ -8,6 +8,7 @@ import type { Rng } from './rng.ts';
 import { createRng, pick } from './rng.ts';
 import type { Choice, InterleavedEvent, Schedule, PendingEvent } from './pending-event.ts';
 import { first } from './pending-event.ts';
+import { instanceOf } from './world.ts';
 
 /**
  * The possible probabilities that another event fires before the previous event's microtasks have
@@ -117,6 +118,17 @@ export function createLockstepSchedule(): Schedule {
     joins: () => null,
   };
 }
+
+/** Delivers all messages of one instance before those of the next. */
+export const instanceByInstance: Schedule = {
+  next(ready): Choice {
+    const rankOf = (turn: PendingEvent): number =>
+      turn.dueMs === null ? (instanceOf(turn)?.index ?? 0) : Infinity;
+    return { turn: ready.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a), first(ready)) };
+  },
+  isFair: true,
+  joins: () => null,
+};
 
 /** Restricts a schedule so that no call waits to start for longer than `limitMs()`. */
 export function withIdleLimit(schedule: Schedule, limitMs: () => number): Schedule {

@@ -24,6 +24,7 @@ export async function runCalls(
 ): Promise<boolean> {
   const steps = world.stepLimits.schedule + world.stepLimits.calls;
   const hasFinished = await world.run(schedule, isDone, world.trace.length + steps);
+  world.hasUnfinishedCalls = !isDone();
   if (hasFinished) return true;
   world.limitsReached.add('calls');
   if (world.services?.gate.queues.isPolledAfterWrite()) world.limitsReached.add('jobs');
@@ -64,9 +65,13 @@ export async function finishBackground(world: World, schedule = defaultSchedule)
 }
 
 /** Delivers all pending messages, but fires no timer. Returns false at the step limit. */
-export function drain(world: World, stepsMax = world.stepLimits.background): Promise<boolean> {
+export function drain(
+  world: World,
+  stepsMax = world.stepLimits.background,
+  schedule = defaultSchedule,
+): Promise<boolean> {
   const isDrained = (): boolean => world.pending.every(({ dueMs }) => dueMs !== null);
-  return world.run(defaultSchedule, isDrained, world.trace.length + stepsMax);
+  return world.run(schedule, isDrained, world.trace.length + stepsMax);
 }
 
 /** Calls the function of the option `name`, and runs the scheduler until its result has settled. */

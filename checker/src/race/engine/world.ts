@@ -192,6 +192,14 @@ export class World {
   services: RealServices<World> | null = null;
   /** Whether events fire as soon as they are ready, so that real requests overlap in their servers. */
   isConcurrent = false;
+  /** Whether `object` has returned while messages of its own were pending. */
+  hasStartup = false;
+  /** Whether the run schedules those messages even if they come from workers, and records their writes. */
+  overlapsStartup = false;
+  /** Whether the latest calls have not all returned. */
+  hasUnfinishedCalls = false;
+  /** Whether `close` is running, which may make those calls return. */
+  isClosing = false;
   /** Whether a run with services waits for its timers instead of skipping time. */
   isRealTime = false;
   /** With services: the time that the calls skipped, which a replay in real time would take. */

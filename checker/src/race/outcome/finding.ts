@@ -11,6 +11,7 @@ import type { Signature } from './signature.ts';
 export type Caveat =
   | 'timed-out'
   | 'unrecoverable'
+  | 'broken-client'
   | 'not-reproducible'
   | 'virtual-time'
   | 'too-long'

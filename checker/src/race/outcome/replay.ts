@@ -2,7 +2,7 @@
 
 import { DEFAULT_STEP_LIMITS } from '../engine/limits.ts';
 import type { Plan } from '../engine/plan.ts';
-import { generateRenamedPlans } from '../engine/plan.ts';
+import { generateRenamedPlans, hasMode } from '../engine/plan.ts';
 import { parsePlan } from '../engine/replay-string.ts';
 import type { Runner } from '../runner.ts';
 import type { CheckedRun } from '../oracle/check-run.ts';
@@ -10,6 +10,8 @@ import { validatePlanMethods, validateReferences } from '../validate.ts';
 import { describeMissingSecrets } from '../../secrets/placeholders.ts';
 
 const RENAMED_PLANS_MAX = 200;
+/** A run that leaks one connection exhausts a pool of up to this size. */
+const REUSES_MAX = 100;
 
 /** Parses a replay string, and throws if the test can no longer make its calls. */
 export function loadPlan({ methods, setup }: Runner, source: string, replay: string): Plan {
@@ -45,6 +47,11 @@ export async function replayPlan(
 ): Promise<CheckedRun> {
   const exact = await runner.attemptFully(plan);
   if (exact.fault !== null) return { ...exact, run: { ...exact.run, plan } };
+  const hasWaitedLong = runner.watchWaiting();
+  for (let left = hasMode(plan, 'reuse') ? REUSES_MAX : 0; left > 0 && !hasWaitedLong(); left--) {
+    const attempt = await runner.attempt(plan);
+    if (attempt.fault !== null) return attempt;
+  }
   const { setupSteps, trace } = exact.run;
   if (setupSteps > 0 && trace.length > DEFAULT_STEP_LIMITS.schedule) {
     const attempt = await attemptWithOldLimit(runner, plan, setupSteps);

@@ -12,6 +12,7 @@ import {
   clientsOf,
   clientLetter,
   createReplaySchedule,
+  hasMode,
   isSetup,
 } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
@@ -321,7 +322,8 @@ class Shrinker {
 
   /** Many schedules lead to the same run, for example all those of a single call. */
   async #reuseOrAttempt(plan: Plan, seed?: number): Promise<CheckedRun> {
-    const callsKey = [...plan.calls, ...plan.last].map(({ id, call }) => id + keyOf(call)).join();
+    const calls = [...plan.calls, ...plan.last].map(({ id, call }) => id + keyOf(call));
+    const callsKey = [hasMode(plan, 'startup'), ...calls].join();
     const known = this.#recorded.find(
       (each) =>
         each.callsKey === callsKey && wouldRepeat(this.#scheduleOf(plan, seed), each.decisions),

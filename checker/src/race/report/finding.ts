@@ -43,10 +43,14 @@ export const toStringLiteral = (text: string): string =>
   `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'").replaceAll('\n', '\\n')}'`;
 
 /** Returns null if the arguments cannot be serialized or contain a secret that a replay could not restore. */
-function replayOf({ run: { plan }, fault }: Finding, { services }: ReportContext): string | null {
+function replayOf(
+  { run: { plan }, fault, caveats }: Finding,
+  { services }: ReportContext,
+): string | null {
   const calls = serializePlan({ calls: plan.calls, last: plan.last, order: [] }) ?? '';
   if (maskKnownSecrets(calls) !== calls || (services.length > 0 && hasUrlPassword(calls)))
     return null;
+  if (caveats.includes('broken-client')) return serializePlan(withMode(plan, 'reuse'));
   return serializePlan(fault.kind === 'data' ? withMode(plan, 'data') : plan);
 }
 
@@ -104,7 +108,9 @@ export function reportFinding(group: Group<Finding>, context: ReportContext): Fi
     maskSecrets(notes.filter(Boolean).join('\n')),
   ];
   const account = paragraphs.filter(Boolean).join('\n\n');
-  const isRepeatable = !finding.endsSearch || finding.caveats.includes('unrecoverable');
+  const isRepeatable =
+    !finding.endsSearch ||
+    finding.caveats.some((caveat) => caveat === 'unrecoverable' || caveat === 'broken-client');
   return {
     harm,
     damage: finding.damage.map(maskSecrets),

@@ -19,6 +19,7 @@ import { DirectedSearch } from './directed/search.ts';
 import { searchExhaustively } from './exhaustive-search.ts';
 import type { CaseGenerator } from './generate.ts';
 import { Migrations } from './migrations.ts';
+import { searchStartup } from './startup.ts';
 import { JobSamples } from './unfinished-jobs.ts';
 
 /** A search that lacks evidence exceeds its limits until it has made this many blind runs. */
@@ -60,6 +61,7 @@ export class Search {
   readonly #concurrent: ConcurrentSearch;
   readonly #jobSamples = new JobSamples();
   readonly #migrations = new Migrations();
+  #hasStartup = false;
   #strategy: { readonly progress: PlanProgress; readonly complete?: boolean } | undefined;
 
   constructor(test: AnyRaceOptions, runner: Runner, cases: CaseGenerator, host: SearchHost) {
@@ -129,6 +131,13 @@ export class Search {
         await this.#run(migration, createLockstepSchedule);
     }
     if (hasWork()) limits.reached.add(hasWaitedLong() ? 'waiting' : 'time');
+    // The calls of `setup` wait for the startup.
+    if (!this.#hasStartup || this.#runner.setup.length > 0) return;
+    await searchStartup(this.#runner, search, {
+      clients: this.#test.clients ?? DEFAULT_CLIENTS,
+      allowsRun: (count) => budget.allowsStartupRun(count) && !host.isOver() && !hasWaitedLong(),
+      record: (attempt) => host.record(attempt, budget.counts.scheduled),
+    });
   }
 
   async #createDirectedSearch(): Promise<DirectedSearch> {
@@ -169,6 +178,7 @@ export class Search {
   async #record(attempt: CheckedRun): Promise<void> {
     await this.#host.record(attempt, ++this.#budget.counts.scheduled);
     const { services } = this.#runner;
+    this.#hasStartup ||= services !== null && attempt.run.hasStartup;
     if (services === null || (attempt.fault !== null && attempt.fault.kind !== 'data')) return;
     if (services.deployment !== null) this.#jobSamples.add(attempt.run);
     this.#concurrent.add(attempt.run);

@@ -12,7 +12,13 @@ import { isFenced } from '../../wire/sender.ts';
 import { SocketClient } from '../../wire/client.ts';
 import type { ServerSettings } from './options.ts';
 import { isLoopback, resolveAddresses } from './options.ts';
-import type { LockInspector, Request, Response, SessionStates } from '../../wire/protocol.ts';
+import type {
+  LockInspector,
+  Received,
+  Request,
+  Response,
+  SessionStates,
+} from '../../wire/protocol.ts';
 import { UnsupportedError } from '../../wire/protocol.ts';
 import { Reader } from '../../wire/reader.ts';
 import { tappedSockets } from './tap.ts';
@@ -47,6 +53,8 @@ export class Server implements ConnectionContext {
   readonly limits = new Set<ServiceLimit['code']>();
   /** The number of socket writes with which code outside the test has used the server's data. */
   otherRequests = 0;
+  /** The responses to the scheduled requests of the test, and the errors that the server has sent among them. */
+  readonly counts = { responses: 0, errors: 0 };
   inspector: LockInspector | null = null;
   readonly #bySocket = new WeakMap<Socket, Connection>();
   #addresses: readonly string[] = [];
@@ -202,11 +210,13 @@ export class Server implements ConnectionContext {
     );
   }
 
-  noteActivity(request?: Request, response?: Response): void {
+  noteActivity(request?: Request, response?: Received<Response>): void {
     this.#version++;
     this.#activityMs = realNow();
     if (request?.kind === 'scheduled') {
       this.expectsNotifications = true;
+      if (response !== undefined) this.counts.responses++;
+      if (response?.error !== undefined && response.bytes.length > 0) this.counts.errors++;
       if (this.settings.protocol.cancellation?.test(response?.error ?? '') === true)
         this.#canceledLabels.add(request.label);
     }
@@ -324,6 +334,12 @@ export class Server implements ConnectionContext {
     const holder = /^([A-Y])\d/.exec(this.#findSession(blockers[0])?.origin.owner ?? '')?.[1];
     const text = this.settings.protocol.waitText ?? 'waits for a lock';
     return holder === undefined ? text : `${text} held by ${holder}`;
+  }
+
+  /** Returns whether the server has answered every request. Rejects if it is unreachable. */
+  async isIdle(): Promise<boolean> {
+    await this.inspector?.inspect([0], 0);
+    return [...this.connections].every(({ isClosed, sent }) => isClosed || sent === null);
   }
 
   get blocked(): Connection[] {

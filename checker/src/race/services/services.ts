@@ -31,6 +31,7 @@ import type { ServiceSettings } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './options.ts';
 import { Parties } from './parties.ts';
 import { patienceMs } from './patience.ts';
+import { Resetter } from './resetter.ts';
 import { Server } from './server.ts';
 import { SharedClock } from './shared-clock.ts';
 import { Sockets } from './sockets.ts';
@@ -68,6 +69,7 @@ export class Services implements Host, RealServices<World> {
   readonly #lateMs: number;
   readonly #servers: readonly Server[];
   readonly #embedded: readonly Embedded[];
+  readonly #resetter: Resetter;
   readonly #sockets: Sockets;
   readonly #files: Files;
   readonly #background = new Background(this);
@@ -108,6 +110,7 @@ export class Services implements Host, RealServices<World> {
     this.#embedded = settings
       .filter((each) => each.kind === 'embedded')
       .map((each) => new Embedded(each));
+    this.#resetter = new Resetter(this.#servers);
     this.#sockets = new Sockets(this, this.#servers);
     this.#files = new Files(
       this,
@@ -182,21 +185,25 @@ export class Services implements Host, RealServices<World> {
     conditions: Conditions,
   ): Promise<void> {
     await this.finishRun();
-    const stalled = (): Error =>
-      this.#hasHungCalls ? new UnrecoverableError() : new StalledError('`reset`', this.#timeoutMs);
-    const limitMs = this.#hasHungCalls ? RESET_AFTER_HANG_MS : this.#timeoutMs;
-    await withinTime(this.#parties.runReset(reset), limitMs, stalled);
+    const runReset = (): Promise<void> => this.#parties.runReset(reset);
+    if (this.#hasHungCalls)
+      await withinTime(runReset(), RESET_AFTER_HANG_MS, () => new UnrecoverableError());
+    else await this.#resetter.run(runReset, this.#timeoutMs, this.#faults.hasOccurred);
     await this.#waitUntilQuiet();
     await this.gate.beginRun(world, conditions);
     this.#patience = conditions.patience;
     if (conditions.tracesSources) this.tracer = new SourceTracer();
     this.world = world;
     world.isRealTime = conditions.isRealTime === true;
+    world.overlapsStartup = conditions.overlapsStartup === true && this.deployment !== null;
     world.services = this;
     world.isReal = true;
     this.#firedDriverTimers = 0;
     world.hasWritten = world.ids.isOpaque = this.hasEmbedded;
     this.#faults.beginRun(world, this.settings, this.deployment?.options.crashes === true);
+    // The time to recover from a fault depends on timers that the workers have yet to set.
+    if (world.overlapsStartup) this.#faults.end('crash');
+    if (world.overlapsStartup) this.#faults.end('network');
     for (const embedded of this.#embedded) embedded.beginRun(slow);
   }
 

@@ -12,6 +12,7 @@ import { createRng } from '../../engine/rng.ts';
 import type { Run } from '../../engine/run.ts';
 import type { Runner } from '../../runner.ts';
 import type { CheckedRun, FailedRun } from '../../oracle/check-run.ts';
+import { keyOf } from '../../oracle/sequential-model.ts';
 import type { CallLists } from '../../engine/workflow.ts';
 import type { Arguments } from './arguments.ts';
 import { Learner } from './learner.ts';
@@ -221,10 +222,19 @@ export class DirectedSearch {
     return run;
   }
 
-  async #runCase<S extends Schedule>(
-    each: Case,
-    create: (late: ReadonlySet<string>) => S,
-  ): Promise<{ schedule: S; hasFailed: boolean } | null> {
+  /** Returns the calls that need no setup: one for each method, and then other paths and arguments. */
+  get openingCalls(): Call[] {
+    const { args } = this.#context;
+    const calls = args.methods.map((method) => args.like(method));
+    const learned = this.#learner.paths.flatMap(({ setup, call }) =>
+      setup.length === 0 ? [call] : [],
+    );
+    const all = [...calls, ...learned, ...calls.map((call) => args.shift(call, () => 1))];
+    return [...new Map(all.map((call) => [keyOf(call), call])).values()];
+  }
+
+  /** Adds the calls that read the outcome of a case. `late` has their IDs. */
+  planOf(each: Case): { readonly plan: Plan; readonly late: ReadonlySet<string> } {
     const [own = [], ...others] = each.clients;
     const calls = each.clients.flat();
     const plan =
@@ -234,10 +244,18 @@ export class DirectedSearch {
         clients: [[...own, ...this.#readersOf(calls, each.readers)], ...others],
         last: this.#finalCalls(calls),
       });
-    this.#charge(plan, !this.#plans.has(each));
     this.#plans.set(each, plan);
     const readers = plan.calls.filter(({ client }) => client === 'A').slice(own.length);
-    const late = new Set(readers.map(({ id }) => id));
+    return { plan, late: new Set(readers.map(({ id }) => id)) };
+  }
+
+  async #runCase<S extends Schedule>(
+    each: Case,
+    create: (late: ReadonlySet<string>) => S,
+  ): Promise<{ schedule: S; hasFailed: boolean } | null> {
+    const isNew = !this.#plans.has(each);
+    const { plan, late } = this.planOf(each);
+    this.#charge(plan, isNew);
     let schedule: S | null = null;
     const { run, fault } = await this.#context.run(plan, () => (schedule = create(late)));
     // A failed run leads to further orders too, because they may do more harm.
