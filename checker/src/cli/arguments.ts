@@ -4,7 +4,15 @@
  */
 
 import { parseArgs } from 'node:util';
-import { FORMATS, MODEL_NAMES, ORDERS, OUTPUT_FORMATS, parseRename } from '../internal/formats.ts';
+import {
+  FORMATS,
+  MODEL_NAMES,
+  ORDERS,
+  OUTPUT_FORMATS,
+  parseKey,
+  parseNames,
+  parseRename,
+} from '../internal/formats.ts';
 import { parseOutcomes } from '../formats/index.ts';
 import type { FormatName, ModelName, PlainValue, OutputFormat } from '../internal/formats.ts';
 import type { ReadOptions } from '../formats/index.ts';
@@ -23,6 +31,9 @@ const FLAGS = {
   failures: { type: 'string' },
   independent: { type: 'boolean' },
   'no-independent': { type: 'boolean' },
+  key: { type: 'string' },
+  skip: { type: 'string' },
+  returns: { type: 'string' },
   order: { type: 'string' },
   rename: { type: 'string' },
   outcomes: { type: 'string' },
@@ -31,7 +42,6 @@ const FLAGS = {
   'max-ms': { type: 'string' },
   'max-memory': { type: 'string' },
   json: { type: 'boolean' },
-  strict: { type: 'boolean' },
   html: { type: 'string' },
   'no-explain': { type: 'boolean' },
   to: { type: 'string' },
@@ -49,18 +59,23 @@ const INPUT_FLAGS: readonly Flag[] = [
   'failures',
   'independent',
   'no-independent',
+  'key',
+  'skip',
+  'returns',
   'order',
   'rename',
   'outcomes',
 ];
 const ISOLATION_FLAGS: readonly Flag[] = [
   'isolation',
+  'format',
   'initial',
   'order',
+  'rename',
+  'skip',
   'max-states',
   'max-ms',
   'json',
-  'strict',
   'html',
   'no-explain',
 ];
@@ -75,7 +90,6 @@ const COMMANDS = {
     'max-states',
     'max-ms',
     'max-memory',
-    'strict',
     'html',
     'no-explain',
   ],
@@ -99,7 +113,6 @@ export interface Arguments {
   readonly limits: Limits;
   readonly isJson: boolean;
   readonly shouldExplain: boolean;
-  readonly isStrict: boolean;
   readonly isEventual: boolean;
   /** Warnings about arguments that were accepted but have no effect. */
   readonly warnings: readonly string[];
@@ -124,7 +137,6 @@ export function readArguments(argv: readonly string[]): Arguments {
     limits: parseLimits(values),
     isJson: values.has('json'),
     shouldExplain: !values.has('no-explain'),
-    isStrict: values.has('strict'),
     isEventual: values.has('eventual'),
     warnings: collectWarnings(command, files, values),
     html: values.get('html') ?? null,
@@ -259,6 +271,9 @@ function parseReadOptions(values: FlagValues): ReadOptions {
   const nil = parseChoice(values, 'nil', ['absent', 'anything'] as const);
   const failures = parseChoice(values, 'failures', ['observed', 'ignored'] as const);
   const order = parseChoice(values, 'order', ORDERS);
+  const returns = parseChoice(values, 'returns', ['new', 'old', 'ignored'] as const);
+  const key = values.get('key');
+  const skip = values.get('skip');
   const initial = values.get('initial');
   const rename = values.get('rename');
   const outcomes = values.get('outcomes');
@@ -268,6 +283,9 @@ function parseReadOptions(values: FlagValues): ReadOptions {
     ...(nil !== null && { nil }),
     ...(failures !== null && { failures }),
     ...(order !== null && { order }),
+    ...(returns !== null && { returns }),
+    ...(key !== undefined && { key: parseKey(key) }),
+    ...(skip !== undefined && { skip: parseNames(skip) }),
     ...(values.has('independent') && { independent: true }),
     ...(values.has('no-independent') && { independent: false }),
     ...(initial !== undefined && { initial: parseInitialValue(initial) }),

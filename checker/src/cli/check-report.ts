@@ -3,25 +3,13 @@
  * thread so that the main thread can respond to interrupts.
  */
 
-import {
-  checkable,
-  checkFile,
-  explainFile,
-  nilWarnings,
-  readSources,
-  reviewVerdict,
-} from '../formats/index.ts';
-import type {
-  FileCheck,
-  HistoryFile,
-  ReadOptions,
-  Source,
-  VerdictDoubt,
-} from '../formats/index.ts';
+import { checkFile, explainFile, readSources, reviewVerdict } from '../formats/index.ts';
+import type { FileCheck, HistoryFile, ReadOptions, Source } from '../formats/index.ts';
+import { toCheckable } from '../internal/formats.ts';
 import type { InvariantCheck, Note } from '../internal/formats.ts';
 import { headOf, positionIn } from '../formats/syntax/streamed-source.ts';
 import { evidenceOfOperations, UNKNOWN } from '../index.ts';
-import type { CheckOptions, CheckResult, HistoryEvidence, Model, Operation } from '../index.ts';
+import type { CheckOptions, CheckResult, Model, Operation } from '../index.ts';
 import type { Evidence } from '../internal/index.ts';
 import { isRaceFile } from '../internal/page.ts';
 import type { Limits } from './arguments.ts';
@@ -35,7 +23,6 @@ export interface CheckRequest {
   readonly readOptions: ReadOptions;
   readonly limits: Limits;
   readonly shouldExplain: boolean;
-  readonly isStrict: boolean;
   readonly isEventual: boolean;
   readonly wantsPage: boolean;
 }
@@ -69,6 +56,8 @@ export interface CheckOutput {
   readonly ms: number;
   readonly anomaly: string | null;
   readonly explanation: string | null;
+  /** The operations that `explanation` describes. */
+  readonly conflict: readonly CoreItem[];
   readonly core: readonly CoreItem[];
   /**
    * Whether every operation in `core` was shown to be necessary for the violation. Null if there is
@@ -86,8 +75,7 @@ export interface CheckOutput {
    * linearizable.
    */
   readonly evidence: Evidence | null;
-  /** True if the history is linearizable but exercises too little for the pass to be meaningful. */
-  readonly inconclusive: boolean;
+  /** Warnings about options that had no effect. */
   readonly warnings: readonly string[];
   /** The invariants that were checked. Present if the search ended without a verdict. */
   readonly checks?: readonly InvariantCheck[];
@@ -109,7 +97,7 @@ export type Phase =
 interface CheckObserver extends Required<Pick<CheckOptions, 'signal'>> {
   readonly onPhase: (phase: Phase) => void;
   /**
-   * Receives the verdict early when the explanation, warnings or HTML report still have to be
+   * Receives the verdict early when the explanation or the HTML report still has to be
    * computed.
    */
   readonly onVerdict: (report: CheckReport) => void;
@@ -147,15 +135,12 @@ export async function checkSources(
     sources,
     request.readOptions,
   );
-  const { model, operations } = checkable(history);
+  const { model, operations } = toCheckable(history);
   observer.onPhase({ kind: 'checking', operations: operations.length });
   const startTime = performance.now();
   const msSoFar = (): number => Math.round((performance.now() - startTime) * 1000) / 1000;
   if (request.isEventual) return reportEventual(request, history, sources, msSoFar);
   const decision = checkFile(history, {
-    readOptions: request.readOptions,
-    isStrict: request.isStrict,
-    sources,
     limits: {
       ...searchLimits(request.limits, operations.length),
       signal: observer.signal,
@@ -163,19 +148,15 @@ export async function checkSources(
         observer.onPhase({ kind: 'searching', states, elapsedMs }),
     },
   });
-  const { result, doubt } = decision;
+  const { result } = decision;
   const checkMs = msSoFar();
   const isPass = result.verdict === 'linearizable';
   const evidence = isPass
-    ? evidenceOfOperations<unknown, unknown>(operations, history.failed)
+    ? evidenceOfOperations<unknown, unknown>(operations, history.failed).evidence
     : null;
   const context = { request, history, sources, evidence };
-  const buildReport = (
-    found: FileCheck,
-    ms: number,
-    extraWarnings: string[] = [],
-  ): CheckReport => ({
-    output: buildOutput({ model, operations }, found, { ...context, ms, extraWarnings }),
+  const buildReport = (found: FileCheck, ms: number): CheckReport => ({
+    output: buildOutput({ model, operations }, found, { ...context, ms }),
     sentences: found.sentences,
     page: null,
   });
@@ -183,15 +164,12 @@ export async function checkSources(
   const { faults = [] } = history;
   const limits = { ...request.limits, signal: observer.signal };
   const withPage = async (report: CheckReport, diagnosis: FileCheck): Promise<CheckReport> => {
-    const content = { title: request.name, model, operations, faults, limits, ...diagnosis };
-    const { warnings } = report.output;
-    return request.wantsPage
-      ? { ...report, page: await renderCheckReport({ ...content, doubt, warnings }) }
-      : report;
+    const { result, conflict } = diagnosis;
+    const content = { ...report, result, conflict, model, operations, faults, limits };
+    return request.wantsPage ? { ...report, page: await renderCheckReport(content) } : report;
   };
-  if (doubt) return withPage(withdraw(verdict, doubt), decision);
-  const shouldExplain = request.shouldExplain && !isPass && decision.anomaly === null;
-  if (!shouldExplain && !request.wantsPage && history.nil === undefined) return verdict;
+  const shouldExplain = request.shouldExplain && 'partition' in result && decision.anomaly === null;
+  if (!shouldExplain && !request.wantsPage) return verdict;
   observer.onVerdict(verdict);
   observer.onPhase({ kind: 'explaining' });
   const { maxMs = Infinity } = request.limits;
@@ -201,27 +179,7 @@ export async function checkSources(
   });
   const diagnosis = shouldExplain ? explainFile(history, decision, remainingLimits()) : decision;
   const ms = shouldExplain ? msSoFar() : checkMs;
-  const reread = (overrides: ReadOptions): HistoryFile =>
-    readSources(sources, { ...request.readOptions, ...overrides });
-  const warnings = nilWarnings(history, result.verdict, reread, remainingLimits());
-  return withPage(buildReport(diagnosis, ms, warnings), diagnosis);
-}
-
-function withdraw({ output }: CheckReport, { cause, explanation }: VerdictDoubt): CheckReport {
-  const inconclusive = output.verdict !== 'violation';
-  return {
-    output: {
-      ...output,
-      verdict: 'unknown',
-      cause,
-      anomaly: null,
-      core: [],
-      explanation,
-      inconclusive,
-    },
-    sentences: [explanation],
-    page: null,
-  };
+  return withPage(buildReport(diagnosis, ms), diagnosis);
 }
 
 function reportEventual(
@@ -230,42 +188,32 @@ function reportEventual(
   sources: readonly Source[],
   msSoFar: () => number,
 ): CheckReport {
-  const input = checkable(history);
-  const { verdict, cause, anomaly, core, sentences, warnings, note } = checkEventualFile(history);
-  const result = { verdict, cause, states: 0 };
-  const context = {
-    request,
-    history,
-    sources,
-    ms: msSoFar(),
-    evidence: null,
-    extraWarnings: warnings,
-  };
-  const found = { result, anomaly, sentences, core, minimal: null, closeUp: null };
-  const inconclusive = warnings.length > 0;
-  const output: CheckOutput = {
-    ...buildOutput(
-      input,
-      { ...found, warnings: history.warnings ?? [], notes: [...history.notes, note] },
-      context,
-    ),
-    guarantee: 'eventual',
-    inconclusive,
-    ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
-  };
+  const { note, ...checked } = checkEventualFile(history);
   const check = (other: HistoryFile): string => checkEventualFile(other).verdict;
-  const all = [...output.warnings];
-  const onWarning = (warning: string): void => void all.push(warning);
-  const { readOptions, isStrict } = request;
-  const doubt = reviewVerdict(history, verdict, {
-    sources,
-    readOptions,
-    isStrict,
-    check,
-    onWarning,
-  });
-  const report = { output: { ...output, warnings: all }, sentences, page: null };
-  return doubt ? withdraw(report, doubt) : report;
+  const open = reviewVerdict(history, checked.verdict, { check });
+  const { verdict, cause, anomaly, core, sentences } = open
+    ? {
+        verdict: 'unknown' as const,
+        cause: open.cause,
+        anomaly: null,
+        core: [],
+        sentences: [open.explanation],
+      }
+    : checked;
+  const found = {
+    result: { verdict, cause, states: 0 },
+    anomaly,
+    sentences,
+    conflict: core,
+    core,
+    minimal: null,
+    closeUp: null,
+    warnings: history.warnings ?? [],
+    notes: [...history.notes, note],
+  };
+  const context = { request, history, sources, ms: msSoFar(), evidence: null };
+  const output = buildOutput(toCheckable(history), found, context);
+  return { output: { ...output, guarantee: 'eventual' }, sentences, page: null };
 }
 
 function rejectRaceFiles(sources: readonly Source[]): void {
@@ -281,8 +229,7 @@ interface OutputContext {
   readonly history: HistoryFile;
   readonly sources: readonly Source[];
   readonly ms: number;
-  readonly evidence: HistoryEvidence | null;
-  readonly extraWarnings: readonly string[];
+  readonly evidence: Evidence | null;
 }
 
 /** The result of a check for linearizability or for eventual consistency. */
@@ -292,11 +239,20 @@ interface Decision extends Omit<FileCheck, 'result'> {
 
 function buildOutput(
   { model, operations }: CheckInput,
-  { result, anomaly, sentences, core, minimal, closeUp, checks, notes, warnings }: Decision,
-  { request, history, sources, ms, evidence, extraWarnings }: OutputContext,
+  {
+    result,
+    anomaly,
+    sentences,
+    conflict,
+    core,
+    minimal,
+    closeUp,
+    checks,
+    notes,
+    warnings,
+  }: Decision,
+  { request, history, sources, ms, evidence }: OutputContext,
 ): CheckOutput {
-  const evidenceWarnings = evidence?.warnings ?? [];
-  const inconclusive = evidenceWarnings.length > 0;
   const isDefaultTimeout =
     result.verdict === 'unknown' && result.cause === 'time' && request.limits.maxMs === undefined;
   const toItems = (ids: readonly number[]): CoreItem[] =>
@@ -311,6 +267,7 @@ function buildOutput(
     ms,
     anomaly,
     explanation: sentences.length === 0 ? null : sentences.join(' '),
+    conflict: toItems(conflict),
     core: toItems(core),
     minimal,
     closeUp: closeUp === null ? null : toItems(closeUp),
@@ -321,11 +278,9 @@ function buildOutput(
       ...(result.verdict === 'violation' && !request.isEventual ? suggestEventual(history) : []),
       ...(isDefaultTimeout ? [{ count: 1, text: TIME_LIMIT_HINT }] : []),
     ],
-    evidence: evidence?.evidence ?? null,
-    inconclusive,
-    warnings: [...warnings, ...extraWarnings, ...evidenceWarnings],
+    evidence,
+    warnings,
     ...(checks && { checks }),
-    ...(inconclusive && request.isStrict && { verdict: 'unknown', cause: 'inconclusive' }),
   };
 }
 

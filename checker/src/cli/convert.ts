@@ -11,13 +11,13 @@ import { printData, warn } from './io.ts';
 import type { Io } from './io.ts';
 import { resolveInputs } from './load.ts';
 import { Refusal } from './errors.ts';
-import { formatNote } from './reporter.ts';
+import { formatNote } from './remarks.ts';
 import { runJob } from './run-job.ts';
 import { saveHistory } from './save.ts';
 
 /**
  * Throws `Refusal` for invalid arguments or file errors, and `FormatError` if the history cannot be
- * parsed or converted.
+ * parsed or converted. Throws `AmbiguityError` if the output would settle an open verdict.
  */
 export async function convertCommand(io: Io, args: Arguments): Promise<ExitCode> {
   const { files, to, out, readOptions } = args;

@@ -3,7 +3,7 @@
  * code.
  */
 
-import { FormatError } from '../formats/index.ts';
+import { AmbiguityError, FormatError } from '../formats/index.ts';
 import { InitialValueError } from '../internal/formats.ts';
 import { HistoryError } from '../index.ts';
 import { EXIT } from './exit-codes.ts';
@@ -47,6 +47,7 @@ export function toErrorOutput(error: unknown): ErrorOutput {
   if (error instanceof FormatError) {
     return createOutput(error.code, error.message, `${error.file}:${error.line}:${error.column}`);
   }
+  if (error instanceof AmbiguityError) return createOutput(error.code, error.message, '');
   if (error instanceof Refusal) return createOutput(error.code, error.message, error.where);
   if (error instanceof InitialValueError)
     return createOutput('arguments', error.message, '--initial');
@@ -57,5 +58,6 @@ export function toErrorOutput(error: unknown): ErrorOutput {
 }
 
 export function exitCodeOf({ code }: ErrorOutput): ExitCode {
+  if (code === 'ambiguous') return EXIT.unknown;
   return code === 'internal' || code === 'memory' ? EXIT.internal : EXIT.refused;
 }

@@ -24,22 +24,29 @@ Input
   --initial V        Initial value, as JSON or text. Default: set by the format or the model.
   --nil anything|absent
                      Whether a read of nil matches any value or means that no value exists.
-                     Default: anything for a register or cas-register in Jepsen's EDN or text
-                     format, as in Knossos; otherwise absent.
+                     Default: a verdict must hold for both for a register or cas-register in
+                     Jepsen's EDN or text format; otherwise absent.
+  --key COLUMN,...   The columns or fields that form the key, for example tenant,key, or none.
+                     Default: a verdict must hold with and without each unknown column.
   --independent      Read values as [key value] pairs, as jepsen.independent writes them.
                      Default: detected from the file.
-  --no-independent   Do not read values as [key value] pairs, even if they look like pairs,
-                     and do not try an unrecognized column or field as the key.
+  --no-independent   Do not read values as [key value] pairs, even if they look like pairs.
   --failures observed|ignored
                      With observed, a failed cas proves that its precondition was false, and a
                      failed dequeue proves that the queue was empty.
-                     Default: observed for etcd-log; otherwise ignored. A failed read that reports
-                     a missing key is checked unless you pass ignored.
+                     Default: observed for etcd-log. Otherwise a verdict must hold with and without
+                     the failures whose error may be an answer.
+  --returns new|old|ignored
+                     Whether an update returns the new state, the old state, or something that is
+                     not checked, such as a version. Default: a verdict must hold for the meanings
+                     that fit the file.
   --order lines|time|index
                      Event order to use when :time or :index contradicts the line order.
                      Default: index if every event has a unique :index; otherwise lines.
+                     In a table, time allows the operations of one client to overlap.
   --rename OLD=NEW,...
                      Map operation names to those of the model, for example fetch=get,store=put.
+  --skip NAME,...    Leave out these operations or named processes, which do not access the data.
   --outcomes TEXT=MEANING,...
                      State what a status, error or flag means: ok, missing, refused, fail or
                      unknown. For example 'E42=missing,get:false=missing,shard*=unknown'.
@@ -64,9 +71,6 @@ Limits
 
 Output
   --json             Print exactly one JSON object per history, including for errors.
-  --strict           Exit with code 2 if a pass lacks evidence: an operation type never completed,
-                     clients never overlapped, or the pass depends on the default of --nil or
-                     --failures. Default: exit with code 0.
   --html FILE        Write the history to FILE as a standalone HTML page. Replaces only a page.
   --no-explain       Print the verdict without an explanation.
   --to NAME          Output format for convert: ${OUTPUT_FORMATS.join(', ')}

@@ -10,10 +10,11 @@ import { Refusal, toErrorOutput } from './errors.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { EXIT, mostSevereExitCode } from './exit-codes.ts';
 import type { Io } from './io.ts';
-import { colorize, formatInteger, print, warn } from './io.ts';
+import { colorize, formatInteger, print } from './io.ts';
 import type { IsolationReport } from './isolation-report.ts';
 import { resolveInputs } from './load.ts';
-import { formatNote, printError } from './reporter.ts';
+import { formatNote } from './remarks.ts';
+import { printError } from './reporter.ts';
 import { runJob } from './run-job.ts';
 import { checkPagePath, savePage } from './save.ts';
 import { MEMORY_HINT } from './subprocess.ts';
@@ -22,6 +23,8 @@ const FORMAT = 'porcupine-ts/isolation@1';
 
 const SEARCH_HINT = 'To search without a limit, use --max-ms none.';
 const CAUSES = {
+  ambiguous: 'ambiguous',
+  inconclusive: 'inconclusive',
   reads: 'no committed transaction read anything',
   states: `the search for an order of the writes reached its step limit. ${SEARCH_HINT}`,
   time: `the search for an order of the writes reached its time limit. ${SEARCH_HINT}`,
@@ -51,7 +54,8 @@ export async function isolationCommand(
       `--html supports only one history, but received ${entries.length}. Check each file separately.`,
       '--html',
     );
-  const { initial = null, order } = args.readOptions;
+  const { readOptions } = args;
+  const { initial = null } = readOptions;
   const { maxMemoryBytes: _, ...limits } = args.limits;
   if (typeof initial === 'object' && initial !== null)
     throw new Refusal(
@@ -66,17 +70,15 @@ export async function isolationCommand(
       const result = await runJob(io, {
         job: 'isolation',
         history: await entry.open(),
-        options: { ...limits, ...(order && { order }), isolation, initial },
+        options: { ...limits, readOptions, isolation, initial },
       });
       if (args.isJson) print(io, JSON.stringify({ format: FORMAT, file: entry.name, ...result }));
       else printResult(io, entries.length > 1 ? `${entry.name}: ` : '', result, args.shouldExplain);
-      if (args.html !== null) await savePage(args.html, renderIsolationPage(entry.name, result));
-      const lacksEvidence = result.verdict !== 'violation' && result.counts.observedWrites === 0;
-      if (lacksEvidence)
-        warn(io, [
-          `${entry.name}: no committed transaction read the write of another one, so the history is no evidence of isolation`,
-        ]);
-      codes.push(lacksEvidence && args.isStrict ? EXIT.unknown : VERDICTS[result.verdict][2]);
+      const { cause: _cause, explanation, ...shown } = result;
+      const notes = [...(explanation ? [explanation] : []), ...notesOf(result)];
+      if (args.html !== null)
+        await savePage(args.html, renderIsolationPage(entry.name, shown, notes));
+      codes.push(VERDICTS[result.verdict][2]);
     } catch (error) {
       const output = toErrorOutput(error);
       codes.push(
@@ -102,6 +104,22 @@ function printLost(io: Io, file: string, { isolation, isJson }: Arguments): Exit
   return EXIT.unknown;
 }
 
+/** Returns the notes that the terminal and the page show alike. */
+function notesOf({ verdict, workload, anomalies, counts, notes }: IsolationReport): string[] {
+  const unchecked = {
+    count: counts.uncheckedReads ?? 0,
+    text: 'reads of aborted or indeterminate transactions, not checked',
+  };
+  const lines = [...notes, unchecked].filter(({ count }) => count > 0).map(formatNote);
+  if (verdict === 'no-anomaly-found')
+    lines.push('This is not a proof, because the checked events do not reveal every dependency.');
+  if (anomalies.some(({ name }) => name === 'never-written'))
+    lines.push(
+      `hint: if the keys had values before the history began, ${workload === 'rw-register' ? 'use --initial VALUE or ' : ''}record a first transaction that writes them`,
+    );
+  return lines;
+}
+
 function printResult(
   io: Io,
   prefix: string,
@@ -124,12 +142,7 @@ function printResult(
     io,
     `  ${workload} transactions: ${count('committed')}, ${count('aborted')}, ${count('indeterminate')}`,
   );
-  const unchecked = {
-    count: counts.uncheckedReads ?? 0,
-    text: 'reads of aborted or indeterminate transactions, not checked',
-  };
-  for (const note of [...result.notes, unchecked])
-    if (note.count > 0) print(io, `  ${formatNote(note)}`);
+  for (const note of notesOf(result)) print(io, `  ${note}`);
   for (const [each, [heading]] of Object.entries(VERDICTS)) {
     const matching = ISOLATION_LEVELS.filter((level) => levels[level] === each);
     if (matching.length > 0)
@@ -140,13 +153,7 @@ function printResult(
   }
   if (allowedAnomalies.length > 0)
     print(io, `  found, but allowed by ${isolation}: ${names(allowedAnomalies)}`);
-  if (verdict === 'no-anomaly-found')
-    print(io, '  This is not a proof, because the checked events do not reveal every dependency.');
-  if (anomalies.some(({ name }) => name === 'never-written'))
-    print(
-      io,
-      `  hint: if the keys had values before the history began, ${workload === 'rw-register' ? 'use --initial VALUE or ' : ''}record a first transaction that writes them`,
-    );
+  if (result.explanation) print(io, `\n${result.explanation}`);
   if (shouldExplain)
     for (const anomaly of anomalies)
       for (const line of ['', ...formatTransactionAnomaly(anomaly)]) print(io, line);

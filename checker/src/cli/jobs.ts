@@ -3,7 +3,7 @@
 import type { Note, OutputFormat } from '../internal/formats.ts';
 import type { ReadOptions } from '../formats/index.ts';
 import { readSources } from '../formats/index.ts';
-import { streamHistory } from '../internal/formats.ts';
+import { assertUnambiguous, streamHistory } from '../internal/formats.ts';
 import { isRaceFile, parseRaceFile, renderRace } from '../internal/page.ts';
 import type { Content } from '../text/content.ts';
 import { collect } from '../text/content.ts';
@@ -20,14 +20,12 @@ function* encode(pieces: Iterable<string>): Generator<Uint8Array> {
 async function convert(
   input: LoadedHistory,
   { to, readOptions }: { readonly to: OutputFormat; readonly readOptions: ReadOptions },
-): Promise<{ content: Content; warnings: string[]; notes: readonly Note[] }> {
+): Promise<{ content: Content; warnings: readonly string[]; notes: readonly Note[] }> {
   const history = readSources(decodeFiles(input), readOptions);
-  const warnings = [...(history.warnings ?? [])];
-  if (history.nil === 'anything')
-    warnings.push('reads of nil were omitted; use --nil absent to keep them');
+  assertUnambiguous(history);
   return {
     content: await collect(encode(streamHistory(history, to))),
-    warnings,
+    warnings: history.warnings ?? [],
     notes: history.notes,
   };
 }

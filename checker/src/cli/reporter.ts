@@ -3,7 +3,6 @@
  * explanation follows when ready.
  */
 
-import { describeEvidence } from '../internal/index.ts';
 import { drawTimeline } from './draw-timeline.ts';
 import { EXIT } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
@@ -17,6 +16,7 @@ import {
 } from './io.ts';
 import type { Io, StatusLine } from './io.ts';
 import type { CheckOutput, CheckReport } from './check-report.ts';
+import { formatCount, formatRemarks } from './remarks.ts';
 import { exitCodeOf } from './errors.ts';
 import { MEMORY_HINT } from './subprocess.ts';
 import type { ErrorOutput } from './errors.ts';
@@ -115,16 +115,11 @@ function printDetails(io: Io, { output, sentences }: CheckReport, hasMultipleFil
   const reason = output.anomaly ?? output.cause;
   print(io, reason === null ? '' : colorize(io, color, `: ${reason}`));
   print(io, formatStatistics(output));
-  for (const note of output.notes) print(io, `  ${formatNote(note)}`);
-  if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
-  for (const { holds, description, reads } of output.checks ?? [])
-    print(io, `${holds ? 'holds' : 'fails'}: ${description} (${formatCount(reads, 'reads')})`);
+  for (const line of formatRemarks(output)) print(io, line);
   for (const warning of output.warnings)
     print(io, `${colorize(io, 'yellow', 'warning')}: ${warning}`);
-  if (output.inconclusive && output.verdict !== 'unknown')
-    print(io, 'With --strict, an inconclusive pass exits with code 2.');
   if (sentences.length > 0) print(io, `\n${sentences.join('\n')}`);
-  const timeline = drawTimeline(output.closeUp ?? output.core);
+  const timeline = drawTimeline(output.conflict);
   if (timeline.length > 0) print(io, `\n${timeline.join('\n')}`);
   if (hasMultipleFiles) print(io, '');
 }
@@ -185,6 +180,7 @@ function noVerdictOutput(file: string, cause: string): Partial<CheckOutput> {
     cause,
     anomaly: null,
     explanation: null,
+    conflict: [],
     core: [],
     file,
     notes: [],
@@ -196,16 +192,4 @@ function formatStatistics({ model, operations, partitions, ms, states }: CheckOu
   const partitionText = partitions > 1 ? ` in ${formatInteger(partitions)} partitions` : '';
   const time = ms < 10 ? ms.toFixed(1) : formatInteger(Math.round(ms));
   return `${model}, ${formatCount(operations, 'operations')}${partitionText}, ${formatCount(states, 'states')}, ${time} ms`;
-}
-
-function formatCount(count: number, text: string): string {
-  return `${formatInteger(count)} ${count === 1 ? text.replace(/(\w{3})s(?=[ ,]|$)/, '$1') : text}`;
-}
-
-/**
- * Formats a parser note with its number of occurrences. A note that starts with `hint:` or
- * `assumption:` is printed without a number.
- */
-export function formatNote({ count, text }: CheckOutput['notes'][number]): string {
-  return /^(hint|assumption):/.test(text) ? text : formatCount(count, text);
 }

@@ -38,6 +38,7 @@ import type {
   SetOutput,
   StackOutput,
 } from '../internal/index.ts';
+import type { Source } from './format-error.ts';
 import type { PlainValue } from './syntax/edn.ts';
 
 /** The names of the supported input formats. */
@@ -122,6 +123,28 @@ export interface Note {
   readonly count: number;
 }
 
+/** Something that a file leaves open, and that may decide its verdict. */
+export interface Question {
+  /** Completes the sentence "The verdict depends on". */
+  readonly subject: string;
+  /** Names the flags that answer the question, in full sentences. */
+  readonly remedy: string;
+  /** The verdict that another answer could change. */
+  readonly affects: 'pass' | 'violation' | 'both';
+  /** The options that give the other answer. Absent if it cannot be tried. */
+  readonly reading?: Reading;
+}
+
+/** Read options, with the choices for which no flag exists. */
+export interface Reading extends ReadOptions {
+  /** Whether an ambiguous outcome allows only what all of its meanings allow. */
+  readonly hasStrongOutcomes?: boolean;
+  /** Whether that also applies to the failures that Jepsen ignores. */
+  readonly hasStrongFailures?: boolean;
+  /** Whether an operation ends at the latest when the next one of its client starts. */
+  readonly hasSerialClients?: boolean;
+}
+
 /**
  * A parsed history for model `M`. Depending on the format, timestamps are either event indexes or
  * the times recorded in the file. If `isKeyed` is true, every input has a `key` that identifies an
@@ -149,15 +172,13 @@ export interface HistoryOf<M extends ModelName> {
   readonly faults?: readonly Fault[];
   /** The call times of the operations marked `:final? true`. Absent if there are none. */
   readonly finalCalls?: readonly number[];
-  /** How reads of nil were interpreted. Absent if the `nil` option cannot affect this history. */
-  readonly nil?: 'absent' | 'anything';
-  /** Present if a failure whose error may be an answer was ignored by default. */
-  readonly failures?: 'ignored';
-  /** Describes the first ambiguous outcomes, if there are any. See `reviewVerdict`. */
-  readonly ambiguous?: readonly string[];
-  /** The ignored columns or fields that could be the key, if there are any. See `reviewVerdict`. */
+  /** What the file leaves open. If there is any, `operations` is only one reading of the file. */
+  readonly questions?: readonly Question[];
+  /** The unknown columns or fields that could be the key or a part of it, if there are any. */
   readonly possibleKeys?: readonly string[];
-  /** Warnings about options that had no effect and assumptions that may make the verdict wrong. */
+  /** What the history was read from. Present with `questions` or `possibleKeys`. */
+  readonly origin?: { readonly sources: readonly Source[]; readonly options: ReadOptions };
+  /** Warnings about options that had no effect. */
   readonly warnings?: readonly string[];
 }
 
@@ -177,8 +198,8 @@ export interface ReadOptions {
   readonly format?: FormatName;
   /**
    * The meaning of a read that returns nil in a Jepsen history. With `absent`, no value existed.
-   * With `anything`, the read matches any value, as in Knossos. Default: `anything` for a register
-   * or cas-register in Jepsen's EDN or text format, and `absent` otherwise.
+   * With `anything`, the read matches any value, as in Knossos. Default: a verdict must hold for
+   * both for a register or cas-register in Jepsen's EDN or text format. Otherwise `absent`.
    */
   readonly nil?: 'absent' | 'anything';
   /**
@@ -187,17 +208,31 @@ export interface ReadOptions {
    */
   readonly independent?: boolean;
   /**
-   * With `observed`, a compare-and-set that failed its precondition and a dequeue that failed on an
-   * empty queue are checked as observations of the state. Default: `observed` for etcd logs, as in
-   * Porcupine, and `ignored` otherwise, as in Jepsen. A failed read that reports a missing key is
-   * checked unless `ignored` is given. So is a cas or dequeue that states its reason, unless the
-   * format or the name of the error is Jepsen's own.
+   * The columns or fields that together form the key, for example `['tenant', 'key']`. The name `key`
+   * stands for the key that the format defines, and `[]` for one object. Default: that key, and a
+   * verdict must also hold with each unknown column as a part of it.
+   */
+  readonly key?: readonly string[];
+  /** The operations or named processes to leave out, because they do not access the data. Default: `[]`. */
+  readonly skip?: readonly string[];
+  /**
+   * Whether an update returns the new state, the old state, or something that is not checked, such
+   * as a version. Default: a verdict must hold for the meanings that fit the file.
+   */
+  readonly returns?: 'new' | 'old' | 'ignored';
+  /**
+   * With `observed`, a compare-and-set that failed its precondition, a dequeue that failed on an
+   * empty queue and a read that failed on a missing key are checked as observations of the state.
+   * With `ignored`, they show nothing, as in Jepsen. Default: `observed` for etcd logs, as in
+   * Porcupine. Otherwise a failure that states such a reason is checked, and if the format or the
+   * name of the error is Jepsen's own, the verdict must hold for both values.
    */
   readonly failures?: 'observed' | 'ignored';
   /**
    * The event order to use when the line order of a Jepsen history contradicts `:time` or `:index`.
    * Default: `index` if every event has a unique `:index`. Otherwise line order is used, and a
-   * history whose times are incompatible with that order is rejected.
+   * history whose times are incompatible with that order is rejected. In a table, `time` states that
+   * the times are right even if the operations of one client overlap.
    */
   readonly order?: OrderBy;
   /**
@@ -229,23 +264,25 @@ export interface Fault {
   readonly to: number | null;
 }
 
-/** Counts skipped or specially treated input, and produces one note per distinct message. */
+/** Collects the notes and the questions of a reader, each distinct one once. */
 export interface Tally {
-  /** `mayBeRead` marks skipped input that may be the result of a read. */
-  count(text: string, mayBeRead?: boolean): void;
-  mayHideReads(): boolean;
+  count(text: string): void;
+  ask(question: Question): void;
   notes(): Note[];
+  questions(): Question[];
 }
 
 export function newTally(): Tally {
   const counts = new Map<string, number>();
-  let mayHideReads = false;
+  const questions = new Map<string, Question>();
   return {
-    count(text, mayBeRead = false) {
-      counts.set(text, (counts.get(text) ?? 0) + 1);
-      mayHideReads ||= mayBeRead;
-    },
-    mayHideReads: () => mayHideReads,
+    count: (text) => void counts.set(text, (counts.get(text) ?? 0) + 1),
+    ask: (question) => void questions.set(question.subject, question),
     notes: () => [...counts].map(([text, count]) => ({ text, count })),
+    questions: () => [...questions.values()],
   };
 }
+
+/** Quotes the value of a flag for a shell, if it needs that. */
+export const quoteForShell = (text: string): string =>
+  /^[\w,.=/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,6 +1,6 @@
 /**
  * Parses the lin-hist/1 format: a header line followed by one line per operation, in call order.
- * The header gives the model and an optional `initial` value, which defaults to "" for kv. A
+ * The header gives the model and an optional `initial` value. A
  * process may have several operations in flight, because recorded histories contain such overlaps.
  */
 
@@ -15,10 +15,11 @@ import type { PlainValue } from './syntax/edn.ts';
 import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
 import { MODEL_NAMES, newTally } from './history-file.ts';
-import type { HistoryFile, ModelName, ReadOptions, Tally } from './history-file.ts';
+import type { HistoryFile, HistoryOf, ModelName, ReadOptions, Tally } from './history-file.ts';
 import { parseJson } from './syntax/json-offsets.ts';
 import { newOutcomeLookup } from './outcomes/option.ts';
 import type { OutcomeLookup } from './outcomes/option.ts';
+import { initialQuestion } from './outcomes/placeholders.ts';
 import { renameOperation } from './operations/rename.ts';
 import { windowOf } from './syntax/streamed-source.ts';
 import type { TextWindow } from './syntax/text-window.ts';
@@ -38,10 +39,10 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
   const metadata = {
     source,
     format: 'lin-hist' as const,
-    initial: initial === undefined && model === 'kv' ? '' : initial,
+    initial,
     isKeyed: independent === true,
     options: { ...options, ...(independent === false && { independent }) },
-    notes: () => tally.notes(),
+    tally,
   };
   const outcomes = newOutcomeLookup(options.outcomes);
   let numbers: ReadonlyMap<string, number> | undefined;
@@ -51,6 +52,7 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
       source,
       isKeyed: metadata.isKeyed,
       ignoresKeys: !metadata.isKeyed && model !== 'kv',
+      notesKeys: options.key === undefined,
       isSet: model === 'set',
       clock: newClock(tally),
       tally,
@@ -60,9 +62,24 @@ export function readLinHist(source: Source, options: ReadOptions): HistoryFile {
     }),
     metadata,
   );
-  // Tables share the name of this format, and use the option.
-  const warning = '--failures has no effect: the lin-hist format does not use it';
-  return options.failures ? { ...history, warnings: [warning] } : history;
+  return history.model === 'kv' && initial === undefined ? withInferredInitial(history) : history;
+}
+
+/** Whether a read returns `value`, or a cas compares with it. */
+function observesValue({ operations }: HistoryOf<'kv'>, value: '' | null): boolean {
+  return operations.some((operation) => {
+    const { input } = operation;
+    if (input.kind === 'cas') return input.from === value;
+    return input.kind === 'get' && operation.return !== null && operation.output === value;
+  });
+}
+
+/** Keys start as "", unless the file spells a missing value only as null. */
+function withInferredInitial(history: HistoryOf<'kv'>): HistoryFile {
+  if (!observesValue(history, null)) return { ...history, initial: '' };
+  if (!observesValue(history, '')) return { ...history, initial: null };
+  const questions = [...(history.questions ?? []), initialQuestion(null, '')];
+  return { ...history, initial: '', questions };
 }
 
 interface Header {
@@ -122,6 +139,7 @@ interface RowContext {
   readonly source: Source;
   readonly isKeyed: boolean;
   readonly ignoresKeys: boolean;
+  readonly notesKeys: boolean;
   readonly isSet: boolean;
   readonly clock: Clock;
   readonly tally: Tally;
@@ -147,7 +165,18 @@ function* parseRows(context: RowContext): Generator<ParsedOperation> {
 }
 
 function parseRow(
-  { source, isKeyed, ignoresKeys, isSet, clock, tally, rename, outcomes, numberOf }: RowContext,
+  {
+    source,
+    isKeyed,
+    ignoresKeys,
+    notesKeys,
+    isSet,
+    clock,
+    tally,
+    rename,
+    outcomes,
+    numberOf,
+  }: RowContext,
   offset: number,
   row: unknown,
 ): ParsedOperation {
@@ -171,8 +200,7 @@ function parseRow(
   // The key of a set's operation is its element, unless it has an argument.
   const isKeyIgnored =
     ignoresKeys && key !== '' && key !== null && !(isSet && (argument ?? key) === key);
-  if (isKeyIgnored)
-    tally.count('keys that the model ignores (use --independent to check each key separately)');
+  if (isKeyIgnored && notesKeys) tally.count('keys that the model ignores');
   const end = hasResult ? clock.toNumber(to) : Infinity;
   if (end === undefined) throw timestampError(source, offset, 'return', to);
   if (end < call)

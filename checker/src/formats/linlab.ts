@@ -44,13 +44,14 @@ export function readLinlab(source: Source, options: ReaderOptions): HistoryFile 
   }
   const operations = pairOperations(source, events as Events, offsets);
   const model = options.model ?? inferModel(events as Events);
+  const { key, ignoredByInput } = options;
   const metadata = {
     source,
     format: 'linlab' as const,
     initial: options.initial,
     isKeyed: false,
-    options: options.ignoredByInput ? { ignoredByInput: options.ignoredByInput } : {},
-    notes: () => tally.notes(),
+    options: { ...(key && { key }), ...(ignoredByInput && { ignoredByInput }) },
+    tally,
   };
   for (const { outcome } of operations) {
     if (outcome === 'fail') tally.count('failed operations, which had no effect');

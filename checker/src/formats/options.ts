@@ -14,19 +14,32 @@ const CHOICES: Readonly<Record<OptionName, readonly unknown[] | null>> = {
   nil: ['absent', 'anything'],
   failures: ['observed', 'ignored'],
   order: ORDERS,
+  returns: ['new', 'old', 'ignored'],
   independent: null,
+  key: null,
+  skip: null,
   initial: null,
   rename: null,
   outcomes: null,
 };
 
 const UNUSED_BY_FORMAT: Readonly<Partial<Record<FormatName, readonly OptionName[]>>> = {
-  'etcd-log': ['order', 'rename'],
+  'etcd-log': ['order'],
   'jepsen-text': ['order'],
-  'lin-hist': ['nil', 'order'],
-  table: ['nil', 'order'],
-  linlab: ['nil', 'failures', 'order', 'independent', 'rename', 'outcomes'],
-  'etcd-report': ['nil', 'failures', 'order', 'independent', 'model', 'rename', 'outcomes'],
+  'lin-hist': ['nil', 'order', 'skip', 'failures'],
+  table: ['nil'],
+  linlab: ['nil', 'failures', 'order', 'independent', 'rename', 'outcomes', 'skip'],
+  'etcd-report': [
+    'nil',
+    'failures',
+    'order',
+    'independent',
+    'model',
+    'rename',
+    'outcomes',
+    'key',
+    'skip',
+  ],
 };
 
 /** Operations whose failure can reveal the state. */
@@ -34,10 +47,19 @@ const OBSERVING_OPERATIONS = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'cas'];
 
 export const READ_OPTIONS: readonly string[] = Object.keys(CHOICES);
 
+/** Parses a flag that lists names. They may have the leading colon of a keyword. */
+export const parseNames = (text: string): string[] =>
+  text.split(',').map((name) => name.trim().replace(/^:/, ''));
+
+/** Parses the value of `--key`. */
+export const parseKey = (text: string): string[] => (text === 'none' ? [] : parseNames(text));
+
 /** Drops undefined options, so that defaults apply. Throws RangeError for an invalid value. */
 export function validateOptions(options: ReadOptions): ReadOptions {
   const entries = Object.entries(options).filter(([, value]) => value !== undefined);
   for (const [name, value] of entries) {
+    if ((name === 'key' || name === 'skip') && !Array.isArray(value))
+      throw new RangeError(`${name} must be an array of names, but received ${String(value)}`);
     const choices = CHOICES[name as OptionName];
     if (!choices || choices.includes(value)) continue;
     throw new RangeError(

@@ -1,29 +1,29 @@
 /** Detects the format of a history and dispatches to the matching parser. */
 
 import { assertKnownOptions } from '../internal/index.ts';
-import { readEtcdLog, ETCD_LOG_MARKER } from './etcd/log.ts';
+import { ETCD_LOG_MARKER } from './etcd/log.ts';
 import { readEtcdReport } from './etcd/report.ts';
 import { errorAt, isStreamed, previewValue } from './format-error.ts';
 import type { Source } from './format-error.ts';
 import { FORMATS } from './history-file.ts';
 import type { FormatName, HistoryFile, ReadOptions } from './history-file.ts';
-import { looksLikeJepsenJson, readJepsenJson } from './jepsen/json.ts';
-import { looksLikeJepsenText, readJepsenLines } from './jepsen/lines.ts';
-import { hasKeys, readJepsen } from './jepsen/edn.ts';
+import { looksLikeJepsenJson } from './jepsen/json.ts';
+import { looksLikeJepsenText } from './jepsen/lines.ts';
+import { hasKeys } from './jepsen/edn.ts';
+import { readJepsen } from './jepsen/history.ts';
 import { endOfValue } from './syntax/json-offsets.ts';
 import { readLinlab } from './linlab.ts';
 import { EXPECTED_HEADER, readLinHist } from './lin-hist.ts';
 import { READ_OPTIONS, unusedOptionWarnings, validateOptions } from './options.ts';
 import type { ReaderOptions } from './outcomes/outcomes.ts';
-import { resolvePlaceholders } from './outcomes/placeholders.ts';
-import { possibleKeyWarnings } from './verdict/possible-keys.ts';
+import { initialQuestions, resolvePlaceholders } from './outcomes/placeholders.ts';
 import { checkSums } from './operations/sums.ts';
 import { looksLikeCsv, looksLikeJsonRows } from './table/rows.ts';
 import { readTable } from './table/table.ts';
 import { headOf } from './syntax/streamed-source.ts';
 
 /** The number of leading characters examined to detect the format. */
-const DETECTION_LENGTH = 1 << 16;
+export const DETECTION_LENGTH = 1 << 16;
 const FORMAT_FIELD_LENGTH = 1024;
 const LIN_HIST_HEADER = /"format"\s*:\s*"lin-hist\\?\//;
 
@@ -53,26 +53,21 @@ export function readSources(sources: readonly Source[], options: ReadOptions = {
     throw new TypeError('readSources requires at least one source, but received an empty array');
   const validOptions = validateOptions(options);
   const history = readFormat(sources, validOptions);
-  const warnings = [
-    ...unusedOptionWarnings(validOptions, history),
-    ...(history.warnings ?? []),
-    ...possibleKeyWarnings(history),
-    ...checkSums(source, history),
-  ];
-  return warnings.length === 0 ? history : { ...history, warnings };
+  checkSums(source, history);
+  const warnings = unusedOptionWarnings(validOptions, history);
+  const questions = [...(history.questions ?? []), ...initialQuestions(history)];
+  const isOpen = questions.length > 0 || history.possibleKeys !== undefined;
+  return {
+    ...history,
+    ...(warnings.length > 0 && { warnings }),
+    ...(questions.length > 0 && { questions }),
+    ...(isOpen && { origin: { sources, options: validOptions } }),
+  };
 }
 
-/** Parses a history from at least one source. `overrides` selects another reading of it. */
-export function readFormat(
-  sources: readonly Source[],
-  options: ReadOptions,
-  overrides: ReaderOptions = {},
-): HistoryFile {
-  const history = runParser(sources[0] as Source, sources, {
-    ...validateOptions(options),
-    ...overrides,
-  });
-  return resolvePlaceholders(history, options);
+/** Parses one reading of a history from at least one source. */
+export function readFormat(sources: readonly Source[], options: ReaderOptions): HistoryFile {
+  return resolvePlaceholders(runParser(sources[0] as Source, sources, options), options);
 }
 
 function runParser(source: Source, sources: readonly Source[], options: ReadOptions): HistoryFile {
@@ -90,13 +85,10 @@ function runParser(source: Source, sources: readonly Source[], options: ReadOpti
     case 'jepsen-edn':
     case 'maelstrom':
     case 'kv-text':
-      return readJepsen(source, format, options);
     case 'jepsen-text':
-      return readJepsenLines(source, options);
     case 'jepsen-json':
-      return readJepsenJson(source, options);
     case 'etcd-log':
-      return readEtcdLog(source, options);
+      return readJepsen(source, format, options);
     case 'lin-hist':
       return isTable(headOf(source)) ? readTable(source, options) : readLinHist(source, options);
     case 'table':

@@ -27,7 +27,6 @@ it('keeps the verdict of a small file, and reports an interrupt during its expla
       readOptions: {},
       limits: {},
       shouldExplain: true,
-      isStrict: false,
       isEventual: false,
       wantsPage: false,
     },

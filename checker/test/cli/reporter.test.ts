@@ -18,6 +18,7 @@ const output: CheckOutput = {
   ms: 1,
   anomaly: null,
   explanation: null,
+  conflict: [],
   core: [],
 
   minimal: null,
@@ -26,7 +27,6 @@ const output: CheckOutput = {
   file: 'a',
   notes: [],
   evidence: null,
-  inconclusive: false,
   warnings: [],
 };
 const verdict: CheckReport = { output, sentences: [], page: null };

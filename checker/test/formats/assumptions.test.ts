@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { collectHints } from '../../src/formats/verdict/hints.ts';
-import { checkable, nilWarnings, readHistory } from '../../src/formats/index.ts';
+import { checkFile, readHistory } from '../../src/formats/index.ts';
 import { detectFormat } from '../../src/formats/read.ts';
 import { writeHistory } from '../../src/formats/write.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
 import { generate } from '../generate/generate.ts';
-import { checkOperations, checkSessionGuarantees } from '../../src/index.ts';
+import { checkSessionGuarantees } from '../../src/index.ts';
 import { isRaceFile } from '../../src/page/race-file.ts';
 
 const edn = (f: string, argument: string, response = argument, type = 'ok'): string =>
@@ -19,12 +19,8 @@ const json = (f: string, value: unknown, response: object = {}): string =>
     .join('');
 
 function check(text: string, options: ReadOptions = {}): { verdict: string; warnings: string } {
-  const read = (other: ReadOptions) => readHistory(text, 'history', { ...options, ...other });
-  const history = read({});
-  const { model, operations } = checkable(history);
-  const { verdict } = checkOperations(model, operations);
-  const warnings = [...(history.warnings ?? []), ...nilWarnings(history, verdict, read)];
-  return { verdict, warnings: warnings.join('\n') };
+  const { result, warnings } = checkFile(readHistory(text, 'history', options));
+  return { verdict: result.verdict, warnings: warnings.join('\n') };
 }
 
 const PASS = { verdict: 'linearizable', warnings: '' };
@@ -35,19 +31,8 @@ describe('reads of nil', () => {
     ['JSON', json('write', 1) + json('read', null)],
     ['a set', edn('broadcast', '1') + edn('read', 'nil')],
   ])('a nil read after a write is a violation in %s', (_, text) => {
-    expect(check(text)).toEqual({
-      verdict: 'violation',
-      warnings: expect.stringContaining('With --nil anything the history is linearizable'),
-    });
+    expect(check(text)).toEqual({ verdict: 'violation', warnings: '' });
     expect(check(text, { nil: 'anything' }).verdict).toBe('linearizable');
-  });
-
-  it('a nil read matches any value in a Knossos register, with a warning if that affects the verdict', () => {
-    expect(check(edn('write', '1') + edn('read', 'nil'))).toEqual({
-      verdict: 'linearizable',
-      warnings: expect.stringContaining('With --nil absent the history is a violation'),
-    });
-    expect(check(edn('read', 'nil') + edn('write', '1'))).toEqual(PASS);
   });
 
   it('a nil read of a set means that the set is empty', () => {
@@ -109,10 +94,6 @@ describe('counter and bank sums', () => {
     );
   });
 
-  it('warns about floating-point rounding for fractional amounts', () => {
-    expect(check(edn('inc', '0.1')).warnings).toContain('floating point');
-  });
-
   it('suggests --initial only if a different initial value would explain a counter read', () => {
     const hints = (count: string) =>
       collectHints(
@@ -137,12 +118,7 @@ describe('reader options', () => {
     ['--order has no effect', '0\t:invoke\t:write\t1\n', { order: 'time' }],
     ['--nil has no effect: the stack model', edn('push', '1'), { nil: 'anything' }],
     ['--failures has no effect', edn('acquire', '1'), { failures: 'observed' }],
-    [
-      '"key" names separate',
-      edn('write', '1 :key 1') + edn('write', '1 :key 2'),
-      { model: 'register' },
-    ],
-  ])('an ignored option or field produces the warning "%s"', (warning, text, options) => {
+  ])('an ignored option produces the warning "%s"', (warning, text, options) => {
     expect(check(text, options).warnings).toContain(warning);
   });
 

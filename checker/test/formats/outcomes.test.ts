@@ -110,17 +110,6 @@ it('refuses a client whose operations are unknown', () => {
   expect(() => readHistory(text, 'h')).toThrow('--rename');
 });
 
-it.each([
-  [call(0, 'read', 'nil'), { nil: 'anything' }],
-  [call(0, 'cas', '[1 2]', '[1 2] :error :precondition-failed', 'fail'), { failures: 'ignored' }],
-] as const)('a strict pass may not depend on the default for %j', (events, choice) => {
-  const write = call(0, 'write', '1');
-  expect(verdictOf(write + events)).toBe('linearizable');
-  expect(verdictOf(write + events, {}, true)).toBe('inconclusive');
-  expect(verdictOf(write + events, choice, true)).toBe('linearizable');
-  expect(verdictOf(events + write, {}, true)).toBe('linearizable');
-});
-
 it.each(['', 'a', 'a=gone', 'a=ok,b'])('rejects the setting %j', (text) => {
   expect(() => parseOutcomes(text)).toThrow(RangeError);
 });

@@ -1,11 +1,17 @@
 // @module-tag sampled
 
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkable, checkFile, readHistory, reviewVerdict } from '../../src/formats/index.ts';
-import type { FileCheck, HistoryFile } from '../../src/formats/index.ts';
-import { checkOperations } from '../../src/index.ts';
-import { rows, verdictOf } from './verdict.ts';
+import { readHistory, reviewVerdict } from '../../src/formats/index.ts';
+import type { HistoryFile } from '../../src/formats/index.ts';
+import {
+  DESCRIPTIVE_NAMES,
+  DESCRIPTIVE_PREFIXES,
+  DESCRIPTIVE_SUFFIXES,
+} from '../../src/formats/operations/keys.ts';
+import { checkWithin } from '../../src/formats/verdict/check-file.ts';
+import { reasonOf, rows, verdictOf } from './verdict.ts';
 
 type Step = readonly [f: string, object: string, value: number];
 
@@ -49,24 +55,24 @@ describe.each<[string, (steps: Step[]) => string, string]>([
   [
     'CSV',
     (steps) => csv('path', ...steps.map(([f, path, value]) => `${f},${value},${path}`)),
-    'rename it to key.',
+    'path',
   ],
   [
     'JSON rows',
     (steps) => rows(...steps.map(([op, path, value]) => ({ Input: { op, path, value } }))),
-    'column "path"',
+    'path',
   ],
-  ['EDN', edn, 'rename it to key and use the kv model'],
-  ['kv-text', (steps) => edn(steps, 'key'), 'choose the kv model'],
+  ['EDN', edn, 'path'],
+  ['kv-text', (steps) => edn(steps, 'key'), 'key'],
   [
     'Jepsen JSON',
     (steps) =>
       JSON.stringify(
         events(steps, (type, [f, path, value]) => ({ process: 0, type, f, path, value })),
       ),
-    'field "path"',
+    'path',
   ],
-  ['lin-hist', linHist, 'use --independent'],
+  ['lin-hist', linHist, 'key'],
   [
     'linlab',
     (steps) =>
@@ -79,42 +85,91 @@ describe.each<[string, (steps: Step[]) => string, string]>([
           ...(type === 'ok' ? { output: value } : { input: { kind, path, value } }),
         })),
       }),
-    'remove the field',
+    'path',
   ],
-])('a possible key in %s', (format, write, remedy) => {
-  const readOptions = { model: 'register' } as const;
+])('a possible key in %s', (_, write, name) => {
+  const model = 'register';
 
-  const check = (steps: Step[]): FileCheck => {
+  it.each([
+    ['pass', PASSES_WHOLE, 'violation', 'linearizable'],
+    ['violation', PASSES_SPLIT, 'linearizable', 'violation'],
+  ])('leaves a %s that depends on it to --key', (__, steps, split, whole) => {
     const text = write(steps);
-    const sources = [{ name: 'h', text }];
-    return checkFile(readHistory(text, 'h', readOptions), { sources, readOptions });
-  };
-
-  it('leaves a pass that depends on it, with a warning', () => {
-    const { result, doubt, warnings } = check(PASSES_WHOLE);
-    expect([result.verdict, doubt]).toEqual(['linearizable', undefined]);
-    expect(warnings).toEqual([expect.stringContaining(remedy)]);
-  });
-
-  it('withdraws a violation that depends on it', () => {
-    const { doubt } = check(PASSES_SPLIT);
-    expect(doubt).toEqual({ cause: 'ambiguous', explanation: expect.stringContaining(remedy) });
+    expect(verdictOf(text, { model })).toBe('ambiguous');
+    expect(reasonOf(text, { model })).toContain(
+      `If so, use --key ${name}. Otherwise use --key none.`,
+    );
+    expect(verdictOf(text, { model, key: [name] })).toBe(split);
+    expect(verdictOf(text, { model, key: [] })).toBe(whole);
   });
 
   it('leaves a verdict that holds under both readings', () => {
-    expect(verdictOf(write([...WRITES, ['read', 'b', 2]]), readOptions)).toBe('linearizable');
-    expect(verdictOf(write([...WRITES, ['read', 'b', 1]]), readOptions)).toBe('violation');
+    expect(verdictOf(write([...WRITES, ['read', 'b', 2]]), { model })).toBe('linearizable');
+    expect(verdictOf(write([...WRITES, ['read', 'b', 1]]), { model })).toBe('violation');
+  });
+});
+
+describe.each<[string, (steps: Step[]) => string]>([
+  [
+    'a table',
+    (steps) => csv('tenant,Key', ...steps.map(([f, tenant, value]) => `${f},${value},${tenant},x`)),
+  ],
+  ['kv-text', (steps) => edn(steps, 'key "x" :tenant')],
+  [
+    'independent pairs',
+    (steps) =>
+      edn(steps, 'tenant')
+        .replace(/:value (\d)/g, ':value [7 $1]')
+        .replace(/(:invoke :f :read.*)\d\]/g, '$1nil]'),
+  ],
+])('a possible part of the key in %s', (_, write) => {
+  it.each([
+    ['pass', PASSES_WHOLE, 'violation', 'linearizable'],
+    ['violation', PASSES_SPLIT, 'linearizable', 'violation'],
+  ])('leaves a %s that depends on it to --key', (__, steps, split, whole) => {
+    const text = write(steps);
+    expect(reasonOf(text)).toContain('If so, use --key tenant,key. Otherwise use --key key.');
+    expect(verdictOf(text, { key: ['tenant', 'key'] })).toBe(split);
+    expect(verdictOf(text, { key: ['key'] })).toBe(whole);
+  });
+});
+
+describe('the key option', () => {
+  it('keeps keys apart whose parts join to the same text', () => {
+    const text = csv('x,y', 'write,1,a/b,c', 'write,2,a,b/c', 'read,1,a/b,c');
+    expect(verdictOf(text, { key: ['x', 'y'] })).toBe('linearizable');
   });
 
-  it('is dismissed by independent: false, if the format has that option', () => {
-    expect(verdictOf(write(PASSES_SPLIT), { ...readOptions, independent: false })).toBe(
-      format === 'linlab' ? 'ambiguous' : 'violation',
+  it.each(['code', 'node', 'session'])('takes the column %s from its usual purpose', (name) => {
+    const text = csv(name, 'put,1,a', 'delete,,b', 'get,1,a');
+    expect(verdictOf(text, { key: [name] })).toBe('linearizable');
+  });
+
+  it('refuses a name that no column has, and lists the choices', () => {
+    expect(() => readHistory(csv('path', 'write,1,a'), 'h', { key: ['pth'] })).toThrow(
+      /"pth".*path, none/,
     );
   });
 });
 
+it.each(['latency_ms', 'Duration (µs)', 'nodeId', 'num_retries', 'X.request-id'])(
+  'the column %s is known to describe a call',
+  (name) => {
+    expect(verdictOf(csv(name, 'write,1,1', 'write,2,2', 'read,2,1'))).toBe('linearizable');
+    expect(verdictOf(csv(name, 'write,1,1', 'write,2,2', 'read,1,1'))).toBe('violation');
+  },
+);
+
+it('the manual lists the descriptive names', () => {
+  const manual = readFileSync(new URL('../../docs/spellings.md', import.meta.url), 'utf8');
+  for (const names of [DESCRIPTIVE_NAMES, DESCRIPTIVE_PREFIXES, DESCRIPTIVE_SUFFIXES])
+    expect(manual).toContain(names.map((name) => `\`${name}\``).join(', '));
+});
+
 it.each([
   ['is constant', csv('x', 'write,1,a', 'read,1,a')],
+  ['never repeats', csv('x', 'write,1,a', 'write,2,b', 'read,1,', 'read,1,')],
+  ['follows from the key', csv('key,x', 'write,1,a,1', 'write,2,b,2', 'read,1,a,1')],
   ['only failed operations have', csv('x,status', 'write,1,,ok', 'write,2,a,fail')],
   ['changes during an operation', edn(PASSES_WHOLE).replace('"b"', '"c"')],
   ['the header dismisses', linHist(PASSES_WHOLE, { keyed: false })],
@@ -124,10 +179,8 @@ it.each([
 
 it.each([
   ['a key with gaps', csv('x', 'write,1,a', 'write,2,', 'read,1,a')],
-  ['a key that only writes have', csv('x', 'write,1,', 'write,2,a', 'read,1,')],
-  ['a key that never repeats', csv('x', 'write,1,a', 'read,,b')],
+  ['a key that only writes have', csv('x', 'write,1,', 'write,2,a', 'write,3,a', 'read,1,')],
   ['a column beside an empty key', csv('x,key', 'write,1,a,', 'write,2,b,', 'read,1,a,')],
-  ['a :node for each process', edn(PASSES_SPLIT, 'node').replace(/0(.*"b")/g, '1$1')],
   ['keys that start as ""', edn([...PASSES_SPLIT, ['read', 'c', 7]]).replaceAll('7', '""')],
   [
     'the names of queues',
@@ -161,27 +214,19 @@ function wide(count: number, steps: Step[]): string {
   return csv(columnsOf(count).join(), ...lines);
 }
 
-it('one warning names all possible keys', () => {
-  const names = columnsOf(12).map((name) => `"${name}"`);
-  expect(readHistory(wide(12, PASSES_WHOLE), 'h').warnings).toEqual([
-    expect.stringContaining(names.join(', ')),
-  ]);
+it('one message names all possible keys', () => {
+  expect(reasonOf(wide(3, PASSES_WHOLE))).toMatch(/--key x0\..*could also include "x1", "x2"/);
 });
 
-it.each<[string, string, Step[], number]>([
-  ['a pass needs no check', 'linearizable', PASSES_WHOLE, 0],
-  ['a violation needs a few checks for each', 'violation', [...WRITES, ['read', 'b', 1]], 3 * 20],
-])('with 20 possible keys, %s', (_, verdict, steps, checksMax) => {
-  const text = wide(20, steps);
+it('with 20 possible keys, a violation needs a few checks for each', () => {
+  const text = wide(20, [...WRITES, ['read', 'b', 1]]);
   let checks = 0;
   const check = (history: HistoryFile): string => {
     checks++;
-    const { model, operations } = checkable(history);
-    return checkOperations(model, operations).verdict;
+    return checkWithin({})(history);
   };
-  const sources = [{ name: 'h', text }];
-  expect(reviewVerdict(readHistory(text, 'h'), verdict, { sources, check })).toBeUndefined();
-  expect(checks).toBeLessThanOrEqual(checksMax);
+  expect(reviewVerdict(readHistory(text, 'h'), 'violation', { check })).toBeUndefined();
+  expect(checks).toBeLessThanOrEqual(3 * 20);
 });
 
 it.each([
@@ -191,7 +236,7 @@ it.each([
   expect(verdictOf(wide(count, [...WRITES, ['write', 'a', 3], ['read', 'a', 1]]))).toBe(verdict);
 });
 
-it('a violation stands exactly if it remains with every combination of columns as the key', () => {
+it('a verdict stands exactly if it remains with every combination of columns as the key', () => {
   const cell = fc.constantFrom('a', 'b');
   const row = fc.record({
     f: fc.constantFrom('write', 'read'),
@@ -206,10 +251,10 @@ it('a violation stands exactly if it remains with every combination of columns a
         { model: 'register' },
       );
     const whole = verdictWith('x', () => 'a');
-    const isRemoved = keys.some(
-      (key) => verdictWith('key', (cells) => key.map((i) => cells[i]).join('')) !== 'violation',
+    const isChanged = keys.some(
+      (key) => verdictWith('key', (cells) => key.map((i) => cells[i]).join('')) !== whole,
     );
-    const expected = whole === 'violation' && isRemoved ? 'ambiguous' : whole;
+    const expected = isChanged ? 'ambiguous' : whole;
     expect(verdictWith('x,y,z', (cells) => cells.join())).toBe(expected);
   });
   fc.assert(property);

@@ -1,15 +1,17 @@
 /** Checks the text of a history file as the command line does. */
 
-import { checkFile, readSources } from '../../src/formats/index.ts';
+import { checkFile, readHistory } from '../../src/formats/index.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
 
-/** Returns the verdict, or the cause for which it was withdrawn. */
-export function verdictOf(text: string, readOptions: ReadOptions = {}, isStrict = false): string {
-  const sources = [{ name: 'h', text }];
-  const history = readSources(sources, readOptions);
-  const { result, doubt } = checkFile(history, { sources, readOptions, isStrict });
-  return doubt?.cause ?? result.verdict;
+/** Returns the verdict, or its cause if it is `unknown`. */
+export function verdictOf(text: string, options: ReadOptions = {}): string {
+  const { result } = checkFile(readHistory(text, 'h', options));
+  return result.verdict === 'unknown' ? result.cause : result.verdict;
 }
+
+/** Returns the reason why a file has no verdict. */
+export const reasonOf = (text: string, options: ReadOptions = {}): string =>
+  checkFile(readHistory(text, 'h', options)).sentences.join(' ');
 
 /** Returns the two EDN events of an operation. */
 export const call = (

@@ -17,12 +17,6 @@ import {
 import { examples } from './help.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 
-const strictFlag = (): Option =>
-  new Option(
-    '--strict',
-    'exit with code 2 if a pass is inconclusive, for example because no operations overlap',
-  );
-
 /** Repeats the checker's `MODEL_NAMES`, so that other commands do not load its parsers. */
 const MODELS = [
   ...SPECS,
@@ -47,12 +41,26 @@ function addCheck(program: Command, context: Context): void {
     .addOption(
       new Option(
         '--nil <meaning>',
-        'whether a read of nil in a Jepsen history means that no value exists or matches any value (default: anything for registers in EDN or text format, otherwise absent)',
+        'whether a read of nil in a Jepsen history means that no value exists or matches any value (default: both for registers in EDN or text format, otherwise absent)',
       ).choices(['absent', 'anything']),
     )
     .option(
       '--rename <old=new,...>',
       'map the operation names of the file, for example fetch=get,store=put',
+    )
+    .option(
+      '--key <column,...>',
+      'the columns or fields that form the key, for example tenant,key, or none',
+    )
+    .option(
+      '--skip <name,...>',
+      'leave out these operations or named processes, which do not access the data',
+    )
+    .addOption(
+      new Option(
+        '--returns <state>',
+        'whether an update returns the new state, the old state, or something that is not checked (default: every meaning that fits the file)',
+      ).choices(['new', 'old', 'ignored']),
     )
     .option('--initial <json>', 'the initial value of the object, or of every key')
     .option(
@@ -62,22 +70,20 @@ function addCheck(program: Command, context: Context): void {
     .addOption(
       new Option(
         '--failures <use>',
-        'whether a failed cas proves that its precondition was false (default: observed for etcd logs, otherwise ignored)',
+        'whether a failed cas proves that its precondition was false (default: observed for etcd logs, otherwise both if its error may be an answer)',
       ).choices(['observed', 'ignored']),
     )
     .addOption(
-      new Option('--order <by>', 'how to order the events of a Jepsen history').choices([
-        'lines',
-        'time',
-        'index',
-      ]),
+      new Option(
+        '--order <by>',
+        'how to order the events of a Jepsen history; in a table, time lets a client overlap itself',
+      ).choices(['lines', 'time', 'index']),
     )
     .option('--independent', 'check each key as an independent object (default: detected)')
     .option('--no-independent', 'check the history as one object')
     .addOption(describeDefault(guaranteeFlag(), 'linearizable'))
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())
-    .addOption(strictFlag())
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab check history.edn --spec cas-register'))
     .action(async (file: string, flags: CheckFlags) => {
@@ -94,7 +100,6 @@ function addRecheck(program: Command, context: Context): void {
     .addOption(savedGuaranteeFlag())
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())
-    .addOption(strictFlag())
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab recheck run.json --guarantee sequential'))
     .action(async (file: string, flags: HistoryFlags) => {

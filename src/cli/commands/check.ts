@@ -1,7 +1,7 @@
 // `linlab check` checks a history recorded by any tool against a sequential specification.
 
 import { openSource, parseOutcomes } from 'linlab/porcupine/formats';
-import { parseRename } from 'linlab/porcupine/internal/formats';
+import { parseKey, parseNames, parseRename } from 'linlab/porcupine/internal/formats';
 import type { ReadOptions } from 'linlab/porcupine/formats';
 import type { ModelName, PlainValue } from 'linlab/porcupine/internal/formats';
 import { parseExactly } from 'linlab/porcupine/internal/text';
@@ -22,9 +22,13 @@ import {
 } from '../history/history-check.ts';
 
 export interface CheckFlags
-  extends HistoryFlags, Pick<ReadOptions, 'nil' | 'failures' | 'order' | 'independent'> {
+  extends
+    HistoryFlags,
+    Pick<ReadOptions, 'nil' | 'failures' | 'order' | 'independent' | 'returns'> {
   readonly spec?: ModelName;
   readonly initial?: string;
+  readonly key?: string;
+  readonly skip?: string;
   readonly rename?: string;
   readonly outcomes?: string;
 }
@@ -59,13 +63,17 @@ function parseMappingFlag<T>(flag: string, parse: (text: string) => T, text: str
 }
 
 function readOptionsOf(flags: CheckFlags): ReadOptions {
-  const { nil, failures, order, independent, rename, outcomes, initial } = flags;
+  const { nil, failures, order, independent, rename, outcomes, initial, key, skip, returns } =
+    flags;
   return {
     ...(initial !== undefined && { initial: parseInitial(initial) }),
     ...(nil && { nil }),
     ...(rename !== undefined && { rename: parseMappingFlag('--rename', parseRename, rename) }),
     ...(failures && { failures }),
     ...(order && { order }),
+    ...(returns && { returns }),
+    ...(key !== undefined && { key: parseKey(key) }),
+    ...(skip !== undefined && { skip: parseNames(skip) }),
     ...(independent !== undefined && { independent }),
     ...(outcomes !== undefined && {
       outcomes: parseMappingFlag('--outcomes', parseOutcomes, outcomes),
@@ -98,11 +106,7 @@ export function checkHistory(io: Io, task: HistoryTask<CheckFlags>): ExitCode {
   const source = openSource(name, text);
   if (isForeignHistory(source)) {
     const options = { ...readOptions, ...(flags.spec && { model: flags.spec }) };
-    return printCheckedHistory(
-      io,
-      checkForeignHistory(source, options, checkOptions, flags.strict === true),
-      flags,
-    );
+    return printCheckedHistory(io, checkForeignHistory(source, options, checkOptions), flags);
   }
   // Only linlab can read its own format in full, with YAML, multi-key operations and watches.
   const spec = SPECS.find((each) => each === flags.spec);

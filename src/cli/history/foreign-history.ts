@@ -5,12 +5,11 @@ import {
   checkFile,
   explainFile,
   FormatError,
-  nilWarnings,
   readSources,
   reviewVerdict,
 } from 'linlab/porcupine/formats';
 import { detectFormat, InitialValueError, streamHistory } from 'linlab/porcupine/internal/formats';
-import type { FileCheckOptions, HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
+import type { HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
 import { CliError } from '../../runner/errors.ts';
@@ -21,6 +20,7 @@ import {
   formatConflict,
   linearizabilityOutput,
   STATES_MAX,
+  withoutVerdict,
 } from './history-check.ts';
 
 type Operations = readonly Operation<unknown, unknown>[];
@@ -48,18 +48,15 @@ function invocationIndex(operations: Operations, id: number): number {
 
 function checkLinearizability(
   foreign: HistoryFile,
-  options: FileCheckOptions,
-  { onViolation }: HistoryCheckOptions,
+  { onViolation, statesMax }: HistoryCheckOptions,
 ): CheckedHistory {
-  const { sources, readOptions, limits } = options;
+  const limits = { maxStates: statesMax ?? STATES_MAX };
   const operations: Operations = foreign.operations;
-  const checked = checkFile(foreign, options);
-  if (checked.result.verdict === 'violation' && !checked.doubt) onViolation?.(operations.length);
+  const checked = checkFile(foreign, { limits });
+  if (checked.result.verdict === 'violation') onViolation?.(operations.length);
   const found = explainFile(foreign, checked, limits);
-  const { core, doubt, notes } = found;
+  const { conflict: core, notes, warnings } = found;
   const { verdict } = found.result;
-  const reread = (overrides: ReadOptions): HistoryFile =>
-    readSources(sources, { ...readOptions, ...overrides });
   const conflict = core.map((id) => invocationIndex(operations, id));
   const summary = { spec: foreign.model, verdict, operations: operations.length, conflict };
   return {
@@ -69,9 +66,8 @@ function checkLinearizability(
       .flatMap((id) => operations[id] ?? [])
       .map((operation, index) => formatConflict(operation, conflict[index] ?? 0)),
     foreign,
-    doubt,
     notes,
-    warnings: [...found.warnings, ...(doubt ? [] : nilWarnings(foreign, verdict, reread, limits))],
+    warnings,
   };
 }
 
@@ -79,7 +75,6 @@ function checkLinearizability(
 function checkGuarantees(
   name: string,
   foreign: HistoryFile,
-  { limits: _, ...options }: FileCheckOptions,
   checkOptions: HistoryCheckOptions,
 ): CheckedHistory {
   const spec = SPECS.find((each) => each === foreign.model);
@@ -95,20 +90,14 @@ function checkGuarantees(
     });
   };
   const checked = check(foreign);
-  const warnings = [...(foreign.warnings ?? []), ...(checked.warnings ?? [])];
-  const doubt = reviewVerdict(foreign, checked.output.verdict, {
-    ...options,
+  const open = reviewVerdict(foreign, checked.output.verdict, {
     check: (other, maxStates) =>
-      other.initial === foreign.initial && !other.isKeyed
+      (other.initial ?? null) === null && !other.isKeyed
         ? check(other, maxStates).output.verdict
         : 'unknown',
-    onWarning: (warning) => warnings.push(warning),
   });
-  if (foreign.nil && !doubt)
-    warnings.push(
-      `reads of nil were checked with --nil ${foreign.nil}, which may decide the verdict`,
-    );
-  return { ...checked, foreign, doubt, warnings, notes: foreign.notes };
+  const output = open ? withoutVerdict(checked.output, open.explanation) : checked.output;
+  return { ...checked, output, foreign, warnings: foreign.warnings ?? [], notes: foreign.notes };
 }
 
 /** The checker's messages name the flag `--model`, which this command calls `--spec`. */
@@ -119,18 +108,15 @@ export function checkForeignHistory(
   source: Source,
   readOptions: ReadOptions,
   checkOptions: HistoryCheckOptions,
-  isStrict: boolean,
 ): CheckedHistory {
   const { name } = source;
-  const limits = { maxStates: checkOptions.statesMax ?? STATES_MAX };
-  const options = { sources: [source], readOptions, isStrict, limits };
   try {
     const parsed = readSources([source], readOptions);
     const notes = parsed.notes.map(({ text, count }) => ({ text: withSpecFlag(text), count }));
     const foreign = { ...parsed, notes };
     return isLinearizabilityOnly(checkOptions.guarantees)
-      ? checkLinearizability(foreign, options, checkOptions)
-      : checkGuarantees(name, foreign, options, checkOptions);
+      ? checkLinearizability(foreign, checkOptions)
+      : checkGuarantees(name, foreign, checkOptions);
   } catch (error) {
     if (error instanceof InitialValueError)
       throw new CliError('arguments', error.message, '--initial');

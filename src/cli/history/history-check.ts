@@ -1,6 +1,6 @@
 // Checks a recorded history and prints the result as text or JSON.
 
-import type { History, HistoryEvidence } from 'linlab/porcupine';
+import type { History } from 'linlab/porcupine';
 import type { Evidence } from 'linlab/porcupine/internal';
 import {
   checkOperations,
@@ -11,7 +11,8 @@ import {
   explain,
 } from 'linlab/porcupine';
 import { describeEvidence, pairEvents } from 'linlab/porcupine/internal';
-import type { HistoryFile, VerdictDoubt } from 'linlab/porcupine/formats';
+import type { HistoryFile } from 'linlab/porcupine/formats';
+import { findMissingEvidence } from 'linlab/porcupine/internal/formats';
 import type { ModelName, Note } from 'linlab/porcupine/internal/formats';
 import { stringifyExactly } from 'linlab/porcupine/internal/text';
 import { pluralize } from '../../base/numbers.ts';
@@ -50,10 +51,7 @@ export interface CheckOutput {
   readonly guarantees?: readonly GuaranteeOutput[];
   /** Statistics on how much the history exercised the system. Present if the check passed. */
   readonly evidence?: Evidence;
-  /**
-   * True if the check passed, but the history exercised too little for the pass to be meaningful.
-   */
-  readonly inconclusive?: boolean;
+  /** Warnings about flags that had no effect. */
   readonly warnings?: readonly string[];
   /** Counts the input that the reader skipped or treated specially. Present if there was any. */
   readonly notes?: readonly Note[];
@@ -88,7 +86,6 @@ export interface HistoryFlags {
   readonly guarantee?: readonly Guarantee[];
   readonly clients?: number;
   readonly checkBudget?: number;
-  readonly strict?: true;
   readonly json?: true;
 }
 
@@ -109,7 +106,6 @@ export interface CheckedHistory {
   readonly conflictLines?: readonly string[];
   /** The parsed file, with its failed operations, if another tool wrote it. */
   readonly foreign?: HistoryFile;
-  readonly doubt?: VerdictDoubt | undefined;
   readonly notes?: readonly Note[];
   readonly warnings?: readonly string[];
 }
@@ -158,7 +154,7 @@ function checkAgainstModel(
   });
   const { verdict, sentences } = result;
   const anomaly = verdict === 'violation' ? result.anomaly : null;
-  const conflict = invocationsOf(history, verdict === 'violation' ? result.core : []);
+  const conflict = invocationsOf(history, verdict === 'violation' ? result.conflict : []);
   const summary = { spec, verdict, operations: operations.length, conflict };
   return { output: linearizabilityOutput(summary, anomaly, sentences), history };
 }
@@ -214,14 +210,15 @@ export function checkLinlabText(
     failures: [],
     ...keyValueChecks(history),
   });
-  if (spec === 'kv' || !events.some(({ input }) => input?.to === null)) return checked;
-  return {
-    ...checked,
-    warnings: [
-      'with this --guarantee, a successful cas to null is checked as a write, without its comparison',
-    ],
-  };
+  const isCasToNull = spec !== 'kv' && events.some(({ input }) => input?.to === null);
+  if (!isCasToNull || !isPass(checked.output)) return checked;
+  const explanation =
+    'This --guarantee cannot check the comparison of a cas to null. Omit --guarantee to check linearizability.';
+  return { ...checked, output: withoutVerdict(checked.output, explanation) };
 }
+
+const isPass = ({ verdict }: CheckOutput): boolean =>
+  verdict === 'linearizable' || verdict === 'holds';
 
 /** Checks a key-value history against the requested guarantees. */
 export function checkKvHistory(
@@ -278,49 +275,35 @@ export function formatConflict(operation: ConflictingCall, invokeIndex: number):
   return `  process ${String(process)}: ${stringifyExactly(input)} → ${response} (${timing})`;
 }
 
-function evidenceOf({ history, foreign }: CheckedHistory): HistoryEvidence {
-  if (foreign === undefined) return evidenceOfEvents(history);
-  return evidenceOfOperations<unknown, unknown>(foreign.operations, foreign.failed);
+/** Returns why any system would pass with this history, or undefined if one could have failed. */
+function findGap(history: History<unknown, unknown>): string | undefined {
+  const failed = pairEvents(history).flatMap(({ outcome, process, input, invokeIndex }) =>
+    outcome === 'fail' ? { process, input, call: invokeIndex, return: null } : [],
+  );
+  return findMissingEvidence(operationsOf(history), failed);
 }
 
-/**
- * Adds warnings and, if the check passed, statistics on how much the history exercised the system.
- * With `--strict`, a history that exercised too little gets the verdict `unknown`.
- */
-function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags): CheckOutput {
-  const { doubt, notes = [] } = checked;
-  const output = { ...checked.output, ...(notes.length > 0 && { notes }) };
+/** Adds notes, warnings and, for a pass, statistics on how much the history exercised the system. */
+function finalOutput(checked: CheckedHistory, { clients }: HistoryFlags): CheckOutput {
+  const { history, foreign, notes = [] } = checked;
   const warnings = [...(checked.warnings ?? [])];
-  if (clients !== undefined && output.guarantees === undefined) {
+  if (clients !== undefined && checked.output.guarantees === undefined) {
     warnings.push('--clients has no effect: only a weaker --guarantee depends on sessions');
   }
-  const isPass = output.verdict === 'linearizable' || output.verdict === 'holds';
-  if (!isPass) {
-    const result = { ...output, inconclusive: false, warnings };
-    return doubt ? withdraw(result, doubt.explanation) : result;
+  const output = { ...checked.output, ...(notes.length > 0 && { notes }), warnings };
+  if (!isPass(output)) return output;
+  // The checker has already reviewed the pass of another tool's file.
+  if (foreign) {
+    const { evidence } = evidenceOfOperations<unknown, unknown>(foreign.operations, foreign.failed);
+    return { ...output, evidence };
   }
-  const { evidence, warnings: gaps } = evidenceOf(checked);
-  const inconclusive = gaps.length > 0 || doubt !== undefined;
-  const pass = { ...output, evidence, inconclusive, warnings: [...warnings, ...gaps] };
-  if (doubt) return withdraw(pass, doubt.explanation);
-  if (evidence.calls === 0)
-    return withdraw(
-      pass,
-      'the history has no operations. Check that the test ran and wrote its history to this file.',
-    );
-  if (evidence.completed === 0)
-    return withdraw(pass, 'no operation completed, so nothing was checked');
-  if (!inconclusive || !strict) return pass;
-  return {
-    ...pass,
-    verdict: 'unknown',
-    explanation:
-      'no violation was found, but the history has too little evidence for a conclusive pass',
-  };
+  const pass = { ...output, evidence: evidenceOfEvents(history).evidence };
+  const gap = findGap(history);
+  return gap === undefined ? pass : withoutVerdict(pass, gap);
 }
 
 /** Replaces the verdict, and that of each guarantee, with `unknown`. */
-function withdraw(
+export function withoutVerdict(
   { classification: _, guarantees, ...output }: CheckOutput,
   explanation: string,
 ): CheckOutput {
@@ -357,7 +340,5 @@ export function printCheckedHistory(
   for (const { text, count } of output.notes ?? [])
     print(io, /^(hint|assumption):/.test(text) ? text : `note: ${text}: ${String(count)}`);
   for (const warning of output.warnings ?? []) print(io, `warning: ${warning}`);
-  if (output.inconclusive && verdict !== 'unknown')
-    print(io, 'With --strict, an inconclusive pass exits with code 2.');
   return exitCodeOfVerdict(verdict);
 }

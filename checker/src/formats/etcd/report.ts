@@ -40,7 +40,7 @@ export function readEtcdReport(sources: readonly Source[], options: ReadOptions)
     format: 'etcd-report' as const,
     initial: options.initial,
     isKeyed: false,
-    notes: () => tally.notes(),
+    tally,
   };
   return { ...buildHistory('kv', operations, metadata), places: [] };
 }

@@ -3,8 +3,9 @@
 import { decoders } from '../operations/decoders.ts';
 import type { NemesisEvent } from './faults.ts';
 import { FormatError, previewValue } from '../format-error.ts';
-import { MODEL_NAMES } from '../history-file.ts';
-import type { ReadOptions, Tally } from '../history-file.ts';
+import { MODEL_NAMES, quoteForShell } from '../history-file.ts';
+import type { Question, ReadOptions, Tally } from '../history-file.ts';
+import type { Edn } from '../syntax/edn.ts';
 import type { RawEvent } from './pairing.ts';
 import { renameOperation } from '../operations/rename.ts';
 import { isTransaction } from '../operations/transaction.ts';
@@ -12,11 +13,32 @@ import { isTransaction } from '../operations/transaction.ts';
 const CLIENTS_LISTED = 20;
 const NEMESIS = /nemesis/i;
 
-/** Whether a table's row records a fault. Any other row with an unknown operation is an error. */
-export function isFaultRow(process: string, f: string, { rename }: ReadOptions): boolean {
+export const isNemesis = (process: unknown): boolean =>
+  typeof process === 'string' && NEMESIS.test(process);
+
+/** Whether the `skip` option names the process or the operation. */
+export const isSkipped = (
+  process: unknown,
+  f: string | undefined,
+  { skip }: ReadOptions,
+): boolean =>
+  skip?.some((name) => name === process || name.toLowerCase() === f?.toLowerCase()) ?? false;
+
+/** Asks about a completed operation that was not checked, and that may have accessed the data. */
+export function skippedQuestion(f: string, remedy: string): Question {
+  const name = f.slice(0, 40);
+  return {
+    subject: `whether the skipped :${name} accesses the data`,
+    remedy: `If it does not, use --skip ${quoteForShell(name)}. Otherwise ${remedy}.`,
+    affects: 'both',
+  };
+}
+
+/** Whether an operation of a named process injects a fault. */
+export function isFault(process: string, f: string, { rename }: ReadOptions): boolean {
   if (NEMESIS.test(process)) return true;
   if (!/^(?:chaos|fault)/i.test(process)) return false;
-  const name = renameOperation(f, rename).toLowerCase();
+  const name = renameOperation(f, rename);
   return !MODEL_NAMES.some((model) => decoders[model].operationNames.includes(name));
 }
 
@@ -38,6 +60,7 @@ interface NamedEvent {
   readonly name: string;
   readonly type: string;
   readonly f: string;
+  readonly value: Edn;
   /** Null for the nemesis. An error counts only if the process is a client. */
   readonly event: RawEvent | FormatError | null;
 }
@@ -45,16 +68,11 @@ interface NamedEvent {
 export type ProcessEvent = RawEvent | NamedEvent;
 
 /** Returns the event of a process with a name, which need not be valid as a client's event. */
-export function namedEvent(
-  name: string,
-  type: string,
-  f: string,
-  parse: () => RawEvent,
-): NamedEvent {
+export function namedEvent(head: Omit<NamedEvent, 'event'>, parse: () => RawEvent): NamedEvent {
   try {
-    return { name, type, f, event: NEMESIS.test(name) ? null : parse() };
+    return { ...head, event: isNemesis(head.name) ? null : parse() };
   } catch (error) {
-    if (error instanceof FormatError) return { name, type, f, event: error };
+    if (error instanceof FormatError) return { ...head, event: error };
     throw error;
   }
 }
@@ -78,11 +96,7 @@ function findClients(all: readonly ProcessEvent[], { model, rename }: ReadOption
   for (const { name, type, f, event } of named) {
     if (clients.has(name) || type === 'ok' || type === 'fail') continue;
     const hasSteps = event !== null && 'value' in event && isTransaction(event.value);
-    if (
-      hasSteps ||
-      CLIENT_NAME.test(name) ||
-      operations.has(renameOperation(f, rename).toLowerCase())
-    )
+    if (hasSteps || CLIENT_NAME.test(name) || operations.has(renameOperation(f, rename)))
       clients.add(name);
   }
   const stems = new Set(Array.from(clients, stemOf));
@@ -112,12 +126,19 @@ export function splitProcesses(
       events.push(each);
       continue;
     }
-    const { name, type, f, event } = each;
+    const { name, type, f, value, event } = each;
     const process = numbers.get(name);
     if (process === undefined || event === null) {
       tally.count(`events of the non-client process :${name}`);
-      const completedBy = type === 'ok' && event !== null ? name : undefined;
-      nemesisEvents.push({ f, eventsBefore: events.length, completedBy });
+      nemesisEvents.push({ f, eventsBefore: events.length });
+      const isSetup = events.length === 0 && value === null;
+      if (type === 'ok' && !isSetup && !isFault(name, f, options))
+        tally.ask(
+          skippedQuestion(
+            f,
+            `record its invocations, and give it a name of the model with --rename ${f.slice(0, 40)}=NEW`,
+          ),
+        );
     } else if (event instanceof FormatError) throw event;
     else events.push(Object.assign(event, { process, client: name }));
   }

@@ -5,24 +5,27 @@
  * Source: expand-queue-drain-ops in jepsen.checker.
  */
 
-import { formatEdn, isList } from '../syntax/edn.ts';
+import { formatEdn, isList, nameOf } from '../syntax/edn.ts';
 import type { Edn } from '../syntax/edn.ts';
 import { errorAt } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
 import type { Tally } from '../history-file.ts';
+import type { OutcomeReader } from '../outcomes/outcomes.ts';
+import { meaningOf } from '../outcomes/spellings.ts';
 import type { RawEvent, RawOperation } from './pairing.ts';
 
 const ENQUEUES = ['enqueue', 'enq'];
 const DEQUEUES = ['dequeue', 'deq'];
 
 /**
- * Replaces each drain with dequeues. Throws `FormatError` if a successful drain did not return a
- * list. `isAlone` tells whether no other event occurred during a drain.
+ * Replaces each drain with dequeues. Throws `FormatError` if a successful drain returned neither a
+ * list nor a marker. `isAlone` tells whether no other event occurred during a drain.
  */
 export function expandDrains(
   source: Source,
   operations: readonly RawOperation[],
   isIndependent: boolean,
+  outcomes: OutcomeReader,
   tally: Tally,
   isAlone = (drain: RawOperation): boolean => drain.return === drain.call + 1,
 ): readonly RawOperation[] {
@@ -30,11 +33,13 @@ export function expandDrains(
   const expandedOperations = operations.flatMap((operation) => {
     if (operation.invocation.f !== 'drain' || operation.completion?.type !== 'ok')
       return [operation];
+    const drained = drainedElements(source, operation.completion, isIndependent, outcomes);
+    if (drained === undefined) return [{ ...operation, completion: null }];
     tally.count('drains, treated as one dequeue per element and one that finds the queue empty');
     return splitIntoDequeues(
       operation,
       operation.completion,
-      drainedElements(source, operation.completion, isIndependent),
+      drained,
       isIndependent,
       isAlone(operation),
       tally,
@@ -53,13 +58,26 @@ export function expandDrains(
   });
 }
 
+/**
+ * A drain whose dequeues are recorded separately returns only a marker. One such as `:exhausted` says
+ * that the queue was empty. Any other may also stand for elements that were not recorded, and then
+ * the result is undefined.
+ */
 function drainedElements(
   source: Source,
   { value, at }: RawEvent,
   isIndependent: boolean,
-): readonly Edn[] {
+  outcomes: OutcomeReader,
+): readonly Edn[] | undefined {
   const result = resultOf(value, isIndependent);
   if (isList(result)) return result;
+  const marker = result === null || result === true ? formatEdn(result) : nameOf(result);
+  if (marker !== undefined) {
+    if (meaningOf(marker) === 'empty' && outcomes.entryFor('drain', marker) === undefined)
+      return [];
+    const response = { f: 'drain', key: '', reports: [], hasValue: false, at };
+    return outcomes.readAmbiguousResult(response, marker, 'unknown') === 'unknown' ? undefined : [];
+  }
   throw errorAt(
     source,
     at,

@@ -13,8 +13,6 @@ export interface NemesisEvent {
   readonly f: string;
   /** The number of client events that precede this event in the file. */
   readonly eventsBefore: number;
-  /** The name of the process, if the event is an `:ok` and the process is not the nemesis. */
-  readonly completedBy: string | undefined;
 }
 
 /**
@@ -36,7 +34,7 @@ const faultName = (f: string): string => (f === 'start' ? 'nemesis' : f.replace(
 
 /**
  * Adds the fault intervals to a history. `events` lists the client events in file order, and
- * `ordered` lists them in real-time order. Warns if a skipped process may be a client.
+ * `ordered` lists them in real-time order.
  */
 export function withFaults(
   history: HistoryFile,
@@ -45,13 +43,7 @@ export function withFaults(
   ordered: readonly RawEvent[] = events,
 ): HistoryFile {
   const faults = buildFaults(nemesisEvents, events, ordered);
-  const result = faults.length === 0 ? history : { ...history, faults };
-  const skipped = new Set(
-    nemesisEvents.flatMap(({ completedBy: name }) => (name === undefined ? [] : `:${name}`)),
-  );
-  if (skipped.size === 0) return result;
-  const warning = `the completed operations of ${[...skipped].join(', ').slice(0, 200)} were not checked. If they access the data, the verdict may be wrong: record their invocations, and map their names to the model's with --rename.`;
-  return { ...result, warnings: [...(history.warnings ?? []), warning] };
+  return faults.length === 0 ? history : { ...history, faults };
 }
 
 /** Returns the faults in the order in which they started. */

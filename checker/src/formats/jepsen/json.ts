@@ -4,18 +4,14 @@
  */
 
 import { digitsOf } from '../../text/json-token.ts';
-import { splitProcesses } from './clients.ts';
-import type { ProcessEvent } from './clients.ts';
 import { keyword } from '../syntax/edn-reader.ts';
 import type { Edn } from '../syntax/edn.ts';
-import { withFaults } from './faults.ts';
 import { errorAt, previewValue } from '../format-error.ts';
-import type { Source } from '../format-error.ts';
 import { newTally } from '../history-file.ts';
-import type { HistoryFile, ReadOptions, Tally } from '../history-file.ts';
+import type { Tally } from '../history-file.ts';
 import { READ_OPERATIONS } from './infer.ts';
-import { FIELDS, parseJepsenEvent } from './edn.ts';
-import { buildJepsenHistory } from './operations.ts';
+import { FIELDS, kindOf } from './fields.ts';
+import type { LocatedFields } from './fields.ts';
 import { endOfValue } from '../syntax/json-offsets.ts';
 import type { Located } from '../syntax/json-stream.ts';
 import {
@@ -25,11 +21,8 @@ import {
   streamArray,
   streamKeys,
 } from '../syntax/json-stream.ts';
-import { orderEvents } from './order.ts';
-import { pairRawEvents } from './pairing.ts';
 import { newRoleCache, toReports } from '../outcomes/reports.ts';
 import type { Report } from '../outcomes/spellings.ts';
-import { windowOf } from '../syntax/streamed-source.ts';
 import type { TextWindow } from '../syntax/text-window.ts';
 
 const KNOWN_FIELDS: ReadonlySet<string> = new Set(FIELDS);
@@ -39,25 +32,32 @@ export function looksLikeJepsenJson(head: string): boolean {
   return /^\s*[[{]/.test(head) && /"process"\s*:/.test(head) && /"type"\s*:/.test(head);
 }
 
-/** Parses a Jepsen history in JSON. Throws `FormatError` for invalid input. */
-export function readJepsenJson(source: Source, options: ReadOptions): HistoryFile {
-  const tally = newTally();
-  const all: ProcessEvent[] = [];
+export function* readJsonEvents(
+  window: TextWindow,
+  tally: Tally,
+  reopen: () => TextWindow,
+): Generator<LocatedFields> {
   const roleOf = newRoleCache();
-  const resultOf = newResultReader(source);
-  for (const [offset, value] of windowOf(source).read((window) => streamEvents(window, tally))) {
+  const resultOf = newResultReader(reopen);
+  for (const [offset, value] of streamEvents(window, tally)) {
     if (!isMap(value))
-      throw errorAt(source, offset, previewValue(value), 'an operation with type and process');
+      throw errorAt(
+        window.part,
+        offset - window.offset,
+        previewValue(value),
+        'an operation with type and process',
+      );
     const { process, type, f, key, error, time, index } = value;
+    const kind = kindOfItem(value);
     let reports: Report[] | undefined;
     let ignored: Map<string, Edn> | undefined;
     for (const name of Object.keys(value)) {
       if (KNOWN_FIELDS.has(name)) continue;
       const role = roleOf(name);
       if (role === null) (ignored ??= new Map()).set(name, jsonToEdn(value[name]));
-      else if (type !== 'invoke') (reports ??= []).push(...toReports(role, jsonToEdn(value[name])));
+      else if (kind !== 'invoke') (reports ??= []).push(...toReports(role, jsonToEdn(value[name])));
     }
-    const isAnswer = type === 'ok' && READ_OPERATIONS.includes(f as string);
+    const isAnswer = kind === 'ok' && READ_OPERATIONS.includes(String(f).toLowerCase());
     const fields = {
       reports,
       ignored,
@@ -71,20 +71,15 @@ export function readJepsenJson(source: Source, options: ReadOptions): HistoryFil
       index: jsonToEdn(index),
       'final?': jsonToEdn(value['final?']),
     };
-    all.push(parseJepsenEvent(source, offset, fields, tally));
+    yield [offset, fields];
   }
-  const { events, nemesisEvents } = splitProcesses(all, options, tally);
-  const ordered = orderEvents(source, events, options, tally);
-  const operations = pairRawEvents(source, ordered, options.rename);
-  const history = buildJepsenHistory(source, 'jepsen-json', operations, options, tally);
-  return withFaults(history, nemesisEvents, events, ordered);
 }
 
 /** Returns the results that accompany another value and are never a value themselves. */
-function findStatuses(source: Source): ReadonlySet<unknown> {
+function findStatuses(window: TextWindow): ReadonlySet<unknown> {
   const results = new Set<unknown>();
   const values = new Set<unknown>();
-  for (const [, event] of windowOf(source).read((window) => streamEvents(window, newTally()))) {
+  for (const [, event] of window.read(() => streamEvents(window, newTally()))) {
     if (!isMap(event) || (event['value'] ?? null) === null) continue;
     results.add(event['result'] ?? event['output']);
     for (const value of [event['value']].flat()) values.add(value);
@@ -93,25 +88,26 @@ function findStatuses(source: Source): ReadonlySet<unknown> {
 }
 
 /** Returns a function that takes a read's result from a field other than `value`, unless it is a status. */
-function newResultReader(source: Source): (event: Readonly<Record<string, unknown>>) => unknown {
+function newResultReader(
+  reopen: () => TextWindow,
+): (event: Readonly<Record<string, unknown>>) => unknown {
   let statuses: ReadonlySet<unknown> | undefined;
   return ({ result, output }) => {
     const found = result ?? output;
     if (isMap(found)) return null;
     if (!/^(?:ok|success|true)$/i.test(String(found))) return found;
-    statuses ??= findStatuses(source);
+    statuses ??= findStatuses(reopen());
     return statuses.has(found) ? null : found;
   };
 }
 
-const isEvent = (value: unknown): boolean =>
-  isMap(value) &&
-  typeof value['type'] === 'string' &&
-  /^:?(?:invoke|ok|fail|info)$/.test(value['type']);
+const kindOfItem = (item: unknown): string | undefined =>
+  isMap(item) && typeof item['type'] === 'string' ? kindOf(item['type']) : undefined;
+
+const isEvent = (value: unknown): boolean => kindOfItem(value) !== undefined;
 
 const hasInvocation = (list: unknown): boolean =>
-  Array.isArray(list) &&
-  list.some((item) => isMap(item) && ['invoke', ':invoke'].includes(item['type'] as string));
+  Array.isArray(list) && list.some((item) => kindOfItem(item) === 'invoke');
 
 /** An object that is longer than this and may wrap the events is never parsed as a whole. */
 const OBJECT_LENGTH_MAX = 1 << 20;
@@ -152,7 +148,7 @@ function* streamObject(window: TextWindow, tally: Tally, knownList?: string): Ge
   const fields = Object.create(null) as Record<string, unknown>;
   let list: string | undefined;
   for (const [name, isArray] of streamKeys(window, tally)) {
-    if (name in fields && knownList === undefined) tally.count(DUPLICATE_FIELD, true);
+    if (name in fields && knownList === undefined) tally.count(DUPLICATE_FIELD);
     if (list !== undefined && name === 'process')
       throw errorAt(
         window.part,
@@ -184,9 +180,13 @@ function* streamObject(window: TextWindow, tally: Tally, knownList?: string): Ge
     }
   }
   if (list === undefined) return yield [at, fields];
-  for (const field of Object.values(fields))
+  for (const [name, field] of Object.entries(fields))
     if (isEvent(field))
-      tally.count(`events outside the list ${previewValue(list)}, not checked`, true);
+      tally.ask({
+        subject: `whether the event ${previewValue(name)} belongs to the history`,
+        remedy: `Move it into the list ${previewValue(list)}, or remove it.`,
+        affects: 'both',
+      });
 }
 
 /** For a wrapper object, returns the name of its only array of objects. */

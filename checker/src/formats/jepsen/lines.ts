@@ -5,30 +5,25 @@
  * Source: op->str and prn-op in jepsen.print, and the log pattern in jepsen.store.
  */
 
-import { namedEvent, splitProcesses } from './clients.ts';
-import type { ProcessEvent } from './clients.ts';
 import { readFirstForm, readForms } from '../syntax/edn-reader.ts';
 import type { Edn } from '../syntax/edn.ts';
-import { withFaults } from './faults.ts';
 import { errorAt, FormatError, previewValue } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
-import { newTally } from '../history-file.ts';
-import type { HistoryFile, ReadOptions } from '../history-file.ts';
-import { buildJepsenHistory } from './operations.ts';
-import { nonBlankLines } from '../syntax/lines.ts';
-import { EVENT_KINDS, pairRawEvents } from './pairing.ts';
-import type { EventKind, RawEvent } from './pairing.ts';
-import { headOf } from '../syntax/streamed-source.ts';
+import type { Tally } from '../history-file.ts';
+import { linesIn } from '../syntax/lines.ts';
+import type { Fields, LocatedFields } from './fields.ts';
+import { EVENT_KINDS } from './pairing.ts';
 import { detach } from '../syntax/text-window.ts';
+import type { TextWindow } from '../syntax/text-window.ts';
 
 /**
  * Matches the process, type and function at the start of a line or after the name of a Jepsen
  * logger.
  */
 const OPERATION =
-  /(?:^|\s(jepsen\.[\w.-]+)(?::| -)\s+)(:?\w[\w.:@/-]*|"[^"\n]+")\s+:(invoke|ok|fail|info)\s+:?([^\s:]\S*)/;
-const ANY_OPERATION = new RegExp(OPERATION, 'm');
-const EVENT_START = /^\d+\s+:\w|^\s+\d+\s+:(?:invoke|ok|fail|info)/;
+  /(?:^|\s(jepsen\.[\w.-]+)(?::| -)\s+)(:?\w[\w.:@/-]*|"[^"\n]+")\s+:(invoke|ok|fail|info)\s+:?([^\s:]\S*)/i;
+const ANY_OPERATION = new RegExp(OPERATION, 'im');
+const EVENT_START = /^\d+\s+:\w|^\s+\d+\s+:(?:invoke|ok|fail|info)/i;
 const LOG_LINE = /^(?:\d{4}-\d\d-\d\d[ T][\d:,.]+\S*\s+)?(?:INFO|WARN|ERROR|DEBUG)\s+\[/;
 
 /** Whether the start of a file looks like `history.txt` or `jepsen.log`. */
@@ -36,13 +31,11 @@ export function looksLikeJepsenText(head: string): boolean {
   return LOG_LINE.test(head) || ANY_OPERATION.test(head);
 }
 
-/** Parses `history.txt` or `jepsen.log`. Throws `FormatError` for invalid input. */
-export function readJepsenLines(source: Source, options: ReadOptions): HistoryFile {
-  const tally = newTally();
-  const all: ProcessEvent[] = [];
-  const isLog = LOG_LINE.test(headOf(source));
+export function* readTextEvents(window: TextWindow, tally: Tally): Generator<LocatedFields> {
+  let isLog: boolean | undefined;
   let hasError = false;
-  for (const { line, at, part, from } of nonBlankLines(source)) {
+  for (const { line, at, part, from } of linesIn(window)) {
+    isLog ??= LOG_LINE.test(line);
     const match = OPERATION.exec(line);
     if (match === null) {
       // Other lines are allowed anywhere in a log, and after an error because errors can span
@@ -51,40 +44,34 @@ export function readJepsenLines(source: Source, options: ReadOptions): HistoryFi
       tally.count('lines without an operation');
       continue;
     }
-    const [prefix, , process = '', type = '', name = ''] = match;
-    const f = detach(name);
+    const [prefix, , process = '', type = '', f = ''] = match;
     const valueOffset = from + match.index + prefix.length;
-    const parse = (): RawEvent => {
-      const { value, error } = parseValueAndError(part, valueOffset, from + line.length);
-      return {
-        process: Number(process),
-        type: type as EventKind,
-        f,
-        key: undefined,
-        value,
-        error,
-        at,
-      };
-    };
-    const event = /^\d+$/.test(process)
-      ? parse()
-      : namedEvent(detach(process.replace(/^:|"/g, '')), type, f, parse);
-    hasError = 'name' in event || event.error !== null;
-    all.push(event);
+    const fields = lineFields(process, type, f, part, valueOffset, from + line.length);
+    hasError = typeof fields.process !== 'number' || fields.error !== null;
+    yield [at, fields];
   }
-  const { events, nemesisEvents } = splitProcesses(all, options, tally);
-  if (events.length === 0 && tally.notes().length > 0) {
-    throw errorAt(source, 0, 'no client operations', EXPECTED_LINE);
-  }
-  const operations = pairRawEvents(source, events, options.rename);
-  return withFaults(
-    buildJepsenHistory(source, 'jepsen-text', operations, options, tally),
-    nemesisEvents,
-    events,
-  );
 }
 
-const EXPECTED_LINE = `lines with process, type (${EVENT_KINDS.map((kind) => `:${kind}`).join(', ')}), function and value`;
+/** Returns the fields of a line whose value and error lie between the offsets `from` and `to`. */
+export function lineFields(
+  name: string,
+  type: string,
+  f: string,
+  part: Source,
+  from: number,
+  to: number,
+): Fields {
+  const process = /^\d+$/.test(name) ? Number(name) : detach(name.replace(/^:|"/g, ''));
+  try {
+    const { value, error } = parseValueAndError(part, from, to);
+    return { process, type, f: detach(f), value, error };
+  } catch (syntaxError) {
+    if (!(syntaxError instanceof FormatError)) throw syntaxError;
+    return { process, type, f: detach(f), syntaxError };
+  }
+}
+
+export const EXPECTED_LINE = `lines with process, type (${EVENT_KINDS.map((kind) => `:${kind}`).join(', ')}), function and value`;
 
 function invalidLineError(source: Source, from: number, line: string): FormatError {
   return errorAt(source, from, previewValue(line.trim()), EXPECTED_LINE);
@@ -94,11 +81,7 @@ function invalidLineError(source: Source, from: number, line: string): FormatErr
  * Parses an event's value and the optional error that follows it. The error may be free text
  * instead of EDN.
  */
-export function parseValueAndError(
-  source: Source,
-  from: number,
-  to: number,
-): { value: Edn; error: Edn } {
+function parseValueAndError(source: Source, from: number, to: number): { value: Edn; error: Edn } {
   const { form: value, end } = readFirstForm(source, from, to);
   const rest = source.text.slice(end, to).trim();
   if (rest === '') return { value, error: null };

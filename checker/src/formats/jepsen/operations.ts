@@ -22,11 +22,12 @@ import {
 } from './infer.ts';
 import { NIL_MODELS, NAMED_ARGUMENT_MODELS } from '../history-file.ts';
 import type { FormatName, HistoryFile, ModelName, ReadOptions, Tally } from '../history-file.ts';
+import { NilReads } from './nil-reads.ts';
 import { resolveOutcomes } from './outcomes.ts';
 import { CONDITIONAL_OPERATIONS } from '../outcomes/rule.ts';
 import { missingResult, OutcomeReader } from '../outcomes/outcomes.ts';
 import type { RawEvent, RawOperation } from './pairing.ts';
-import type { IgnoredFields } from '../verdict/possible-keys.ts';
+import type { IgnoredFields } from '../operations/keys.ts';
 import { isTransaction, encodeKeyName, parseTransaction } from '../operations/transaction.ts';
 import { resolveWriteValues, WRITE_OPERATIONS } from '../operations/written-values.ts';
 
@@ -62,7 +63,8 @@ export function buildJepsenHistory(
   const decided = resolveOutcomes(rawOperations, isIndependent, outcomes, options, isJepsenFormat);
   if (isIndependent) for (const operation of decided) validateResponseKey(source, operation);
   const resolvedOperations = resolveWriteValues(source, decided, isIndependent, tally);
-  const operations = expandDrains(source, resolvedOperations, isIndependent, tally);
+  const operations = expandDrains(source, resolvedOperations, isIndependent, outcomes, tally);
+  outcomes.ask(source, tally);
   const model = options.model ?? inferModel(source, operations, isIndependent, tally);
   rejectTransactions(source, model, operations, isIndependent);
   const isKeyed = isIndependent && model !== 'kv';
@@ -78,8 +80,8 @@ export function buildJepsenHistory(
     options,
     tally,
     nil,
-    nonKeys: isKeyed || model === 'kv' ? null : findNonKeys(rawOperations),
-    hasNilRead: false,
+    nonKeys: options.key ? new Set() : findNonKeys(rawOperations),
+    nilReads: isKnossos && options.nil === undefined ? new NilReads(options, tally) : null,
     valueKind: '',
     keyKind: '',
   };
@@ -89,17 +91,13 @@ export function buildJepsenHistory(
     initial: options.initial,
     isKeyed,
     options,
-    notes: () => tally.notes(),
+    tally,
   };
   const history = buildHistory(model, convertOperations(context, operations), metadata);
   const finalCalls = operations
     .filter(({ invocation, completion }) => invocation.isFinal || completion?.isFinal)
     .map(({ call }) => call);
-  return outcomes.annotate(source, {
-    ...history,
-    ...(finalCalls.length > 0 && { finalCalls }),
-    ...(context.hasNilRead && { nil }),
-  });
+  return finalCalls.length > 0 ? { ...history, finalCalls } : history;
 }
 
 /** Returns the unrecognized fields that change during an operation, which a key does not. */
@@ -116,12 +114,13 @@ function findNonKeys(operations: readonly RawOperation[]): ReadonlySet<string> {
 
 /** Returns the fields of an invocation that could be the key. Only the kv model reads `:key`. */
 function ignoredFields(
-  { nonKeys }: ParseContext,
-  { key, ignored }: RawEvent,
+  { nonKeys, model, isPairs }: ParseContext,
+  { key = null, ignored }: RawEvent,
 ): IgnoredFields | undefined {
-  if (nonKeys === null) return undefined;
-  if (key !== undefined && key !== null) return new Map([['key', key]]);
-  return ignored && new Map([...ignored].filter(([name]) => !nonKeys.has(name)));
+  const hasUnusedKey = key !== null && model !== 'kv' && !isPairs;
+  if (!hasUnusedKey && (ignored === undefined || nonKeys.size === 0)) return ignored;
+  const fields = new Map([...(ignored ?? [])].filter(([name]) => !nonKeys.has(name)));
+  return hasUnusedKey ? fields.set('key', key) : fields;
 }
 
 interface ParseContext {
@@ -133,9 +132,9 @@ interface ParseContext {
   readonly options: ReadOptions;
   readonly tally: Tally;
   readonly nil: 'absent' | 'anything';
-  /** The result of `findNonKeys`, or null if the history has keys. */
-  readonly nonKeys: ReadonlySet<string> | null;
-  hasNilRead: boolean;
+  readonly nonKeys: ReadonlySet<string>;
+  /** Null if the meaning of a read of nil is known. */
+  readonly nilReads: NilReads | null;
   /**
    * Whether the kv values seen so far are strings or other values. Empty before the first value.
    * `keyKind` tracks the same for keys.
@@ -166,7 +165,12 @@ function convertOperation(context: ParseContext, operation: RawOperation): Parse
     }
     // Only successful reads of nil may be ignored. A read that failed with "key does not exist"
     // shows that the key was absent, regardless of the `nil` option.
-    if (outcome === 'ok' && isNilRead(context, payload) && ignoreNilRead(context)) return null;
+    const objectKey = context.isKeyed ? encodeKey(keyOf(context, invocation)) : null;
+    const isNil = outcome === 'ok' && isNilRead(context, payload);
+    if (isNil) context.nilReads?.addRead(objectKey, operation.call);
+    else if (outcome === 'ok' || outcome === 'refused')
+      context.nilReads?.addOther(objectKey, operation.return);
+    if (isNil && ignoreNilRead(context)) return null;
     return {
       process: invocation.process,
       payload,
@@ -175,7 +179,7 @@ function convertOperation(context: ParseContext, operation: RawOperation): Parse
       return: operation.return,
       callOffset: invocation.at,
       returnOffset: completion?.at ?? invocation.at,
-      objectKey: context.isKeyed ? encodeKey(keyOf(context, invocation)) : null,
+      objectKey,
       ignored: ignoredFields(context, invocation),
     };
   } catch (error) {
@@ -322,12 +326,9 @@ function isNilRead({ model }: ParseContext, { f, result }: OperationPayload): bo
   return result === null && READ_OPERATIONS.includes(f) && NIL_MODELS.includes(model);
 }
 
-/** Notes that a read returned nil. Returns true if the `nil` option says to ignore such reads. */
-function ignoreNilRead(context: ParseContext): boolean {
-  context.hasNilRead = true;
-  if (context.nil === 'absent') return false;
-  context.tally.count(
-    'reads of nil, treated as matching any value (use --nil absent to check them)',
-  );
+/** Returns true, and counts the read, if the `nil` option says to ignore a read of nil. */
+function ignoreNilRead({ nil, tally }: ParseContext): boolean {
+  if (nil === 'absent') return false;
+  tally.count('reads of nil, left out');
   return true;
 }

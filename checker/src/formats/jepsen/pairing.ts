@@ -7,7 +7,7 @@ import type { Edn } from '../syntax/edn.ts';
 import { errorAt, positionIn } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
 import type { ReadOptions } from '../history-file.ts';
-import type { IgnoredFields } from '../verdict/possible-keys.ts';
+import type { IgnoredFields } from '../operations/keys.ts';
 import { renameOperation } from '../operations/rename.ts';
 import type { Report } from '../outcomes/spellings.ts';
 
@@ -73,7 +73,8 @@ export function pairRawEvents(
   const crashed = new Set<number>();
   let index = 0;
   for (const recorded of events) {
-    const event = rename ? { ...recorded, f: renameOperation(recorded.f, rename) } : recorded;
+    const f = renameOperation(recorded.f, rename);
+    const event = f === recorded.f ? recorded : { ...recorded, f };
     const operation = pending.get(event.process);
     if (event.type === 'invoke') {
       if (operation !== undefined || crashed.has(event.process))

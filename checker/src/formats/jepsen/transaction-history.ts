@@ -1,16 +1,21 @@
-/** Reads Jepsen's list-append and rw-register histories, in EDN or JSON, for `checkTransactions`. */
+/** Reads Jepsen's list-append and rw-register histories for `checkTransactions`. */
 
 import { assertKnownOptions } from '../../internal/index.ts';
 import type { TransactionEvent } from '../../index.ts';
-import { streamMaps } from '../syntax/edn-reader.ts';
 import type { Edn } from '../syntax/edn.ts';
 import { ednToScalar, formatEdn, isList, nameOf } from '../syntax/edn.ts';
-import { errorAt, previewValue } from '../format-error.ts';
+import { errorAt, FormatError, previewValue } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
-import type { Note, OrderBy, Tally } from '../history-file.ts';
+import type { Note, ReadOptions, Tally } from '../history-file.ts';
 import { newTally } from '../history-file.ts';
-import { jsonToEdn, streamEvents } from './json.ts';
-import { DUPLICATE_FIELD } from '../syntax/json-stream.ts';
+import { renameOperation } from '../operations/rename.ts';
+import { validateOptions } from '../options.ts';
+import { DETECTION_LENGTH, detectFormat } from '../read.ts';
+import { AmbiguityError, describeQuestions } from '../verdict/questions.ts';
+import { isNemesis, isSkipped, skippedQuestion } from './clients.ts';
+import { isEventFormat, readEvents } from './events.ts';
+import type { EventFormat } from './events.ts';
+import { kindOf } from './fields.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
 import { toReports } from '../outcomes/reports.ts';
 import { meaningOf } from '../outcomes/spellings.ts';
@@ -24,9 +29,8 @@ export interface RecordedTransactionEvent extends TransactionEvent {
   readonly at: number;
 }
 
-/** In EDN, Jepsen's own format, the error of an event never overrides its type. */
-const FIELDS = ['process', 'type', 'f', 'value', 'time', 'index'] as const;
-type Fields = Partial<Record<(typeof FIELDS)[number] | 'error', Edn | undefined>>;
+/** The read options that apply to transactions. */
+export type TransactionReadOptions = Pick<ReadOptions, 'format' | 'order' | 'rename' | 'skip'>;
 
 /** An operation with such a name accesses the data, so that skipping it could change the verdict. */
 const READ_NAME =
@@ -37,6 +41,9 @@ const ACTIONS = new Map(
   Object.entries({ r: 'r', read: 'r', w: 'w', write: 'w', append: 'append' }),
 );
 
+const actionOf = (name: Edn | undefined): string | undefined =>
+  ACTIONS.get(nameOf(name) ?? '') ?? ACTIONS.get(nameOf(name)?.toLowerCase() ?? '');
+
 const isNumber = (value: Edn | undefined): value is number => typeof value === 'number';
 
 function itemsOf(value: Edn): readonly Edn[] {
@@ -46,7 +53,7 @@ function itemsOf(value: Edn): readonly Edn[] {
 }
 
 const startsWithAction = (value: Edn): value is readonly Edn[] =>
-  isList(value) && ACTIONS.has(nameOf(value[0]) ?? '');
+  isList(value) && actionOf(value[0]) !== undefined;
 const isStep = (value: Edn): boolean => startsWithAction(value) && value.length === 3;
 const containsStep = (value: Edn): boolean => isStep(value) || itemsOf(value).some(containsStep);
 const hasSteps = (value: Edn): boolean =>
@@ -62,7 +69,7 @@ function toProcess(client: Edn = null): TransactionEvent['process'] {
 function toStep(step: Edn): unknown {
   if (!isList(step)) return ednToScalar(step);
   const [action, key = null, value] = step;
-  const name = ACTIONS.get(nameOf(action) ?? '') ?? ednToScalar(action ?? null);
+  const name = actionOf(action) ?? ednToScalar(action ?? null);
   if (value === undefined) return [name, ednToScalar(key)];
   if (step.length > 3) return step.map(ednToScalar);
   if (name !== 'r' || !isList(value)) return [name, ednToScalar(key), ednToScalar(value)];
@@ -78,56 +85,54 @@ function rejectError(source: Source, at: number, error: Edn): void {
   }
 }
 
-/** Yields each event with its offset in the current part of the window. */
-function* readFields(
-  window: TextWindow,
-  tally: Tally,
-): Generator<readonly [offset: number, fields: Fields]> {
-  window.reach((text) => text.search(/[^\s[{]/));
-  if (/^[\s[]*\{\s*"/.test(window.part.text)) {
-    for (const [at, event] of streamEvents(window, tally)) {
-      const offset = at - window.offset;
-      if (typeof event !== 'object' || event === null)
-        throw errorAt(window.part, offset, previewValue(event), 'an event with type and value');
-      yield [
-        offset,
-        Object.fromEntries(Object.entries(event).map(([name, value]) => [name, jsonToEdn(value)])),
-      ];
-    }
-    return;
-  }
-  const expected =
-    'events in EDN or JSON, such as {"process":0,"type":"ok","value":[["append","x",1]]}. The isolation checker does not read tables or logs.';
-  for (const form of streamMaps(window, expected, true)) {
-    const values: (Edn | undefined)[] = FIELDS.map(() => undefined);
-    let hasDuplicate = false;
-    for (let entry = 0; entry < form.entries.length; entry += 2) {
-      const field = (FIELDS as readonly unknown[]).indexOf(nameOf(form.entries[entry]));
-      if (field < 0) continue;
-      hasDuplicate ||= values[field] !== undefined;
-      values[field] = form.entries[entry + 1];
-    }
-    if (hasDuplicate) tally.count(DUPLICATE_FIELD, true);
-    const [process, type, f, value, time, index] = values;
-    yield [form.at, { process, type, f, value, time, index }];
+/** Events of transactions may omit the fields by which `detectFormat` recognizes EDN and JSON. */
+function detectEventFormat(head: string, name: string): EventFormat | 'table' {
+  if (/^[\s[]*\{\s*"/.test(head)) return 'jepsen-json';
+  try {
+    const format = detectFormat(head, name);
+    return isEventFormat(format) ? format : 'table';
+  } catch (error) {
+    if (error instanceof FormatError) return 'jepsen-edn';
+    throw error;
   }
 }
 
+/** Returns the syntax of the events. Throws `FormatError` for a format that has none. */
+export function eventFormatOf(
+  open: () => Iterable<string>,
+  name: string,
+  { format }: TransactionReadOptions,
+): EventFormat {
+  let head = '';
+  if (format === undefined)
+    for (const chunk of open()) if ((head += chunk).length >= DETECTION_LENGTH) break;
+  const found = format ?? detectEventFormat(head.slice(0, DETECTION_LENGTH), name);
+  if (isEventFormat(found)) return found;
+  const expected =
+    'Jepsen events in EDN, JSON or text, such as {"process":0,"type":"ok","value":[["append","x",1]]}';
+  throw errorAt({ name, text: '' }, 0, `the format ${found}`, expected);
+}
+
+const AS_STEPS = 'record it as :f :read, with the result as steps';
+
 /** Yields the transaction events in line order, and counts everything else in `tally`. */
 export function* parseTransactions(
-  chunks: Iterable<string>,
+  open: () => Iterable<string>,
   name: string,
+  options: TransactionReadOptions & { readonly format: EventFormat },
   tally: Tally,
 ): Generator<RecordedTransactionEvent> {
   /** The processes whose pending operation is no transaction. */
   const skipped = new Set<unknown>();
   /** The name of the transaction that the nemesis has invoked. */
   let nemesisCall: string | undefined;
-  const window = new TextWindow(name, chunks);
+  const reopen = (): TextWindow => new TextWindow(name, open());
+  const window = reopen();
   let part = window.part;
   let line = 1;
   let lineEnd = -1;
-  for (const [at, fields] of window.read(() => readFields(window, tally))) {
+  for (const [offset, fields] of readEvents(window, options.format, tally, reopen)) {
+    const at = offset - window.offset;
     if (part !== window.part) {
       part = window.part;
       line = part.start?.line ?? 1;
@@ -135,21 +140,27 @@ export function* parseTransactions(
     }
     const process = toProcess(fields.process);
     const value = fields.value ?? null;
-    const f = nameOf(fields.f) ?? 'txn';
-    let type = nameOf(fields.type);
+    if (options.skip && isSkipped(process, nameOf(fields.f), options)) {
+      tally.count('events left out by --skip');
+      continue;
+    }
+    const f = renameOperation(nameOf(fields.f) ?? 'txn', options.rename);
+    let type = kindOf(fields.type) ?? nameOf(fields.type);
     const isRead = f !== 'txn' && READ_NAME.test(f);
-    if (process === 'nemesis') {
+    if (isNemesis(process)) {
       const isData = isList(value) && value.length > 0 && value.every(isStep);
       const isReply = type !== 'invoke' && nemesisCall === f;
       const isCall = type === 'invoke' && nemesisCall === undefined && (isData || isRead);
       if (isCall || isReply) nemesisCall = isCall ? f : undefined;
       if (!isCall && !(type === 'ok' && isData)) {
-        tally.count('events of the non-client process :nemesis', isRead && type === 'ok');
+        tally.count(`events of the non-client process :${String(process)}`);
+        if (isRead && type === 'ok') tally.ask(skippedQuestion(String(process), AS_STEPS));
         if (!isReply) continue;
         // The reply has no result to check, but it must end the invocation.
         if (type === 'ok') type = 'info';
       }
-    }
+    } else if (fields.syntaxError && (typeof process === 'number' || f === 'txn'))
+      throw fields.syntaxError;
     if (isRead && type === 'ok' && isList(value) && value.length === 0)
       throw errorAt(part, at, 'a read of no keys', '[:r key nil] for each absent key');
     const isOther = f !== 'txn' && !isRead && !UPDATE_NAME.test(f) && !hasSteps(value);
@@ -165,11 +176,13 @@ export function* parseTransactions(
       if (type === 'invoke') skipped.add(process);
       tally.count(
         `events of the operation :${f.slice(0, 40)}, which has no steps and was not checked`,
-        type === 'ok' && itemsOf(value).length > 0,
       );
+      if (type === 'ok' && itemsOf(value).length > 0) tally.ask(skippedQuestion(f, AS_STEPS));
       continue;
     }
-    if (type === 'ok' && fields.error) rejectError(part, at, fields.error);
+    // In Jepsen's own formats, the error of an event never overrides its type.
+    if (type === 'ok' && fields.error && options.format === 'jepsen-json')
+      rejectError(part, at, fields.error);
     for (; lineEnd >= 0 && lineEnd < at; line++) lineEnd = part.text.indexOf('\n', lineEnd + 1);
     // A read of all keys does not know its steps in advance.
     const isOpenRead = isRead && type === 'invoke' && !hasSteps(value);
@@ -180,14 +193,15 @@ export function* parseTransactions(
       line,
       time: parseTimestamp(fields.time, 'time', tally),
       index: parseTimestamp(fields.index, 'index', tally),
-      at: window.offset + at,
+      at: offset,
     } as RecordedTransactionEvent;
   }
 }
 
 /**
  * Reads the events of a list-append or rw-register history in real-time order. Throws `FormatError`
- * for invalid syntax, or if the order is ambiguous. `onNote` receives a count of each kind of skipped event.
+ * for invalid syntax, or if the order is ambiguous, and `AmbiguityError` if a skipped operation may be a
+ * read. `onNote` receives a count of each kind of skipped event.
  *
  * @example
  * ```ts
@@ -198,16 +212,22 @@ export function* parseTransactions(
 export function readTransactions(
   text: string,
   name: string,
-  options: { readonly order?: OrderBy; readonly onNote?: (note: Note) => void } = {},
+  options: Pick<ReadOptions, 'format' | 'order' | 'rename' | 'skip'> & {
+    readonly onNote?: (note: Note) => void;
+  } = {},
 ): readonly TransactionEvent[] {
-  assertKnownOptions('readTransactions', options, ['order', 'onNote']);
+  assertKnownOptions('readTransactions', options, ['format', 'order', 'rename', 'skip', 'onNote']);
+  const open = (): string[] => [text];
+  const format = eventFormatOf(open, name, validateOptions(options));
   const tally = newTally();
   const events = orderEvents(
     { name, text },
-    [...parseTransactions([text], name, tally)],
+    [...parseTransactions(open, name, { ...options, format }, tally)],
     options,
     tally,
   );
+  if (tally.questions().length > 0)
+    throw new AmbiguityError(describeQuestions(tally.questions(), false));
   for (const note of tally.notes()) options.onNote?.(note);
   return events;
 }

@@ -9,12 +9,12 @@ import { decoders } from './decoders.ts';
 import { PhraseError } from './payload.ts';
 import type { OperationDecoder, OperationPayload } from './payload.ts';
 import type { PlainValue } from '../syntax/edn.ts';
-import { errorAt } from '../format-error.ts';
+import { errorAt, previewValue } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
-import type { FormatName, HistoryFile, HistoryOf, ModelName, Note } from '../history-file.ts';
+import type { FormatName, HistoryFile, HistoryOf, ModelName, Tally } from '../history-file.ts';
 import type { ReaderOptions } from '../outcomes/outcomes.ts';
-import { KeySurvey } from '../verdict/possible-keys.ts';
-import type { IgnoredFields } from '../verdict/possible-keys.ts';
+import { fieldValue, joinKey, KeySurvey } from './keys.ts';
+import type { IgnoredFields } from './keys.ts';
 
 /**
  * A parsed operation with its outcome and timestamps. `return` is used only when the outcome is
@@ -42,8 +42,9 @@ export interface HistoryMetadata {
   readonly format: FormatName;
   readonly initial: PlainValue | undefined;
   readonly isKeyed: boolean;
-  readonly options?: Pick<ReaderOptions, 'independent' | 'ignoredByInput'>;
-  notes(): readonly Note[];
+  readonly options?: Pick<ReaderOptions, 'independent' | 'key' | 'ignoredByInput'>;
+  /** Is read after the last operation. */
+  readonly tally: Tally;
 }
 
 /** Builds a history for `model`. Throws `FormatError` if an operation does not fit the model. */
@@ -76,10 +77,13 @@ function build(
   const operations: Operation<unknown, unknown>[] = [];
   const failed: PendingOperation<unknown>[] = [];
   const offsets: number[] = [];
-  const { format, initial, isKeyed, options: { independent, ignoredByInput } = {} } = metadata;
-  const isKeyKnown = isKeyed || model === 'kv' || independent === false;
+  const { source, format, initial, tally, options = {} } = metadata;
+  const { independent, key, ignoredByInput } = options;
+  const isKeyed = key === undefined ? metadata.isKeyed : key.length > 0 && model !== 'kv';
+  const isKeyKnown = key !== undefined || (independent === false && model !== 'kv');
   const survey = new KeySurvey();
-  for (const operation of parsedOperations) {
+  const rekeyed = key ? withKeys(source, model, parsedOperations, key) : parsedOperations;
+  for (const operation of rekeyed) {
     const { process, call, outcome, ignored } = operation;
     const decoded = decodeInput(decoder, operation, metadata.source);
     // A decoder may return one object for equal inputs.
@@ -90,7 +94,7 @@ function build(
       continue;
     }
     offsets.push(operation.callOffset);
-    if (!isKeyKnown) survey.add(ignored);
+    if (!isKeyKnown) survey.add(keyOf(model, operation), ignored);
     if (outcome === 'pending') operations.push({ process, input, call, return: null });
     else {
       const output = decodeOutput(decoder, operation, input, metadata.source);
@@ -98,6 +102,7 @@ function build(
     }
   }
   const possibleKeys = survey.possibleKeys();
+  const questions = tally.questions();
   return {
     format,
     model,
@@ -105,10 +110,46 @@ function build(
     isKeyed,
     initial,
     failed,
-    notes: metadata.notes(),
+    notes: tally.notes(),
     places: offsets,
+    ...(questions.length > 0 && { questions }),
     ...(possibleKeys.length > 0 && { possibleKeys }),
   };
+}
+
+/** Returns the key that the format defines, or null if there is none. */
+const keyOf = (model: ModelName, { objectKey, payload }: ParsedOperation): PlainValue =>
+  model === 'kv' ? payload.key : objectKey;
+
+/** Gives each operation the key that the fields `names` form. Throws `FormatError` if none has one of them. */
+function* withKeys(
+  source: Source,
+  model: ModelName,
+  operations: Iterable<ParsedOperation>,
+  names: readonly string[],
+): Generator<ParsedOperation> {
+  const seen = new Set<string>();
+  let isEmpty = true;
+  for (const operation of operations) {
+    const { ignored, payload } = operation;
+    const own = keyOf(model, operation);
+    isEmpty = false;
+    if (own !== null) seen.add('key');
+    ignored?.forEach((_, name) => seen.add(name));
+    const key = joinKey(
+      names.map((name) =>
+        name === 'key' && own !== null ? String(own) : fieldValue(ignored, name),
+      ),
+    );
+    yield model === 'kv'
+      ? { ...operation, payload: { ...payload, key } }
+      : { ...operation, objectKey: names.length > 0 ? key : null };
+  }
+  const missing = names.find((name) => !seen.has(name));
+  if (missing === undefined || isEmpty) return;
+  const choices = [...seen, 'none'].slice(-20).join(', ');
+  const found = `no column or field ${previewValue(missing)} that can be a part of the key`;
+  throw errorAt(source, 0, found, `--key with any of: ${choices}`);
 }
 
 function decodeInput(

@@ -2,9 +2,11 @@
 
 import type { ReadOptions } from '../history-file.ts';
 
-/** Returns the new name of an operation, or `name` if it is not renamed. */
-export function renameOperation(name: string, rename: ReadOptions['rename'] = {}): string {
-  return Object.hasOwn(rename, name) ? (rename[name] ?? name) : name;
+/** Returns the new name of an operation. A name that is not renamed becomes lowercase. */
+export function renameOperation(name: string, rename?: ReadOptions['rename']): string {
+  if (rename && Object.hasOwn(rename, name)) return rename[name] ?? name;
+  const lowercase = name.toLowerCase();
+  return rename && Object.hasOwn(rename, lowercase) ? (rename[lowercase] ?? name) : lowercase;
 }
 
 /**

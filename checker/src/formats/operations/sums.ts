@@ -13,23 +13,18 @@ interface Change {
   readonly from?: string | null;
 }
 
-/**
- * Throws FormatError if some order of the operations takes a sum past 2^53. Returns a warning if an
- * amount is a fraction.
- */
-export function checkSums(source: Source, history: HistoryFile): string[] {
+/** Throws FormatError if some order of the operations takes a sum past 2^53. */
+export function checkSums(source: Source, history: HistoryFile): void {
   const { model, initial, operations, places } = history;
-  if (model !== 'counter' && model !== 'bank') return [];
+  if (model !== 'counter' && model !== 'bank') return;
   const balances = typeof initial === 'object' ? Object.values(initial ?? {}) : [initial];
   const start = balances.reduce<number>(
     (sum, balance) => sum + (typeof balance === 'number' ? balance : 0),
     0,
   );
   const ranges = new Map<string | undefined, { min: number; max: number }>();
-  let fraction: number | undefined;
   operations.forEach(({ input }, index) => {
     const { key, amount = 0, from = null } = input as Change;
-    if (!Number.isInteger(amount)) fraction ??= amount;
     const range = ranges.get(key) ?? { min: start, max: start };
     ranges.set(key, range);
     // A transfer out of an account never increases the bank's total.
@@ -38,8 +33,4 @@ export function checkSums(source: Source, history: HistoryFile): string[] {
     const found = `the amount ${amount}, which can take a sum past 2^53, where it would be rounded`;
     throw errorAt(source, places[index] ?? 0, found, 'smaller amounts');
   });
-  if (fraction === undefined) return [];
-  return [
-    `amounts such as ${fraction} are added in binary floating point, where 0.1 + 0.2 is not 0.3. If the system adds decimals, record whole numbers such as cents.`,
-  ];
 }

@@ -6,7 +6,7 @@
 import type { Scalar } from '../../internal/index.ts';
 import { describeValue, PhraseError } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
-import { formatEdn, isList, ednToScalar } from '../syntax/edn.ts';
+import { formatEdn, isList, ednToScalar, nameOf } from '../syntax/edn.ts';
 import type { Edn } from '../syntax/edn.ts';
 
 interface Step {
@@ -104,10 +104,7 @@ const STEP_KINDS: ReadonlyMap<string, 'read' | 'write' | 'append'> = new Map([
 /** Returns the kind of a step, or undefined if the value is not a step. */
 function stepKind(step: Edn): 'read' | 'write' | 'append' | undefined {
   if (!isList(step) || step.length < 2 || step.length > 3) return undefined;
-  const [f = null] = step;
-  if (typeof f === 'string') return STEP_KINDS.get(f);
-  const isKeyword = f !== null && typeof f === 'object' && !isList(f) && f.kind === 'keyword';
-  return isKeyword ? STEP_KINDS.get(f.name) : undefined;
+  return STEP_KINDS.get(nameOf(step[0])?.toLowerCase() ?? '');
 }
 
 function parseStep(value: Edn): Step {
@@ -117,7 +114,7 @@ function parseStep(value: Edn): Step {
     const found = `${formatEdn(value).slice(0, 40)}, which appends to a list`;
     throw new PhraseError(
       found,
-      'reads and writes of registers; to check a list-append history, use --isolation on events in EDN or JSON',
+      'reads and writes of registers; to check a list-append history, use --isolation on Jepsen events',
     );
   }
   if (name === undefined || key === null) {

@@ -6,19 +6,17 @@
 import type { PlainValue } from '../syntax/edn.ts';
 import { positionIn } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
-import type { HistoryFile, ModelName, ReadOptions } from '../history-file.ts';
+import type { ModelName, Reading, Tally } from '../history-file.ts';
 import { READ_OPERATIONS } from '../jepsen/infer.ts';
 import { newOutcomeLookup } from './option.ts';
 import type { Outcome, OutcomeLookup } from './option.ts';
 import { ambiguity, decide, hasStatus, negativeAnswer, signalOf, statesSuccess } from './rule.ts';
 import type { Ambiguity, Decision, Response, Signal, Signals } from './rule.ts';
 import { NULL_WORD } from './spellings.ts';
-import type { IgnoredByInput } from '../verdict/possible-keys.ts';
+import type { IgnoredByInput } from '../operations/keys.ts';
 import type { Report } from './spellings.ts';
 
-export interface ReaderOptions extends ReadOptions {
-  /** `strongest` also observes the failures that Jepsen ignores. */
-  readonly reading?: 'strong' | 'strongest';
+export interface ReaderOptions extends Reading {
   /** Receives the ignored fields of each operation. */
   readonly ignoredByInput?: IgnoredByInput;
 }
@@ -91,7 +89,7 @@ export class OutcomeReader {
   readonly #lookup: OutcomeLookup;
   readonly #signals = new Map<string, Signal>();
   readonly #ambiguous = new Map<string, { f: string; text: string; at: number }>();
-  #ignoresAnswers = false;
+  #ignoredFailure: { f: string; at: number } | undefined;
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -132,7 +130,7 @@ export class OutcomeReader {
   }
 
   /** Chooses a reading of a result that is either data or a spelling of `outcome`. */
-  readDoubtfulResult(response: Response, text: string, outcome: Outcome): Outcome {
+  readAmbiguousResult(response: Response, text: string, outcome: Outcome): Outcome {
     const entry = this.#lookup(response.f, text);
     if (entry !== undefined) return entry === 'ok' || entry === 'missing' ? entry : 'unknown';
     return this.#settle(response, { remark: ['remark', text] }, ambiguity('remark', 'ok', outcome));
@@ -165,10 +163,10 @@ export class OutcomeReader {
   }
 
   /** Applies Jepsen's default to a failure that may be an answer, and records that it did. */
-  #ignores({ type }: Response): boolean {
-    const { failures, reading } = this.#options;
-    if (type !== 'fail' || failures !== undefined || reading === 'strongest') return false;
-    this.#ignoresAnswers = true;
+  #ignores({ type, f, at }: Response): boolean {
+    const { failures, hasStrongFailures } = this.#options;
+    if (type !== 'fail' || failures !== undefined || hasStrongFailures) return false;
+    this.#ignoredFailure ??= { f, at };
     return true;
   }
 
@@ -184,7 +182,7 @@ export class OutcomeReader {
   /** Chooses a reading of an ambiguous outcome. */
   #settle(response: Response, found: Signals, { cause, weak, strong }: Ambiguity): Outcome {
     const { f, isJepsen, at } = response;
-    const { outcomes, reading } = this.#options;
+    const { outcomes, hasStrongOutcomes, hasStrongFailures } = this.#options;
     const text = this.#textOf(response, found, cause);
     const fallback = outcomes?.['*'];
     const entry =
@@ -197,30 +195,40 @@ export class OutcomeReader {
     if (!mayBeMissingKey && this.#ignores(response)) return 'fail';
     if (this.#ambiguous.size <= QUOTED_MAX && !this.#ambiguous.has(`${f}:${text}`))
       this.#ambiguous.set(`${f}:${text}`, { f, text, at });
-    if (reading === undefined) return weak;
+    const isIgnorable = !mayBeMissingKey && response.type === 'fail';
+    if (!hasStrongOutcomes && !(hasStrongFailures && isIgnorable)) return weak;
     if (strong === undefined) throw new NoStrongReading();
     return strong;
   }
 
-  /** Adds what `reviewVerdict` needs to a history, and a warning for callers that do not use it. */
-  annotate(source: Source, history: HistoryFile): HistoryFile {
-    const result = this.#ignoresAnswers ? { ...history, failures: 'ignored' as const } : history;
+  /** Asks about the outcomes that got their weak reading. */
+  ask(source: Source, tally: Tally): void {
+    const place = ({ f, at }: { f: string; at: number }): string =>
+      `${f}, line ${positionIn(source, at).line}`;
+    if (this.#ignoredFailure)
+      tally.ask({
+        subject: `whether the error of a failed operation is an answer (first: ${place(this.#ignoredFailure)})`,
+        remedy: 'Use --failures observed to check such answers, or --failures ignored.',
+        affects: 'pass',
+        reading: { hasStrongFailures: true },
+      });
     const entries = [...this.#ambiguous.values()];
     const [first] = entries;
-    if (first === undefined) return result;
-    const ambiguous = entries.map(({ f, text, at }, index) =>
-      index < QUOTED_MAX
-        ? `${quote(text)} (${f}, line ${positionIn(source, at).line})`
-        : 'and others',
+    if (first === undefined) return;
+    const texts = entries.map((entry, index) =>
+      index < QUOTED_MAX ? `${quote(entry.text)} (${place(entry)})` : 'and others',
     );
     const name = /^(?:false|f|no|n|0|no flag)$/i.test(first.text)
       ? `${first.f}:${first.text}`
       : first.text;
-    const remedy =
-      first.text === NO_RESULT
-        ? `Record whether each cas succeeded in a column named result. If a mismatch always causes an error, use ${outcomesFlag(NO_RESULT, 'ok')}`
-        : `State what each means, as in ${outcomesFlag(name, 'MEANING')}, ${MEANINGS}. A text may contain the wildcard *`;
-    const warning = `ambiguous outcomes got their most permissive reading: ${ambiguous.join(', ')}. ${remedy}.`;
-    return { ...result, ambiguous, warnings: [...(history.warnings ?? []), warning] };
+    tally.ask({
+      subject: `the meaning of ${texts.join(', ')}`,
+      remedy:
+        first.text === NO_RESULT
+          ? `Record whether each cas succeeded in a column named result. If a mismatch always causes an error, use ${outcomesFlag(NO_RESULT, 'ok')}.`
+          : `State what each means, as in ${outcomesFlag(name, 'MEANING')}, ${MEANINGS}. A text may contain the wildcard *.`,
+      affects: 'pass',
+      reading: { hasStrongOutcomes: true },
+    });
   }
 }

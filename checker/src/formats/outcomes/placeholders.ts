@@ -2,8 +2,8 @@
 
 import type { Operation } from '../../index.ts';
 import type { Scalar } from '../../internal/index.ts';
-import { newTally } from '../history-file.ts';
-import type { HistoryFile, ModelName, ReadOptions } from '../history-file.ts';
+import { newTally, quoteForShell } from '../history-file.ts';
+import type { HistoryFile, ModelName, Question, ReadOptions } from '../history-file.ts';
 import { newOutcomeLookup } from './option.ts';
 import type { OutcomeLookup } from './option.ts';
 import { missingResult } from './outcomes.ts';
@@ -111,10 +111,23 @@ export function findUnwritten(history: HistoryFile): string | undefined {
   return undefined;
 }
 
-/** Returns the result of `zeroResult`, unless the format defines the initial value of a register. */
-export function possibleInitial(history: HistoryFile): Scalar | undefined {
-  const { format } = history;
-  return ['lin-hist', 'table', 'jepsen-json'].includes(format) ? zeroResult(history) : undefined;
+/** Asks whether `initial` is the initial value, if the history fails with `otherwise`. */
+export function initialQuestion(initial: Scalar | null, otherwise: '' | null): Question {
+  const flag = (value: Scalar | null): string =>
+    `--initial ${quoteForShell(JSON.stringify(value))}`;
+  return {
+    subject: `whether the result ${JSON.stringify(initial)} is the initial value`,
+    remedy: `Use ${flag(initial)} if it is, and ${flag(otherwise)} otherwise.`,
+    affects: 'violation',
+    reading: { initial },
+  };
+}
+
+/** Asks about the result of `zeroResult`, unless the format defines the initial value of a register. */
+export function initialQuestions(history: HistoryFile): Question[] {
+  const isOpen = ['lin-hist', 'table', 'jepsen-json'].includes(history.format);
+  const zero = isOpen ? zeroResult(history) : undefined;
+  return zero === undefined ? [] : [initialQuestion(zero, null)];
 }
 
 /**
@@ -126,9 +139,12 @@ export function zeroResult(history: HistoryFile): Scalar | undefined {
   if (initial !== undefined) return undefined;
   if (!hasPlaceholders(history) || !(model === 'kv' || model.endsWith('register')))
     return undefined;
-  const results = (operations as Operations)
-    .filter((each) => each.return !== null && ['read', 'get', 'swap'].includes(each.input.kind))
-    .map(resultOf);
-  if (results.includes(null)) return undefined;
-  return [model === 'kv' ? '0' : 0, ''].find((zero) => results.includes(zero));
+  const zeros = [model === 'kv' ? '0' : 0, ''];
+  const seen = new Set<Scalar>();
+  for (const each of operations as Operations) {
+    if (each.return === null || !['read', 'get', 'swap'].includes(each.input.kind)) continue;
+    if (each.output === null) return undefined;
+    if (zeros.includes(each.output as string)) seen.add(each.output);
+  }
+  return zeros.find((zero) => seen.has(zero));
 }

@@ -127,7 +127,7 @@ const answerIn = (found: Signals): Signal | undefined =>
   found.missing ? 'missing' : found.refused && 'refused';
 
 /** Returns the signal of a text that is not understood, unless a known text outweighs it. */
-function doubtIn(found: Signals): Signal | undefined {
+function unclearIn(found: Signals): Signal | undefined {
   if (found.unclear) return 'unclear';
   return answerIn(found) ? undefined : found.code && 'code';
 }
@@ -136,11 +136,11 @@ function doubtIn(found: Signals): Signal | undefined {
 function decideError({ f, hasValue }: Response, found: Signals, weak: Outcome): Decision {
   const negative = negativeAnswer(f);
   const answer = answerIn(found);
-  const doubt = doubtIn(found);
+  const unclear = unclearIn(found);
   if (negative === undefined) return weak;
   if (found.unknown) return answer ? ambiguity('unknown', negative, weak) : weak;
   if (answer && hasValue && isQuery(f)) return ambiguity(answer, undefined, weak);
-  if (doubt) return ambiguity(doubt, negative, weak);
+  if (unclear) return ambiguity(unclear, negative, weak);
   if (answer) return negative;
   return found.unset ? ambiguity('unset', negative, weak) : weak;
 }
@@ -152,12 +152,20 @@ function decideFailure(response: Response, found: Signals, { failures }: ReadOpt
   const isObservable = failures !== 'ignored' && (isQuery(f) || f === 'cas');
   const reason = found.unknown
     ? 'unknown'
-    : (doubtIn(found) ?? (answer ? undefined : found.error && 'error'));
+    : (unclearIn(found) ?? (answer ? undefined : found.error && 'error'));
   // Only Jepsen defines a failure as having had no effect. Other harnesses include timeouts.
   if (type !== 'fail' && reason && !READ_OPERATIONS.includes(f)) {
-    const mayBeAnswer = isObservable && (answer ?? doubtIn(found));
+    const mayBeAnswer = isObservable && (answer ?? unclearIn(found));
     return ambiguity(reason, mayBeAnswer ? negativeAnswer(f) : 'fail');
   }
+  // A transaction that is aborted has no effect, but a request that is aborted may still have one.
+  if (
+    /^\W*aborted\W*$/i.test(found.fail?.[1] ?? '') &&
+    type !== 'fail' &&
+    !READ_OPERATIONS.includes(f) &&
+    !answer
+  )
+    return ambiguity('fail', 'fail');
   if (!isObservable) return 'fail';
   if (f === 'cas' && failures === 'observed' && !reason) return 'refused';
   return decideError(response, found, 'fail');
@@ -165,11 +173,11 @@ function decideFailure(response: Response, found: Signals, { failures }: ReadOpt
 
 /** Decides a response in which nothing states a failure for certain. */
 function decideSuccess({ f, type, hasValue }: Response, found: Signals): Decision {
-  const doubt = doubtIn(found);
+  const unclear = unclearIn(found);
   if (found.unset && hasValue) return ambiguity('unset');
   const cause = found.unknown
     ? 'unknown'
-    : (doubt ?? (found.error ? 'error' : found.false && 'false'));
+    : (unclear ?? (found.error ? 'error' : found.false && 'false'));
   if (cause === undefined) return found.unset ? 'missing' : 'ok';
   if (isQuery(f)) return ambiguity(cause, hasValue ? 'ok' : 'missing');
   // Unlike an error, a status may say that an update had no effect.
@@ -218,7 +226,7 @@ function decideUnstated(response: Response, found: Signals): Decision {
     : decideSuccess(response, found);
 }
 
-/** A remark can only cast doubt: the strong reading is at least as strict as it is without one. */
+/** A remark can only add an ambiguity: the strong reading is at least as strict as it is without one. */
 function applyRemark({ f, key, hasValue }: Response, found: Signals, decision: Decision): Decision {
   if (found.remark === undefined || found.unknown) return decision;
   const meaning = meaningOf(found.remark[1], key);

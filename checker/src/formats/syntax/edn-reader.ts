@@ -93,24 +93,16 @@ function peek(cursor: Cursor): string {
 }
 
 /**
- * Yields the maps of a top-level list or vector, and the top-level maps. Their offsets refer to the
+ * Yields the maps of top-level lists and vectors, and the top-level maps. Their offsets refer to the
  * current part of the window. Throws `FormatError` for invalid EDN, and with `expected` for another form.
  */
-export function* streamMaps(
-  window: TextWindow,
-  expected: string,
-  allowsManyLists = false,
-): Generator<EdnMap> {
+export function* streamMaps(window: TextWindow, expected: string): Generator<EdnMap> {
   let part = window.part;
   let at = 0;
   let hasEvents = false;
   let list: { part: Source; at: number; open: string; close: string } | undefined;
-  for (
-    let isFirst = true, next;
-    (next = parseNext(window, list ? 1 : 0, peek)) !== '';
-    isFirst = false
-  ) {
-    if (list ? next === list.close : '[('.includes(next) && (isFirst || allowsManyLists)) {
+  for (let next; (next = parseNext(window, list ? 1 : 0, peek)) !== '';) {
+    if (list ? next === list.close : '[('.includes(next)) {
       const close: string = next === '[' ? ']' : ')';
       list = list ? undefined : { part: window.part, at: window.cursor, open: next, close };
       window.cursor++;

@@ -25,7 +25,7 @@ export function readItem(window: TextWindow, tally: Tally, end = window.reach(en
   const { part, cursor, offset } = window;
   const value = parseJson(part, cursor, end);
   if (isMap(value) && countFields(part.text, cursor) > Object.keys(value).length)
-    tally.count(DUPLICATE_FIELD, true);
+    tally.count(DUPLICATE_FIELD);
   window.cursor = end;
   return [offset + cursor, value];
 }

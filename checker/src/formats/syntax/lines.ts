@@ -2,6 +2,7 @@
 
 import type { Source } from '../format-error.ts';
 import { windowOf } from './streamed-source.ts';
+import type { TextWindow } from './text-window.ts';
 
 export interface SourceLine {
   readonly line: string;
@@ -20,14 +21,15 @@ function findLineEnd(text: string, from: number): number {
 }
 
 /** Yields each non-blank line, without trailing whitespace. */
-export function nonBlankLines(source: Source): Generator<SourceLine> {
-  return windowOf(source).read(function* (window) {
-    while (window.skip(/[\r\n]+/y) !== '') {
-      const end = window.reach(findLineEnd);
-      const { part, cursor: from, offset } = window;
-      const line = part.text.slice(from, end).trimEnd();
-      if (line !== '') yield { line, at: offset + from, part, from };
-      window.cursor = end;
-    }
-  });
+export function* linesIn(window: TextWindow): Generator<SourceLine> {
+  while (window.skip(/[\r\n]+/y) !== '') {
+    const end = window.reach(findLineEnd);
+    const { part, cursor: from, offset } = window;
+    const line = part.text.slice(from, end).trimEnd();
+    if (line !== '') yield { line, at: offset + from, part, from };
+    window.cursor = end;
+  }
 }
+
+export const nonBlankLines = (source: Source): Generator<SourceLine> =>
+  windowOf(source).read(linesIn);

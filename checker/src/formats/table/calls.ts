@@ -118,23 +118,25 @@ export class CallReader {
     const { f, key } = response;
     const { hasOutcomes, computesResults, isKv } = this.#table;
     if (this.#survey.isWritten(text)) return 'ok';
-    const doubt = (outcome: Outcome): Outcome =>
-      this.#outcomes.readDoubtfulResult(response, text, outcome);
+    const ambiguous = (outcome: Outcome): Outcome =>
+      this.#outcomes.readAmbiguousResult(response, text, outcome);
     // The zero value of a register or a key is a matter for the `initial` option.
-    if (text === '') return TAKE_OPERATIONS.includes(f) ? doubt('missing') : 'ok';
+    if (text === '') return TAKE_OPERATIONS.includes(f) ? ambiguous('missing') : 'ok';
     if (!Number.isNaN(Number(text))) {
       const sentinels = isKv || TAKE_OPERATIONS.includes(f) ? ['-1', '0', '404'] : ['-1'];
-      return !computesResults && sentinels.includes(text) ? doubt('missing') : 'ok';
+      return !computesResults && sentinels.includes(text) ? ambiguous('missing') : 'ok';
     }
     const meaning = meaningOf(text, key);
     const isAbsent = meaning === 'missing' || meaning === 'empty';
-    if (meaning === 'none' || (isAbsent && hasOutcomes)) return doubt('missing');
+    if (meaning === 'none' || (isAbsent && hasOutcomes)) return ambiguous('missing');
     if (hasOutcomes || !(isFailure(meaning) || this.#survey.replies.has(text))) return 'ok';
     const outcome = isAbsent ? 'missing' : 'unknown';
     const isCertain =
       isAbsent ||
       (this.#survey.hasOutcomeOutput && isFailure(meaning) && this.#survey.usage.get(f)?.output);
-    return isCertain && this.#outcomes.entryFor(f, text) === undefined ? outcome : doubt(outcome);
+    return isCertain && this.#outcomes.entryFor(f, text) === undefined
+      ? outcome
+      : ambiguous(outcome);
   }
 
   /** Adapts a report to the other columns of the table. Returns undefined if it does not count. */

@@ -3,6 +3,7 @@
 import type { Edn } from '../syntax/edn.ts';
 import type { Tally } from '../history-file.ts';
 import { jsonToEdn } from '../jepsen/json.ts';
+import { isDescriptive } from '../operations/keys.ts';
 import { toReports } from '../outcomes/reports.ts';
 import { roleOf } from '../outcomes/spellings.ts';
 import type { Report, Role } from '../outcomes/spellings.ts';
@@ -32,6 +33,13 @@ export interface ColumnFindings {
   hasOutcomes: boolean;
 }
 
+export interface ColumnOptions {
+  /** Selects the cells of ignored columns to keep. */
+  readonly isRemark: (text: string) => boolean;
+  /** The `key` option. A column that it names has no other purpose. */
+  readonly key: readonly string[] | undefined;
+}
+
 function roleOfColumn(name: string, cells: Column): Role | undefined {
   if (FLAG_OR_INDEX.test(name) && cells.some((cell) => Number(cell) > 1)) return undefined;
   return name.toLowerCase() === 'message' ? 'reason' : roleOf(name);
@@ -48,27 +56,31 @@ function substitute(rows: readonly Row[], name: string, cells: Column): boolean 
   return true;
 }
 
-/** Adds the columns to the rows. `isRemark` selects the cells of ignored columns to keep. */
+/** Adds the columns to the rows. */
 export function addColumns(
   rows: readonly Row[],
   columns: ReadonlyMap<string, Column>,
-  isRemark: (text: string) => boolean,
+  { isRemark, key }: ColumnOptions,
   tally: Tally,
 ): ColumnFindings {
   const findings: ColumnFindings = { hasOutcomes: false };
   const others: [string, Column][] = [];
   for (const [name, cells] of columns) {
-    if (!substitute(rows, name, cells)) others.push([name, cells]);
+    if (key?.includes(name))
+      cells.forEach((cell, index) =>
+        ((rows[index] as Row).ignored ??= new Map()).set(name, jsonToEdn(cell)),
+      );
+    else if (!substitute(rows, name, cells)) others.push([name, cells]);
   }
-  const hasKey = rows.some((row) => !isNull(row.key));
   for (const [name, cells] of others) {
     const role = roleOfColumn(name, cells);
+    const mayBeKey = !isDescriptive(name);
     const quoted = JSON.stringify(name.slice(0, 40));
     findings.hasOutcomes ||= role === 'status' || role === 'flag' || role === 'error';
     cells.forEach((cell, index) => {
       const row = rows[index] as Row;
       if (role === undefined) {
-        if (!hasKey && !isNull(cell)) (row.ignored ??= new Map()).set(name, jsonToEdn(cell));
+        if (mayBeKey && !isNull(cell)) (row.ignored ??= new Map()).set(name, jsonToEdn(cell));
         tally.count(`cells of the ignored column ${quoted}`);
         if (typeof cell !== 'string' || !isRemark(cell)) return;
       } else if (cell === '' || cell === null) return;

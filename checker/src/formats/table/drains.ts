@@ -6,11 +6,13 @@ import type { PlainValue } from '../syntax/edn.ts';
 import type { Source } from '../format-error.ts';
 import type { Tally } from '../history-file.ts';
 import { jsonToEdn } from '../jepsen/json.ts';
+import type { OutcomeReader } from '../outcomes/outcomes.ts';
 import type { RawEvent, RawOperation } from '../jepsen/pairing.ts';
 
 export function expandDrainRows(
   source: Source,
   rows: readonly ParsedOperation[],
+  outcomes: OutcomeReader,
   tally: Tally,
 ): ParsedOperation[] {
   const rowAt = new Map(rows.map((row) => [row.callOffset, row]));
@@ -36,18 +38,20 @@ export function expandDrainRows(
         (other.completion ? other.return : other.call) < drain.call,
     );
   const expanded = new Map<ParsedOperation, number>();
-  return expandDrains(source, operations, true, tally, isAlone).map(
-    ({ invocation, completion: _, ...times }) => {
+  return expandDrains(source, operations, true, outcomes, tally, isAlone).map(
+    ({ invocation, completion, ...times }) => {
       const row = rowAt.get(invocation.at) as ParsedOperation;
       if (row.payload.f !== 'drain') return row;
       const index = expanded.get(row) ?? 0;
       expanded.set(row, index + 1);
-      const result =
-        row.outcome === 'ok' ? ((row.payload.result as PlainValue[])[index] ?? null) : null;
+      const { result: elements } = row.payload;
+      const result = Array.isArray(elements) ? ((elements as PlainValue[])[index] ?? null) : null;
+      const hasResult = completion?.type === 'ok';
       return {
         ...row,
         ...times,
-        payload: { ...row.payload, f: 'dequeue', argument: null, result },
+        outcome: completion === null ? 'pending' : row.outcome,
+        payload: { ...row.payload, f: 'dequeue', argument: null, result, hasResult },
       };
     },
   );

@@ -16,7 +16,7 @@ import type { RoleCache } from '../outcomes/reports.ts';
 import type { Report } from '../outcomes/spellings.ts';
 import { headOf, windowOf } from '../syntax/streamed-source.ts';
 import { addColumns } from './columns.ts';
-import type { Column, ColumnFindings } from './columns.ts';
+import type { Column, ColumnFindings, ColumnOptions } from './columns.ts';
 import type { TextWindow } from '../syntax/text-window.ts';
 import { detach } from '../syntax/text-window.ts';
 
@@ -82,7 +82,7 @@ const ETCD_REQUEST = /"type"\s*:\s*"(?:range|txn|lease\w+|defragment|compact)"/i
 
 /** Whether the start of a file is JSON with a start or end time, and not a list of events. */
 export function looksLikeJsonRows(head: string): boolean {
-  if (!/^\s*(?:\[\s*)?\{\s*"/.test(head) || /"type"\s*:\s*":?invoke"/.test(head)) return false;
+  if (!/^\s*(?:\[\s*)?\{\s*"/.test(head) || /"type"\s*:\s*":?invoke"/i.test(head)) return false;
   if (/^\s*\{/.test(head) && /"clientid"/i.test(head) && ETCD_REQUEST.test(head)) return false;
   const fields = Array.from(head.matchAll(/"([\w -]{1,40})"\s*:/g), ([, name = '']) =>
     fieldOf(name),
@@ -302,15 +302,12 @@ function* jsonCells(
   }
 }
 
-/**
- * Parses the rows of a table. `isRemark` selects the cells of ignored columns to keep. Throws
- * `FormatError` for invalid syntax or ambiguous columns.
- */
+/** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(
   source: Source,
   isJson: boolean,
   tally: Tally,
-  isRemark: (text: string) => boolean,
+  options: ColumnOptions,
 ): ColumnFindings & { rows: Row[] } {
   const fields = new Map<string, Field | undefined>();
   const others = new Map<string, Column>();
@@ -319,7 +316,11 @@ export function readRows(
     ([at, cells], index) => {
       const row: Row = { at };
       for (const [column, value] of cells) {
-        if (!fields.has(column)) fields.set(column, fieldOf(column));
+        if (!fields.has(column))
+          fields.set(
+            column,
+            column !== 'key' && options.key?.includes(column) ? undefined : fieldOf(column),
+          );
         const field = fields.get(column);
         if (field === undefined) {
           const other = others.get(column) ?? [];
@@ -339,5 +340,5 @@ export function readRows(
     },
   );
   rejectMixedUnits(source, fields.keys());
-  return { rows, ...addColumns(rows, others, isRemark, tally) };
+  return { rows, ...addColumns(rows, others, options, tally) };
 }

@@ -3,15 +3,15 @@
 import { digitsOf } from '../../text/json-token.ts';
 import { buildHistory, withLocation } from '../operations/build.ts';
 import type { ParsedOperation } from '../operations/build.ts';
-import { isFaultRow, numberClients } from '../jepsen/clients.ts';
+import { isFault, isSkipped, numberClients } from '../jepsen/clients.ts';
 import { newClock, parseTime } from '../operations/clock.ts';
 import { normalizeNumbers } from './decimal-commas.ts';
 import { decoders } from '../operations/decoders.ts';
 import type { PlainValue } from '../syntax/edn.ts';
-import { errorAt, positionIn, previewValue } from '../format-error.ts';
+import { errorAt, previewValue } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
 import { newTally } from '../history-file.ts';
-import type { HistoryFile, ModelName, ReadOptions, Tally } from '../history-file.ts';
+import type { HistoryFile, ModelName, Reading, ReadOptions, Tally } from '../history-file.ts';
 import { inferModel } from '../jepsen/infer.ts';
 import { jsonToEdn } from '../jepsen/json.ts';
 import { missingResult, OutcomeReader } from '../outcomes/outcomes.ts';
@@ -24,6 +24,7 @@ import { CallReader } from './calls.ts';
 import type { Call } from './calls.ts';
 import { isNull, parseCell, textOf } from './cells.ts';
 import { expandDrainRows } from './drains.ts';
+import { askAboutOverlaps } from './overlaps.ts';
 import { looksLikeJsonRows, readRows } from './rows.ts';
 import type { Row } from './rows.ts';
 import { QUERIES } from './survey.ts';
@@ -48,10 +49,13 @@ function isNumeric(
 }
 
 /** Parses a table. Throws `FormatError` for invalid input. */
-export function readTable(source: Source, options: ReadOptions): HistoryFile {
+export function readTable(source: Source, options: Reading): HistoryFile {
   const tally = newTally();
   const isJson = looksLikeJsonRows(headOf(source).slice(0, 1 << 16));
-  const table = readRows(source, isJson, tally, (text) => isRemark(options, text));
+  const table = readRows(source, isJson, tally, {
+    isRemark: (text) => isRemark(options, text),
+    key: options.key,
+  });
   const rows = skipFaults(table.rows, options, tally);
   const mapRows = <T>(convert: (row: Row, index: number) => T): T[] =>
     rows.map((row, index) => {
@@ -64,7 +68,7 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
   const names = mapRows((row) => nameOf(row, options));
   requireColumns(source, rows, names);
   const isKv =
-    rows.some(({ key }) => !isNull(key)) &&
+    (options.key?.length || rows.some(({ key }) => !isNull(key))) &&
     names.every((f) => decoders.kv.operationNames.includes(f));
   const chosen = options.model ?? (isKv ? 'kv' : undefined);
   if (!isJson) normalizeNumbers(source, rows, isNumeric(chosen, rows, names), tally);
@@ -101,24 +105,24 @@ export function readTable(source: Source, options: ReadOptions): HistoryFile {
       callOffset: row.at,
       returnOffset: row.at,
       objectKey: isKeyed ? String(expectScalar(call.key, 'a key in every row')) : null,
-      // A table cannot describe several banks, because its key is an account.
-      ignored: model === 'bank' ? undefined : row.ignored,
+      ignored: row.ignored,
     };
   });
   operations.sort((a, b) => a.call - b.call);
+  const timed =
+    options.order === 'time' ? operations : askAboutOverlaps(source, operations, options, tally);
   const expanded = names.includes('drain')
-    ? expandDrainRows(source, operations, tally)
-    : operations;
-  const history = buildHistory(model, expanded, {
+    ? expandDrainRows(source, timed, outcomes, tally)
+    : timed;
+  outcomes.ask(source, tally);
+  return buildHistory(model, expanded, {
     source,
     format: 'table',
     initial,
     isKeyed,
     options,
-    notes: () => tally.notes(),
+    tally,
   });
-  const overlap = describeOverlap(source, operations);
-  return outcomes.annotate(source, overlap ? { ...history, warnings: [overlap] } : history);
 }
 
 /** Whether a cell of an ignored column spells a failure, or may match an entry of `outcomes`. */
@@ -130,12 +134,11 @@ function isRemark({ outcomes }: ReadOptions, text: string): boolean {
 
 function skipFaults(rows: readonly Row[], options: ReadOptions, tally: Tally): Row[] {
   return rows.filter((row) => {
-    if (
-      typeof row.process !== 'string' ||
-      !isFaultRow(row.process, String(row.op ?? row.type), options)
-    )
-      return true;
-    tally.count(`rows of the non-client process ${previewValue(row.process)}`);
+    const f = String(row.op ?? row.type);
+    if (isSkipped(row.process, f, options)) tally.count('rows left out by --skip');
+    else if (typeof row.process === 'string' && isFault(row.process, f, options))
+      tally.count(`rows of the non-client process ${previewValue(row.process)}`);
+    else return true;
     return false;
   });
 }
@@ -154,36 +157,11 @@ function countUnchecked({ value, output }: Row, { f, outcome, result }: Call, ta
     tally.count('reads whose value and output differ: only the output was checked');
 }
 
-/** Warns about a client that overlaps itself. End times that are too late would hide violations. */
-function describeOverlap(
-  source: Source,
-  operations: readonly ParsedOperation[],
-): string | undefined {
-  const latest = new Map<number, ParsedOperation>();
-  for (const operation of operations.filter(({ outcome }) => outcome === 'ok')) {
-    const previous = latest.get(operation.process);
-    latest.set(operation.process, operation);
-    // Operations with the same start may be listed in either order.
-    if (
-      previous === undefined ||
-      previous.return <= operation.call ||
-      operation.return === previous.call
-    )
-      continue;
-    const [first, second] = [previous, operation].map(
-      ({ callOffset }) => positionIn(source, callOffset).line,
-    );
-    return `the operations at lines ${first} and ${second} overlap, although they have the same client. Check that start and end times use one unit and one clock.`;
-  }
-  return undefined;
-}
-
-function nameOf(row: Row, { rename = {} }: ReadOptions): string {
+function nameOf(row: Row, { rename }: ReadOptions): string {
   const name = row.op ?? row.type;
   if (!isScalar(name) || name === '')
     throw new PhraseError('a row without an operation', 'its name in a column named op');
-  const text = String(name);
-  return renameOperation(Object.hasOwn(rename, text) ? text : text.toLowerCase(), rename);
+  return renameOperation(String(name), rename);
 }
 
 /** Rejects a table whose missing column would make every outcome unknown or every read empty. */

@@ -8,19 +8,16 @@ import {
   formatOperation,
 } from '../../internal/index.ts';
 import type { CheckOptions, CheckResult } from '../../index.ts';
-import { checkable } from './checkable.ts';
 import { collectHints } from './hints.ts';
 import type { HistoryFile, Note } from '../history-file.ts';
 import { checkInvariants } from './invariants.ts';
 import type { InvariantCheck } from './invariants.ts';
 import { reviewVerdict } from './review.ts';
-import type { ReviewOptions, VerdictDoubt } from './review.ts';
+import type { OpenVerdict, ReviewOptions } from './review.ts';
+import { toCheckable } from './rounding.ts';
 
 /** How a history was read, and how far to search. */
-export interface FileCheckOptions extends Pick<
-  ReviewOptions,
-  'sources' | 'readOptions' | 'isStrict'
-> {
+export interface FileCheckOptions extends Pick<ReviewOptions, 'sources' | 'readOptions'> {
   /** The limits of each search. Default: `{}`. */
   readonly limits?: CheckOptions;
 }
@@ -28,20 +25,25 @@ export interface FileCheckOptions extends Pick<
 const FILE_CHECK_OPTIONS = optionNames<FileCheckOptions>({
   sources: true,
   readOptions: true,
-  isStrict: true,
   limits: true,
 });
 
 /** The result of checking a history file. */
 export interface FileCheck {
-  /** The result for the most permissive reading. It stands only if there is no `doubt`. */
-  readonly result: CheckResult;
-  /** Present if the verdict must be reported as `unknown`. */
-  readonly doubt?: VerdictDoubt;
+  /** The verdict. If the file does not support one, the cause says so and `sentences` has the remedy. */
+  readonly result:
+    | CheckResult
+    | {
+        readonly verdict: 'unknown';
+        readonly cause: OpenVerdict['cause'];
+        readonly states: number;
+      };
   /** The name of the violation, or null if none has been explained. */
   readonly anomaly: string | null;
   readonly sentences: readonly string[];
-  /** The indexes of the operations that show the violation. */
+  /** The indexes of the operations to show beside `sentences`. */
+  readonly conflict: readonly number[];
+  /** The indexes of operations that are a violation by themselves. */
   readonly core: readonly number[];
   /** Whether each operation of `core` is necessary, or null if there is no core. */
   readonly minimal: boolean | null;
@@ -49,7 +51,7 @@ export interface FileCheck {
   readonly closeUp: readonly number[] | null;
   /** The invariants that were checked. Present if the search ended without a verdict. */
   readonly checks?: readonly InvariantCheck[];
-  /** The warnings of the reader and of the check. */
+  /** Warnings about options that had no effect. */
   readonly warnings: readonly string[];
   /** The notes of the reader, and hints about options. */
   readonly notes: readonly Note[];
@@ -62,8 +64,11 @@ const STATES_AFTER_FAILED_INVARIANT = 50_000;
 function decide(
   history: HistoryFile,
   limits: CheckOptions,
-): Pick<FileCheck, 'result' | 'anomaly' | 'sentences' | 'checks'> {
-  const { model, operations } = checkable(history);
+): Pick<FileCheck, 'anomaly' | 'sentences' | 'checks'> & {
+  result: CheckResult;
+  conflict?: number[];
+} {
+  const { model, operations } = toCheckable(history);
   const { checks, failure } = checkInvariants(history);
   const maxStates = Math.min(limits.maxStates ?? Infinity, STATES_AFTER_FAILED_INVARIANT);
   const result = checkOperations(model, operations, { ...limits, ...(failure && { maxStates }) });
@@ -76,43 +81,49 @@ function decide(
     result: { verdict: 'violation', partition, operations: ids, certificate: null, states },
     anomaly,
     sentences: operation ? [`${formatOperation(model, operation, String)} ${reason}.`] : [],
+    conflict: [id],
     checks,
   };
 }
 
+/** Returns the `check` of `ReviewOptions` for the built-in models. */
+export const checkWithin =
+  (limits: CheckOptions): ReviewOptions['check'] =>
+  (history, states) => {
+    const cap = states && { maxStates: Math.min(states, limits.maxStates ?? states) };
+    return decide(history, { ...limits, ...cap }).result.verdict;
+  };
+
 /**
- * Checks a history as the command line does, under each reading of its ambiguous values. Throws
+ * Checks a history as the command line does, under each plausible reading of its file. Throws
  * `InitialValueError` if its initial value does not fit its model.
  *
  * @example
  * ```ts
- * const sources = [{ name: 'history.csv', text }];
- * const { result, doubt } = checkFile(readSources(sources), { sources });
- * const verdict = doubt ? 'unknown' : result.verdict;
+ * const { result, sentences } = checkFile(readHistory(text, 'history.csv'));
  * ```
  */
-export function checkFile(history: HistoryFile, options: FileCheckOptions): FileCheck {
+export function checkFile(history: HistoryFile, options: FileCheckOptions = {}): FileCheck {
   assertKnownOptions('checkFile', options, FILE_CHECK_OPTIONS);
   const { limits = {}, ...reviewOptions } = options;
   assertKnownOptions('checkFile: limits', limits, CHECK_OPTIONS);
   const decision = decide(history, limits);
-  const warnings = [...(history.warnings ?? [])];
-  const doubt = reviewVerdict(history, decision.result.verdict, {
-    ...reviewOptions,
-    check: (other, states) => {
-      const cap = states && { maxStates: Math.min(states, limits.maxStates ?? states) };
-      return decide(other, { ...limits, ...cap }).result.verdict;
-    },
-    onWarning: (warning) => warnings.push(warning),
-  });
-  const notes = [...history.notes, ...collectHints(history, decision.anomaly)];
+  const { verdict, states } = decision.result;
+  const open = reviewVerdict(history, verdict, { ...reviewOptions, check: checkWithin(limits) });
+  const notes = [...history.notes, ...collectHints(history, open ? null : decision.anomaly)];
   return {
-    ...decision,
-    ...(doubt && { doubt }),
+    conflict: [],
+    ...(open
+      ? {
+          result: { verdict: 'unknown', cause: open.cause, states },
+          anomaly: null,
+          sentences: [open.explanation],
+        }
+      : decision),
     core: [],
     minimal: null,
     closeUp: null,
-    warnings,
+    warnings: history.warnings ?? [],
     notes,
   };
 }
@@ -122,9 +133,8 @@ export function checkFile(history: HistoryFile, options: FileCheckOptions): File
  *
  * @example
  * ```ts
- * const sources = [{ name: 'history.csv', text }];
- * const history = readSources(sources);
- * const { anomaly, sentences } = explainFile(history, checkFile(history, { sources }));
+ * const history = readHistory(text, 'history.csv');
+ * const { anomaly, sentences } = explainFile(history, checkFile(history));
  * ```
  */
 export function explainFile(
@@ -134,18 +144,19 @@ export function explainFile(
 ): FileCheck {
   assertKnownOptions('explainFile', limits, CHECK_OPTIONS);
   const { result } = check;
-  if (check.doubt || check.anomaly !== null || result.verdict === 'linearizable') return check;
-  const { model, operations } = checkable(history);
+  if (check.anomaly !== null || !('partition' in result)) return check;
+  const { model, operations } = toCheckable(history);
   const explanation = explain(model, operations, { ...limits, failed: history.failed, result });
   const { sentences, states } = explanation;
   if (explanation.verdict !== 'violation') return { ...check, sentences };
-  const { anomaly, core, minimal, closeUp } = explanation;
+  const { anomaly, conflict, core, minimal, closeUp } = explanation;
   const notes = [...history.notes, ...collectHints(history, anomaly)];
   return {
     ...check,
     result: { ...result, states },
     anomaly,
     sentences,
+    conflict,
     core,
     minimal,
     closeUp,

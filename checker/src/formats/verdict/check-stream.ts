@@ -6,8 +6,13 @@ import { HistoryError, checkTransactions } from '../../index.ts';
 import type { Note, OrderBy, Tally } from '../history-file.ts';
 import { newTally } from '../history-file.ts';
 import { orderEvents } from '../jepsen/order.ts';
-import type { RecordedTransactionEvent } from '../jepsen/transaction-history.ts';
-import { parseTransactions } from '../jepsen/transaction-history.ts';
+import type {
+  RecordedTransactionEvent,
+  TransactionReadOptions,
+} from '../jepsen/transaction-history.ts';
+import { eventFormatOf, parseTransactions } from '../jepsen/transaction-history.ts';
+import { describeQuestions } from './questions.ts';
+import type { OpenVerdict } from './review.ts';
 
 class OutOfOrder extends Error {}
 
@@ -44,28 +49,80 @@ function* rearrange<T>(events: Iterable<T>, ranks: readonly number[]): Generator
     throw new HistoryError('the file changed during the check; check a copy of it', read);
 }
 
-type NotedResult = IsolationResult & { readonly notes: readonly Note[] };
+/** Finds out whether a committed transaction read a key that had been written before it started. */
+class LateReads {
+  hasAny = false;
+  readonly #written = new Set<unknown>();
+  readonly #isLate = new Map<unknown, boolean>();
 
-/** A proof covers only the events that were checked, so a skipped read withdraws it. */
-function withNotes(result: IsolationResult, tally: Tally): NotedResult {
-  const weaken = (verdict: IsolationVerdict): IsolationVerdict =>
-    verdict === 'valid' && tally.mayHideReads() ? 'no-anomaly-found' : verdict;
-  const levels = Object.fromEntries(
-    Object.entries(result.levels).map(([level, verdict]) => [level, weaken(verdict)]),
-  ) as IsolationResult['levels'];
-  return { ...result, verdict: weaken(result.verdict), levels, notes: tally.notes() };
+  *watch(events: Iterable<TransactionEvent>): Generator<TransactionEvent> {
+    for (const event of events) {
+      if (!this.hasAny) this.#add(event);
+      yield event;
+    }
+  }
+
+  #add({ process, type, value }: TransactionEvent): void {
+    const steps = (value ?? []).filter((step) => Array.isArray(step));
+    const isLate = steps.some(([action, key]) => action === 'r' && this.#written.has(key));
+    if (type === 'invoke') return void this.#isLate.set(process, isLate);
+    if (type === 'ok') {
+      this.hasAny = this.#isLate.get(process) ?? isLate;
+      for (const [action, key] of steps) if (action !== 'r') this.#written.add(key);
+    }
+    this.#isLate.delete(process);
+  }
 }
 
-/** `open` returns the text in chunks. It is called again if the lines may be out of order. */
+/** The result for a file. `explanation` is present if the file does not support a verdict. */
+export interface TransactionFileResult extends Omit<IsolationResult, 'cause'> {
+  readonly cause?: NonNullable<IsolationResult['cause']> | OpenVerdict['cause'];
+  readonly explanation?: string;
+  readonly notes: readonly Note[];
+}
+
+const NO_WRITE_SEEN =
+  'No transaction read the write of another one, although some read its key afterward. A database that drops every write would pass too. Check that the clients share their data.';
+
+/** A pass covers only the events that were checked. A skipped event cannot undo an anomaly among them. */
+function check(
+  events: Iterable<TransactionEvent>,
+  options: IsolationOptions,
+  tally: Tally,
+): TransactionFileResult {
+  const lateReads = new LateReads();
+  const result = { ...checkTransactions(lateReads.watch(events), options), notes: tally.notes() };
+  const questions = tally.questions();
+  const open: OpenVerdict =
+    questions.length > 0
+      ? { cause: 'ambiguous', explanation: describeQuestions(questions, false) }
+      : { cause: 'inconclusive', explanation: NO_WRITE_SEEN };
+  if (questions.length === 0 && (result.counts.observedWrites > 0 || !lateReads.hasAny))
+    return result;
+  const withdraw = (verdict: IsolationVerdict): IsolationVerdict =>
+    verdict === 'violation' ? verdict : 'unknown';
+  const levels = Object.fromEntries(
+    Object.entries(result.levels).map(([level, verdict]) => [level, withdraw(verdict)]),
+  ) as IsolationResult['levels'];
+  const verdict = withdraw(result.verdict);
+  return { ...result, verdict, levels, ...(verdict !== result.verdict && open) };
+}
+
+/** `open` returns the text in chunks. It is called for each pass. */
 export function checkTransactionText(
   open: () => Iterable<string>,
   name: string,
-  { order, ...options }: IsolationOptions & { readonly order?: OrderBy },
-): NotedResult {
+  {
+    readOptions = {},
+    ...options
+  }: IsolationOptions & { readonly readOptions?: TransactionReadOptions },
+): TransactionFileResult {
+  const format = eventFormatOf(open, name, readOptions);
+  const parse = (tally: Tally): Iterable<RecordedTransactionEvent> =>
+    parseTransactions(open, name, { ...readOptions, format }, tally);
   try {
     const tally = newTally();
-    const events = requireLineOrder(parseTransactions(open(), name, tally), order);
-    return withNotes(checkTransactions(events, options), tally);
+    return check(requireLineOrder(parse(tally), readOptions.order), options, tally);
   } catch (error) {
     // Events that do not pair up can be the first sign of another order.
     if (!(error instanceof OutOfOrder || error instanceof HistoryError)) throw error;
@@ -73,13 +130,16 @@ export function checkTransactionText(
   const tally = newTally();
   const ranks = orderEvents(
     { name, text: '' },
-    Array.from(
-      parseTransactions(open(), name, tally),
-      ({ process, type, time, index, line }, at) => ({ process, type, time, index, line, at }),
-    ),
-    order === undefined ? {} : { order },
+    Array.from(parse(tally), ({ process, type, time, index, line }, at) => ({
+      process,
+      type,
+      time,
+      index,
+      line,
+      at,
+    })),
+    readOptions,
     tally,
   ).map(({ at }) => at);
-  const events = rearrange(parseTransactions(open(), name, newTally()), ranks);
-  return withNotes(checkTransactions(events, options), tally);
+  return check(rearrange(parse(newTally()), ranks), options, tally);
 }

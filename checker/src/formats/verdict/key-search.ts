@@ -1,13 +1,12 @@
 /**
- * Searches the ignored fields of a history for a key that removes its violation. Splitting a history
+ * Searches the ignored fields of a history for a key that changes its verdict. Splitting a history
  * can remove a violation or reveal one, so the verdict for one key says nothing about another.
  */
 
 import type { Operation } from '../../index.ts';
-import type { Scalar } from '../../internal/index.ts';
 import type { HistoryFile } from '../history-file.ts';
-import { fieldValue } from './possible-keys.ts';
-import type { IgnoredByInput } from './possible-keys.ts';
+import { fieldValue, joinKey } from '../operations/keys.ts';
+import type { IgnoredByInput } from '../operations/keys.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
 
@@ -21,26 +20,29 @@ const PROBES_MAX = 256;
 const PROBES_PER_OBJECT = 16;
 const PROBE_STATES = 1_000;
 
-/** The fields that keep a violation from standing. */
-export interface KeyDoubt {
+/** The fields that keep a verdict from standing. */
+export interface DecidingKey {
   readonly names: readonly string[];
-  /** Whether the history passes with these fields as its key. Otherwise a limit was reached. */
-  readonly isPass: boolean;
+  /** Whether they give the opposite verdict as a part of the key. Otherwise a limit was reached. */
+  readonly isCertain: boolean;
 }
 
-/** Returns undefined if the history has a violation whichever of its possible keys form the key. */
+/** Returns undefined if the history has `verdict` whichever of its possible keys belong to the key. */
 export function searchKeys(
   history: HistoryFile,
+  verdict: string,
   ignored: IgnoredByInput,
   check: Check,
-): KeyDoubt | undefined {
+): DecidingKey | undefined {
   const { possibleKeys = [] } = history;
-  const candidates = possibleKeys.filter((name) => !isRuledOut(history, ignored, name, check));
+  const candidates = possibleKeys.filter(
+    (name) => verdict !== 'violation' || !isRuledOut(history, ignored, name, check),
+  );
   let count = 0;
   for (const names of subsets(candidates)) {
-    if (++count > KEYS_MAX) return { names: candidates, isPass: false };
-    const verdict = check(withKey(history, ignored, names));
-    if (verdict !== 'violation') return { names, isPass: verdict !== 'unknown' };
+    if (++count > KEYS_MAX) return { names: candidates, isCertain: false };
+    const other = check(withKey(history, ignored, names));
+    if (other !== verdict) return { names, isCertain: other !== 'unknown' };
   }
   return undefined;
 }
@@ -70,11 +72,21 @@ function isRuledOut(
   return false;
 }
 
-/** Groups the operations by the value of a field. The smallest group comes first. */
+/** Returns the key of an operation, extended by the fields `names`. */
+function keyWith(
+  { input }: AnyOperation,
+  ignored: IgnoredByInput,
+  names: readonly string[],
+): string {
+  const { key = '' } = input as { key?: string };
+  return joinKey([key, ...names.map((name) => fieldValue(ignored.get(input), name))]);
+}
+
+/** Groups the operations by their key and the value of a field. The smallest group comes first. */
 function groupsOf(history: HistoryFile, ignored: IgnoredByInput, name: string): AnyOperation[][] {
-  const groups = new Map<Scalar, AnyOperation[]>();
+  const groups = new Map<string, AnyOperation[]>();
   for (const operation of history.operations) {
-    const value = fieldValue(ignored.get(operation.input), name);
+    const value = keyWith(operation, ignored, [name]);
     const group = groups.get(value) ?? [];
     groups.set(value, group);
     group.push(operation);
@@ -92,13 +104,12 @@ function withKey(
   names: readonly string[],
 ): HistoryFile {
   const addKey = (operation: AnyOperation): AnyOperation => {
-    const fields = ignored.get(operation.input);
-    const key = JSON.stringify(names.map((name) => fieldValue(fields, name)));
+    const key = keyWith(operation, ignored, names);
     return { ...operation, input: { ...(operation.input as object), key } };
   };
   const operations = history.operations.map(addKey);
   const failed = history.failed.map(addKey);
-  return { ...history, operations, failed, isKeyed: true } as HistoryFile;
+  return { ...history, operations, failed, isKeyed: history.model !== 'kv' } as HistoryFile;
 }
 
 /** Yields every combination of `size` names. */

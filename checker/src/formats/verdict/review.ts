@@ -1,162 +1,159 @@
-/** Withdraws a verdict that the history file does not support. */
+/**
+ * The rule for every command and reader: a verdict stands only if each plausible reading of the file
+ * has it, and a pass only if something was checked.
+ *
+ * A reader returns the most permissive reading and lists its questions. One more check, with the
+ * strictest answer to all of them, therefore confirms a pass. A file without questions costs nothing.
+ */
 
-import { READ_OPTIONS } from '../options.ts';
+import type { Operation } from '../../index.ts';
 import { assertKnownOptions, optionNames } from '../../internal/index.ts';
 import { FormatError } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
-import type { HistoryFile, ReadOptions } from '../history-file.ts';
-import { searchKeys } from './key-search.ts';
+import type { HistoryFile, Question, ReadOptions } from '../history-file.ts';
+import { READ_OPERATIONS, TAKE_OPERATIONS } from '../jepsen/infer.ts';
+import type { IgnoredByInput } from '../operations/keys.ts';
+import { READ_OPTIONS, validateOptions } from '../options.ts';
 import { NoStrongReading } from '../outcomes/outcomes.ts';
 import type { ReaderOptions } from '../outcomes/outcomes.ts';
-import { possibleInitial, zeroResult } from '../outcomes/placeholders.ts';
-import { describeKeyQuestion } from './possible-keys.ts';
-import type { IgnoredByInput } from './possible-keys.ts';
+import { zeroResult } from '../outcomes/placeholders.ts';
 import { readFormat } from '../read.ts';
+import { searchKeys } from './key-search.ts';
+import { describeQuestions, keyQuestion } from './questions.ts';
 
-const IGNORED_FAILURES =
-  'a failed operation shows nothing, whatever its error says (choose --failures observed or --failures ignored)';
-/** Limits a search that can only lead to a warning. */
-const WARNING_STATES = 100_000;
-
-/** How a history was read and checked. */
+/** How to get and check the other readings of a history. */
 export interface ReviewOptions {
-  /** The files that the history was read from. */
-  readonly sources: readonly Source[];
-  /** The options that it was read with. Default: `{}`. */
+  /** The files to read again. Default: those that the history was read from. */
+  readonly sources?: readonly Source[];
+  /** The options to read them with. Default: those that the history was read with. */
   readonly readOptions?: ReadOptions;
-  /** Whether a pass may not depend on the defaults of `nil` and `failures`. Default: `false`. */
-  readonly isStrict?: boolean;
   /** Returns the verdict for another reading of the files or of a part, within `maxStates` if that is given. */
   readonly check: (history: HistoryFile, maxStates?: number) => string;
-  /** Receives a warning if a pass stands, but depends on the default of `failures`. Default: none. */
-  readonly onWarning?: (warning: string) => void;
 }
 
 const REVIEW_OPTIONS = optionNames<ReviewOptions>({
   sources: true,
   readOptions: true,
-  isStrict: true,
   check: true,
-  onWarning: true,
 });
 
-/** The reason why a verdict must be reported as `unknown`. */
-export interface VerdictDoubt {
+/** The reason why the verdict of a file is `unknown`, although its check finished. */
+export interface OpenVerdict {
+  /** `ambiguous`: the verdict depends on how the file is read. `inconclusive`: nothing was checked. */
   readonly cause: 'ambiguous' | 'inconclusive';
-  /** The reason and its remedy, in full sentences. */
+  /** The reason and the flag that decides it, in full sentences. */
   readonly explanation: string;
 }
 
 /**
- * Returns why `verdict` does not stand, or undefined if it does. It does not stand if no operation was
- * checked, or if another reading of an ambiguous value does not confirm it. A violation also does not
- * stand if a possible key may remove it. A pass does, and `history.warnings` names the possible keys.
+ * Returns why `verdict` must be reported as `unknown`, or undefined if it stands. `checkFile` does
+ * this for the built-in models.
  *
  * @example
  * ```ts
- * const check = (file: HistoryFile): string => {
- *   const { model, operations } = checkable(file);
- *   return checkOperations(model, operations).verdict;
- * };
- * const sources = [{ name: 'history.csv', text }];
- * const file = readSources(sources);
- * const doubt = reviewVerdict(file, check(file), { sources, check });
+ * const check = (file: HistoryFile): string =>
+ *   file.model === 'kv' ? checkOperations(kvModel, file.operations).verdict : 'unknown';
+ * const file = readHistory(text, 'history.csv');
+ * const open = reviewVerdict(file, check(file), { check });
  * ```
  */
 export function reviewVerdict(
   history: HistoryFile,
   verdict: string,
   options: ReviewOptions,
-): VerdictDoubt | undefined {
+): OpenVerdict | undefined {
   assertKnownOptions('reviewVerdict', options, REVIEW_OPTIONS);
   assertKnownOptions('readOptions', options.readOptions ?? {}, READ_OPTIONS);
   if (verdict === 'unknown') return undefined;
-  return reviewValues(history, verdict, options) ?? reviewKeys(history, verdict, options);
+  const ambiguity = findAmbiguity(history, verdict, options);
+  if (ambiguity !== undefined) return { cause: 'ambiguous', explanation: ambiguity };
+  const gap =
+    verdict === 'violation' ? undefined : findMissingEvidence(history.operations, history.failed);
+  if (gap === undefined) return undefined;
+  // Operations that were left out may be checked once the questions are answered.
+  const questions = history.questions?.filter(({ affects }) => affects === 'pass') ?? [];
+  if (questions.length > 0)
+    return { cause: 'ambiguous', explanation: describeQuestions(questions, false) };
+  const hasSkipped =
+    history.format !== 'linlab' &&
+    history.notes.some(({ text }) => !text.startsWith('assumption:'));
+  return { cause: 'inconclusive', explanation: gap === EMPTY && hasSkipped ? UNCHECKED : gap };
 }
 
-/**
- * Only a violation is reviewed. Nearly any field makes a valid history fail when it is read as the
- * key, so such a failure is no evidence against a pass.
- */
-function reviewKeys(
-  history: HistoryFile,
-  verdict: string,
-  { sources, readOptions = {}, check }: ReviewOptions,
-): VerdictDoubt | undefined {
-  if (verdict !== 'violation' || history.possibleKeys === undefined) return undefined;
-  const ignoredByInput: IgnoredByInput = new Map();
-  const reread = readFormat(sources, readOptions, { ignoredByInput });
-  // With a key, the file may be a key-value store, whose keys can start as "" in any format.
-  const initial = zeroResult(history);
-  const doubt = searchKeys(reread, ignoredByInput, (other, maxStates) => {
-    const result = check(other, maxStates);
-    if (result !== 'violation' || initial === undefined) return result;
-    return check({ ...other, initial }, maxStates);
-  });
-  if (doubt === undefined) return undefined;
-  const verb = doubt.isPass ? 'depends' : 'may depend';
-  const explanation = `The verdict ${verb} on whether ${describeKeyQuestion(history, doubt.names)}`;
-  return { cause: 'ambiguous', explanation };
+const EMPTY =
+  'The history has no operations. Check that the test ran and wrote its history to this file.';
+const UNCHECKED =
+  'No operation was checked, because each one failed, has an unknown outcome or was skipped. Check how the file records clients and outcomes.';
+const QUERIES = [...READ_OPERATIONS, ...TAKE_OPERATIONS, 'balance'];
+
+type Operations = readonly Operation<unknown, unknown>[];
+
+/** Returns why any system would pass with these operations, or undefined if one could have failed. */
+export function findMissingEvidence(
+  operations: Operations,
+  failed: Operations,
+): string | undefined {
+  if (operations.length + failed.length === 0) return EMPTY;
+  if (operations.every((operation) => operation.return === null)) return UNCHECKED;
+  const isQuery = ({ input }: Operations[number]): boolean =>
+    QUERIES.includes((input as { kind: string }).kind);
+  const hasResult = (each: Operations[number]): boolean =>
+    each.return !== null && (isQuery(each) || (each.output ?? null) !== null);
+  if (operations.some(hasResult) || !(operations.some(isQuery) || failed.some(isQuery)))
+    return undefined;
+  return "No result was checked, because each read failed or has an unknown outcome. Check the clients' errors and timeouts.";
 }
 
-function reviewValues(
+/** Returns the questions whose answers may change `verdict`, in full sentences, or undefined if there are none. */
+export function findAmbiguity(
   history: HistoryFile,
   verdict: string,
-  { sources, readOptions = {}, isStrict = false, check, onWarning }: ReviewOptions,
-): VerdictDoubt | undefined {
-  let verb = 'depends';
-  const confirms = (other: HistoryFile, maxStates?: number): boolean => {
-    const result = check(other, maxStates);
-    if (result === 'unknown') verb = 'may depend';
-    return result === verdict;
-  };
-  if (verdict === 'violation') {
-    const initial = possibleInitial(history);
-    if (initial === undefined || confirms({ ...history, initial })) return undefined;
-    const flag = typeof initial === 'string' ? `'"${initial}"'` : initial;
-    const explanation = `The verdict ${verb} on whether the result "${initial}" is the initial value. Use --initial ${flag} if it is, and --initial null otherwise.`;
-    return { cause: 'ambiguous', explanation };
-  }
-  const passes = (options: ReaderOptions, maxStates?: number): boolean => {
+  { check, ...from }: ReviewOptions,
+): string | undefined {
+  const { origin, questions: all = [] } = history;
+  if (origin === undefined) return undefined;
+  const { sources = origin.sources, readOptions = origin.options } = from;
+  const isPass = verdict !== 'violation';
+  const questions = all.filter(({ affects }) => affects !== (isPass ? 'violation' : 'pass'));
+  const read = (reading: ReaderOptions): HistoryFile =>
+    readFormat(sources, { ...validateOptions(readOptions), ...reading });
+  const verdictFor = (answered: readonly Question[]): string => {
+    if (answered.some(({ reading }) => reading === undefined)) return 'unknown';
     try {
-      return confirms(readFormat(sources, readOptions, options), maxStates);
+      return answered.length === 0 ? verdict : check(read(readingOf(answered)));
     } catch (error) {
-      if (!(error instanceof FormatError || error instanceof NoStrongReading)) throw error;
-      verb = 'may depend';
-      return false;
+      if (error instanceof FormatError || error instanceof NoStrongReading) return 'unknown';
+      throw error;
     }
   };
-  const { ambiguous, operations, failed, notes, format } = history;
-  const isUnchecked = operations.every((operation) => operation.return === null);
-  if (ambiguous && (isUnchecked || !passes({ reading: 'strong' }))) {
-    const explanation = `The verdict ${verb} on the meaning of ${ambiguous.join(', ')}. State it with --outcomes.`;
-    return { cause: 'ambiguous', explanation };
+  const other = verdictFor(questions);
+  if (other !== verdict) {
+    const verdicts = questions.length === 1 ? [other] : questions.map((each) => verdictFor([each]));
+    const deciding = questions.flatMap((question, index) =>
+      verdicts[index] === verdict
+        ? []
+        : describeQuestions([question], verdicts[index] !== 'unknown'),
+    );
+    return deciding.slice(0, 10).join(' ') || describeQuestions(questions, other !== 'unknown');
   }
-  const hasSkipped =
-    format !== 'linlab' && notes.some(({ text }) => !text.startsWith('assumption:'));
-  if (isUnchecked) {
-    const explanation =
-      operations.length + failed.length > 0 || hasSkipped
-        ? 'No operation was checked, because each one failed, has an unknown outcome or was skipped. Check how the file records clients and outcomes.'
-        : 'The history has no operations. Check that the test ran and wrote its history to this file.';
-    return { cause: 'inconclusive', explanation };
-  }
-  const assumesNil = history.nil === 'anything' && readOptions.nil === undefined;
-  const assumptions = [
-    ...(assumesNil
-      ? ['a read of nil matches any value (choose --nil absent or --nil anything)']
-      : []),
-    ...(history.failures ? [IGNORED_FAILURES] : []),
-  ];
-  if (
-    !isStrict &&
-    onWarning &&
-    history.failures &&
-    !passes({ reading: 'strongest' }, WARNING_STATES + 2 * operations.length)
-  )
-    onWarning(`the pass ${verb} on the assumption that ${IGNORED_FAILURES}.`);
-  if (!isStrict || assumptions.length === 0) return undefined;
-  if (passes({ reading: 'strongest', ...(assumesNil && { nil: 'absent' }) })) return undefined;
-  const explanation = `The pass ${verb} on the assumption that ${assumptions.join(', or that ')}.`;
-  return { cause: 'inconclusive', explanation };
+  if (history.possibleKeys === undefined) return undefined;
+  const ignoredByInput: IgnoredByInput = new Map();
+  const base = read({ ...(isPass && readingOf(questions)), ignoredByInput });
+  // With a key, the file may be a key-value store, whose keys can start as "" in any format.
+  const initial = isPass ? undefined : zeroResult(history);
+  const key = searchKeys(
+    { ...base, possibleKeys: history.possibleKeys },
+    verdict,
+    ignoredByInput,
+    (keyed, maxStates) => {
+      const result = check(keyed, maxStates);
+      return result === 'violation' && initial !== undefined
+        ? check({ ...keyed, initial }, maxStates)
+        : result;
+    },
+  );
+  return key && describeQuestions([keyQuestion(history, key.names)], key.isCertain);
 }
+
+const readingOf = (questions: readonly Question[]): ReaderOptions =>
+  Object.assign({}, ...questions.map(({ reading }) => reading)) as ReaderOptions;
