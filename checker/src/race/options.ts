@@ -26,6 +26,7 @@ const RACE_OPTIONS = optionNames<RaceOptions<object>>({
   input: true,
   mayRefuse: true,
   inMemory: true,
+  constantResults: true,
   allowInconclusive: true,
   clients: true,
   runs: true,

@@ -40,7 +40,8 @@ import { validateRaceOptions } from './validate.ts';
  * Resolves if every run is linearizable, which means that the results are consistent with the calls
  * taking effect one at a time. Rejects with a RaceError if a run is not linearizable, hangs or has an
  * uncaught error. The error lists every distinct finding, worst first. Rejects with an
- * InconclusiveError if the runs could not have detected a failure.
+ * InconclusiveError if the runs could not have detected a failure, or show a difference that only the
+ * test can judge.
  *
  * @example
  * ```ts

@@ -5,6 +5,7 @@ import type { CheckedRun, FailedRun, FailureKind } from './oracle/check-run.ts';
 import type { Assessment, Round } from './oracle/judge.ts';
 import { Judge } from './oracle/judge.ts';
 import { learnGeneratedWords } from './oracle/generated-words.ts';
+import { Ignored } from './oracle/ignored.ts';
 import { UndecidedError } from './oracle/renaming.ts';
 import { findHang, isMismatch } from './oracle/check-run.ts';
 import type { Clock, Conditions } from './engine/conditions.ts';
@@ -14,6 +15,7 @@ import { snapshot } from './engine/copy.ts';
 import { MethodCoverage } from './search/method-coverage.ts';
 import type { DataCheck } from './oracle/data-check.ts';
 import { EvidenceTracker } from './outcome/evidence.ts';
+import { Variety } from './outcome/variety.ts';
 import type { Limit } from './engine/limits.ts';
 import { Limits } from './engine/limits.ts';
 import type { Observations } from './oracle/observations.ts';
@@ -64,6 +66,7 @@ export class Runner {
   readonly coverage = new MethodCoverage();
   readonly services: Services | null;
   readonly evidence: EvidenceTracker;
+  readonly variety: Variety;
   readonly sequentialModel: SequentialModel | null;
   readonly judge: Judge;
   readonly dataCheck: DataCheck | null;
@@ -89,8 +92,7 @@ export class Runner {
   constructor(test: AnyRaceOptions, now: Clock, accepted: readonly AcceptedEntry[] = []) {
     const { reference, invariant, reset } = test;
     const hasSpecification = (reference ?? test.model) !== undefined;
-    const comparesResults =
-      test.model === undefined && (invariant === undefined || hasSpecification);
+    const comparesResults = test.model === undefined;
     const serviceLateMs = test.lateMs ?? SERVICE_MAX_DELAY_MS;
     const settings = test.services === undefined ? null : parseServices(test.services);
     const services = settings && new Services(settings, hasSpecification, serviceLateMs, test);
@@ -106,10 +108,13 @@ export class Runner {
     this.methods = [
       ...new Set([...Object.keys({ ...test.calls, ...test.then }), ...(listedMethods ?? [])]),
     ];
+    const ignored = new Ignored(test.ignore);
+    this.variety = new Variety(ignored);
     this.evidence = new EvidenceTracker({
       methods: listedMethods === null ? this.methods : Object.keys(test.then ?? {}),
       acceptsErrors: hasSpecification || test.replay !== undefined || test.runs === 0,
       comparesResults,
+      ignored,
       isExhaustive: Boolean(test.exhaustive),
       isConcurrent: test.clients !== 1 && listedMethods === null && test.replay === undefined,
       unusedServices: services?.unused ?? new Set(),
@@ -141,6 +146,7 @@ export class Runner {
     };
     const make = reference && requireMethods('reference', reference, required);
     this.judge = new Judge(test, {
+      methods: this.methods,
       object: factory,
       reference: make && { ...factory, make },
       services,
@@ -263,6 +269,7 @@ export class Runner {
 
   addPassedRun(run: Run): void {
     this.evidence.addRun(run);
+    if (this.services === null) this.variety.addRun(run);
     this.#observe(run);
   }
 
@@ -352,7 +359,7 @@ export class Runner {
   /** Like `attempt`, but a failure at a step limit is provisional. */
   async attemptOnce(plan: Plan, schedule?: Schedule, conditions?: Conditions): Promise<CheckedRun> {
     const { run, fault } = await this.#executeAndCheck(plan, schedule, conditions);
-    if (fault === null && this.judge.exemptionOf(run) === undefined) return { run, fault };
+    if (fault === null && this.judge.ambiguitiesOf(run).size === 0) return { run, fault };
     const hasWaitedLong = this.watchWaiting();
     // A better name is not worth the failure, which an error in a repetition would replace.
     const repeat = (seed: number): Promise<Run | null> =>

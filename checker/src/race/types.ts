@@ -111,7 +111,7 @@ export interface ServiceOptions {
    * The requests to an HTTP service that have an effect each time, as in `['POST /charges']`. `*` matches
    * any text. Their number is compared like written data, and requests with one `Idempotency-Key` header
    * count once. `'POST /charges key=order.id'` reads the key from that field of a JSON or form body
-   * instead. Default: none, so that a repeated POST or PATCH only prints a warning.
+   * instead. Default: none, so that a repeated POST or PATCH makes the test inconclusive.
    */
   readonly writes?: readonly string[];
   /** Allows an address other than a loopback address. Default: `false`. */
@@ -174,20 +174,21 @@ export interface RaceOptions<C extends object, I = unknown> {
    */
   readonly close?: (object: NoInfer<C>) => unknown;
   /**
-   * Checks the data after each run. It fails by throwing or by returning false. Results are then
-   * compared only if `reference` or `model` is set. Default: none.
+   * Checks the data after each run. It fails by throwing or by returning false. Results and written
+   * data are still compared, unless `ignore` lists them. Default: none.
    */
   readonly invariant?: (object: NoInfer<C>, calls: readonly CompletedCall[]) => unknown;
   /**
    * Whether the tables, keys and files that the calls wrote must equal those of a sequential order.
    * Requires `services`. With `false`, the data is not read. Default: the data is compared, but a
-   * difference that may be harmless, such as a cache or a log of retries, only prints a warning.
+   * difference that may be harmless, such as a cache or a log of retries, makes the test
+   * inconclusive instead of failing it.
    */
   readonly compareData?: boolean;
   /**
-   * The result fields, tables, columns, keys and files that are not compared, such as `list.total`,
-   * `audit_log` or `*.updated_at`. A result field starts with its method. `*` matches any text.
-   * Default: none.
+   * The results, fields, tables, columns, keys, files and HTTP requests that are not compared, such as
+   * `list.total`, `audit_log`, `*.updated_at` or `POST /token`. A result field starts with its method,
+   * and a method alone stands for its results and errors. `*` matches any text. Default: none.
    */
   readonly ignore?: readonly string[];
   /**
@@ -214,10 +215,16 @@ export interface RaceOptions<C extends object, I = unknown> {
    */
   readonly then?: Calls<NoInfer<C>>;
   /**
-   * Declares that the object is not expected to use `slow` dependencies or timers, which suppresses
-   * the warning about their absence. Default: `false`.
+   * Declares that the object has no `slow` dependencies or timers, so that only the start order of its
+   * calls can vary. Otherwise, such a test is inconclusive. Default: `false`.
    */
   readonly inMemory?: boolean;
+  /**
+   * Declares that correct calls always return the same value or nothing, and that a race would show as
+   * another result, an error or a hang. Otherwise, such a test is inconclusive unless it checks the state.
+   * Default: `false`.
+   */
+  readonly constantResults?: boolean;
   /**
    * Passes the test instead of rejecting with an InconclusiveError when the runs could not have
    * detected a failure. Default: `false`.
@@ -333,7 +340,7 @@ export interface RaceResult {
     readonly code: string;
     readonly message: string;
     /** The property is not enumerable, so equality assertions ignore it. */
-    readonly effect: 'fatal' | 'gap' | 'partial' | 'warning' | 'limit' | 'remark';
+    readonly effect: 'fatal' | 'gap' | 'question' | 'partial' | 'limit' | 'remark';
   }[];
   /** The work that the search has finished. A replay has none. The property is not enumerable. */
   readonly coverage: Coverage | undefined;

@@ -110,6 +110,7 @@ const OPTION_TYPES = {
   accepted: 'string',
   thorough: 'boolean',
   inMemory: 'boolean',
+  constantResults: 'boolean',
   compareData: 'boolean',
   allowInconclusive: 'boolean',
   replay: 'string',

@@ -85,15 +85,13 @@ describe('a lost update that one check finds', () => {
 
   for (const [first, check] of Object.entries(STRICT))
     it.each(Object.entries(ADDED).filter(([name]) => name !== first))(
-      `is not hidden silently from ${first} by %s`,
-      async (second, added) => {
-        const outcome = await search(racyIncrement, { ...check, ...added, keep: false }).then(
-          ({ unchecked }) => unchecked?.[0]?.code,
-          ({ findings }: RaceError) => findings[0]?.harm,
-        );
-        const isReplaced = second === 'invariant' && (first === 'results' || first === 'then');
-        expect(outcome).toBe(
-          isReplaced ? 'invariant-only' : first === 'invariant' ? first : 'result',
+      `is not hidden from ${first} by %s`,
+      async (_, added) => {
+        const harm = first === 'invariant' ? first : 'result';
+        const options = { ...check, ...added, keep: false };
+        await expect(search(racyIncrement, options)).rejects.toHaveProperty(
+          'findings.0.harm',
+          harm,
         );
       },
     );
@@ -193,12 +191,11 @@ describe('a finding', () => {
     expect(await findingsOf(racyIncrement, { runs: 0 })).toEqual(['result: result of op']);
   });
 
-  it('is skipped with a warning once its method is gone', async () => {
+  it('leaves the test undecided once its method is gone', async () => {
     await findingsOf(racyIncrement);
-    const { verdict, unchecked } = await search(racyIncrement, { calls: { read: [] } });
-    expect([verdict, unchecked]).toMatchObject([
-      'passed',
-      [{ code: 'outdated-failure', effect: 'warning' }],
-    ]);
+    await expect(search(racyIncrement, { calls: { read: [] } })).rejects.toMatchObject({
+      name: 'InconclusiveError',
+      unchecked: [{ code: 'outdated-failure' }],
+    });
   });
 });

@@ -30,7 +30,8 @@ const outcomeOf = (input: Partial<Facts<ReturnType<typeof finding>> & Policy>) =
 describe('the outcome of a race', () => {
   it.each<[Code[], Partial<Policy>, string]>([
     [[], {}, 'passed'],
-    [['no-results', 'limit:idle', 'unseen-writes'], {}, 'passed'],
+    [['limit:idle', 'unseen-writes'], {}, 'passed'],
+    [['repeated-requests'], {}, 'inconclusive'],
     [['unseen-writes'], { requiresData: true }, 'inconclusive'],
     [['unfinished-pairs'], {}, 'partial'],
     [['unfinished-pairs', 'no-overlap'], {}, 'inconclusive'],

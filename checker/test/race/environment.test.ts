@@ -58,6 +58,7 @@ it('Math.random and crypto return the same values for the same seed', async () =
     await race({
       object: () => ({ roll }),
       calls: { roll: [] },
+      constantResults: true,
       inMemory: true,
       ...seeded,
       runs: 3,

@@ -18,6 +18,7 @@ const search = (options: object) => race({ ...SHORT_SEARCH, object: atomic, ...o
 const hang = (): Promise<never> => new Promise(() => undefined);
 const throwing = (error: Error) => () => ({ op: () => Promise.reject(error) });
 const exhaustive = [[['op']], [['op']]] as const;
+const declared = { inMemory: true, constantResults: true };
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -88,10 +89,10 @@ describe('race searches that find no failure', () => {
 
   it.each<[string, Options]>([
     ['one client and final calls', { clients: 1, then: { op: [] } }],
-    ['a synchronous object', { object: () => ({ op: () => 1 }), exhaustive, inMemory: true }],
+    ['a synchronous object', { object: () => ({ op: () => 1 }), exhaustive, ...declared }],
     [
       'async methods that never await',
-      { object: () => ({ op: async () => 1 }), exhaustive, inMemory: true },
+      { object: () => ({ op: async () => 1 }), exhaustive, ...declared },
     ],
     [
       'an expected error',

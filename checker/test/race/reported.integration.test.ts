@@ -31,13 +31,15 @@ interface RaceOverrides {
   readonly calls?: Calls<Subject>;
   readonly then?: Calls<Subject>;
   readonly mayRefuse?: (result: unknown) => boolean;
+  readonly constantResults?: boolean;
   /** Adapts the object to the way its callers use it. */
   readonly as?: (object: Subject) => Subject;
 }
 
-/** Extra options for races that the default calls do not expose. */
+/** Extra options for races that the default calls do not expose or cannot judge. */
 const OVERRIDES: Readonly<Record<string, RaceOverrides>> = {
   'pool-timeout-all': { mayRefuse: (result) => result === 'try later', then: { page: [] } },
+  'upsert-nested': { constantResults: true },
   // Callers do not await a search, but the results of the last one must end up displayed.
   'search-box-naive': {
     calls: { search: [fc.constantFrom('a', 'ab')] },

@@ -1,6 +1,6 @@
 /** Tests that results with private state cause neither missed races nor false positives. */
 
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { race } from '../../src/race/index.ts';
 import { Counter, SHORT_SEARCH, racyIncrement } from './counter.ts';
 
@@ -81,11 +81,8 @@ describe('the comparison of results', () => {
     await expect(result).resolves.toMatchObject({ runs: 30 });
   });
 
-  it('warns when no call returns data', async () => {
-    const warn = vi.spyOn(console, 'warn').mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
-    await raceReturning(() => undefined);
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('no call returned data'));
+  it('is undecided when no call returns data', async () => {
+    await expect(raceReturning(() => undefined)).rejects.toThrow('the results never varied');
   });
 });
 

@@ -141,7 +141,9 @@ describe('the virtual clock', () => {
       },
     });
     expect(
-      await messageOf(race({ object, calls: { rest: [] }, inMemory: true, runs: 5, keep })),
+      await messageOf(
+        race({ object, calls: { rest: [] }, constantResults: true, inMemory: true, runs: 5, keep }),
+      ),
     ).toBe('nothing was found');
   });
 });

@@ -8,9 +8,9 @@ import { code, paragraphs, section, table } from './markdown.ts';
 const EFFECTS: Record<Effect, string> = {
   fatal: 'The test is inconclusive, even with `allowInconclusive: true`.',
   gap: 'The test is inconclusive. `allowInconclusive: true` lets it pass.',
+  question:
+    'The test is inconclusive until it sets one of the options that the message gives, or `allowInconclusive: true`.',
   partial: 'The test passes with the verdict `partial`.',
-  warning:
-    'The test passes and prints a warning. With `compareData: true`, `unrestored-data` is a gap.',
   limit:
     'The verdict does not change, and `result.limits` lists the reason. With `compareData: true`, `unseen-writes` is a gap.',
   remark: 'The verdict does not change.',
@@ -21,11 +21,13 @@ const PLACEHOLDERS: Record<string, string> = {
   first: 'METHOD',
   count: 'N',
   detail: 'DETAIL',
+  ignore: '`ignore: [NAMES]`',
+  writes: 'the service as `{ url, writes: [NAMES] }`',
 };
 
 const toSentence = (template: string): string =>
   template
-    .replace(/\[(.*)\]/, '$1')
+    .replace(/\[(.+)\]/, '$1')
     .replaceAll(/\{(\w+)\}/g, (_, field: string) => PLACEHOLDERS[field] ?? field)
     .replace(/^[a-z]/, (letter) => letter.toUpperCase())
     .replace(/\.?$/, '.');

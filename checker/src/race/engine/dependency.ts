@@ -224,7 +224,7 @@ export class Dependency implements Handles {
     let writeBack: (() => void) | undefined;
     return {
       path,
-      access: () => methodAccess(path, sentArgs, isVoid),
+      access: () => ({ ...methodAccess(path, sentArgs, isVoid), args: sentArgs }),
       // Advancing an iterator twice would drop an item instead of duplicating a request.
       faults:
         path.endsWith('.next') && isDeferred(self)

@@ -7,6 +7,7 @@ import { formatValue } from './format-value.ts';
 import type { Call, PlannedCall } from './plan.ts';
 import { isOwnFrame } from '../own-frame.ts';
 import { parseFrame } from './platform.ts';
+import { wholeResultOf } from './results.ts';
 import { runOption } from './settle.ts';
 import type { CompletedCall } from '../types.ts';
 import { isPlain, isReference } from './values.ts';
@@ -30,7 +31,7 @@ const completedCalls = (history: readonly RunEvent[]): CompletedCall[] =>
     const error: unknown = isReference(output) ? Reflect.get(output, 'throws') : undefined;
     const hasThrown = typeof error === 'string' && history[completeIndex ?? -1]?.note === error;
     const status = outcome === 'ok' ? (hasThrown ? 'threw' : 'returned') : STATUSES[outcome];
-    return { method, args, status, ...(hasThrown ? { error } : { result: output }) };
+    return { method, args, status, ...(hasThrown ? { error } : { result: wholeResultOf(output) }) };
   });
 
 export const RETURNED_FALSE = 'it returned false';

@@ -32,6 +32,8 @@ export interface Access {
   readonly ends?: boolean;
   /** Requests to different stores never conflict. Default: the name of the dependency. */
   readonly store?: string;
+  /** The arguments of a call to a `slow` dependency. Unlike the other fields, they are no estimate. */
+  readonly args?: readonly unknown[];
 }
 
 /** A pending event that the scheduler can run next. */

@@ -32,16 +32,26 @@ export function visibleState(instance: object): Record<string, unknown> {
   return state;
 }
 
+const wholeResults = new WeakMap<object, unknown>();
+
+/** Undoes the replacements of `toComparable`. */
+export const wholeResultOf = (output: unknown): unknown =>
+  (isReference(output) ? wholeResults.get(output) : undefined) ?? output;
+
 /** Takes a snapshot in which each value object with private fields is replaced by its visible state. */
 export function toComparable(result: unknown, object: object): unknown {
   // A chainable method returns the object under test, which other clients keep changing.
   if (result === object) return undefined;
-  return snapshot(result, (instance) => {
+  let hasReplaced = false;
+  const comparable = snapshot(result, (instance) => {
     if (!classTraits(instance).isPrivateValue || types.isNativeError(instance)) return instance;
     const state = visibleState(instance);
     if (Object.keys(state).length === 0) return instance;
+    hasReplaced = true;
     return { [className(instance)]: { ...instance, ...state } };
   });
+  if (hasReplaced && isReference(comparable)) wholeResults.set(comparable, snapshot(result));
+  return comparable;
 }
 
 /** Whether a result is an iterator, stream or observable, whose items a comparison does not read. */

@@ -132,6 +132,15 @@ const withoutIndices = (field: string): string => field.replaceAll(/\[\d*\]/g, '
 export const nameResult = (method: string, field: string, run: Run): string =>
   createName(run, (generalize) => WRONG_VALUE + method + generalize(withoutIndices(field)));
 
+/** Returns the entry of `ignore` that covers a difference, and the like differences of other arguments. */
+export function nameForIgnore(difference: Difference, run: Run): string {
+  const { kind, source, isTable, field } = difference;
+  const isWhole = kind === 'rows' || (!isTable && ['value', '(name)'].includes(field));
+  const name = nameData({ ...difference, kind: 'value', field: isWhole ? '' : field }, run);
+  // A key that consists of an argument would give `*`, which ignores everything.
+  return name === '*' ? source : name;
+}
+
 export function nameData(difference: Difference, run: Run): string {
   const { kind, source, isTable, field, expected, actual } = difference;
   return createName(run, (generalize) => {

@@ -3,7 +3,7 @@
 import { groupOf } from './stored-data.ts';
 import type { Change } from '../engine/changes.ts';
 import type { PlannedCall } from '../engine/plan.ts';
-import { isSetup } from '../engine/plan.ts';
+import { FINAL_CLIENT, isSetup } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import type { Effects } from '../services/effects.ts';
 import { bareName } from '../services/effects.ts';
@@ -65,11 +65,12 @@ export class DataUse {
     });
   }
 
-  /** Returns the sources that calls with constant results write, and that no other call reads back. */
+  /** Returns the sources that calls with constant results write, and that no other client reads back. */
   findHidden(calls: readonly PlannedCall[], varied: ReadonlySet<string>): Set<string> | 'all' {
     const usesOf = (isVaried: boolean): Use[] =>
       calls
-        .filter((call) => !isSetup(call))
+        // Final calls do not count, so that adding `then` cannot change the verdict on the data.
+        .filter((call) => !isSetup(call) && call.client !== FINAL_CLIENT)
         .flatMap(({ call: [method] }) =>
           varied.has(method) === isVaried ? this.#useOf(method) : [],
         );

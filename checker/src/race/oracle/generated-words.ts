@@ -72,23 +72,24 @@ export async function learnGeneratedWords(
   const texts = textsOf(run);
   const mask = createMask(run);
   const words = [...new Set(texts.flatMap(wordsOf))];
-  const doubtful = new Set(words.filter((word) => !vocabulary.examined.has(mask(word))));
-  const isDoubtful = (text: string): boolean => wordsOf(text).some((word) => doubtful.has(word));
+  const candidates = new Set(words.filter((word) => !vocabulary.examined.has(mask(word))));
+  const hasCandidate = (text: string): boolean =>
+    wordsOf(text).some((word) => candidates.has(word));
   const samples = new Map<string, Set<string>>();
   const repeatsMax = run.isConcurrent ? REPEATS_MAX.concurrent : REPEATS_MAX.scheduled;
   let hasLearned = false;
-  for (let count = 1; count <= repeatsMax && doubtful.size > 0; count++) {
+  for (let count = 1; count <= repeatsMax && candidates.size > 0; count++) {
     const again = await repeat(DEFAULT_SEED + count);
     if (again === null) break;
     const others = textsOf(again);
     const recurring = new Set(others.flatMap(wordsOf).map(mask));
-    for (const word of doubtful) if (recurring.has(mask(word))) doubtful.delete(word);
+    for (const word of candidates) if (recurring.has(mask(word))) candidates.delete(word);
     for (const [text, other] of pairTexts(texts, others)) {
       const values = samples.get(text) ?? new Set([text]);
       samples.set(text, values.add(other));
-      if (!isDoubtful(text) || values.size < VALUES_NEEDED) continue;
+      if (!hasCandidate(text) || values.size < VALUES_NEEDED) continue;
       vocabulary.learn([...values]);
-      for (const word of wordsOf(text)) doubtful.delete(word);
+      for (const word of wordsOf(text)) candidates.delete(word);
       hasLearned = true;
     }
   }

@@ -10,6 +10,8 @@ import { textOfError } from '../engine/thrown.ts';
 import type { Vocabulary } from '../engine/vocabulary.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import type { Services } from '../services/services.ts';
+import type { AmbiguousData } from './ambiguous-data.ts';
+import { classifyData } from './ambiguous-data.ts';
 import type { FailedRun, Failure, Oracle } from './check-run.ts';
 import { checkCalls, methodAt } from './check-run.ts';
 import type { DataFilter, Selector } from './comparer.ts';
@@ -22,12 +24,10 @@ import type { DataScope } from './data-check.ts';
 import { DataCheck, excusing } from './data-check.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { diagnose } from './diagnosis.ts';
-import type { Exemption } from './exemptions.ts';
-import { exempt, hasOwnCheck } from './exemptions.ts';
 import { Ignored } from './ignored.ts';
 import { Observations } from './observations.ts';
 import { UndecidedError } from './renaming.ts';
-import { RetryTraces, hasFailedCall, hasFault } from './retry-traces.ts';
+import { RetryTraces } from './retry-traces.ts';
 import type { Repetition } from './sequential-model.ts';
 import { SequentialModel } from './sequential-model.ts';
 import { Tolerance } from './tolerance.ts';
@@ -42,14 +42,10 @@ export interface Assessment extends Damage {
 }
 
 /** A difference that may or may not be a bug, for lack of evidence that only the test can supply. */
-type Doubt = 'unrestored-data' | 'repeated-requests';
-
-interface Exempted {
-  readonly code: Exemption | Doubt;
-  readonly fault: Failure;
-}
+export type Ambiguity = AmbiguousData | 'unrestored-data' | 'repeated-requests';
 
 interface Subjects {
+  readonly methods: readonly string[];
   readonly object: ObjectFactory;
   readonly reference: ObjectFactory | undefined;
   readonly services: Services | null;
@@ -65,7 +61,7 @@ const REPETITION_PAUSE_MS = 10;
 
 type AnyOracle = Oracle<unknown, unknown>;
 
-/** The model of a test that checks only an invariant. */
+/** The model of a test that ignores all results, and leaves them to its invariant. */
 const ANY_RESULT: AnyOracle['model'] = { name: 'any result', init: () => null, step: () => null };
 
 const orIfUndecided = <T>(work: Promise<T>, fallback: T): Promise<T> =>
@@ -73,11 +69,8 @@ const orIfUndecided = <T>(work: Promise<T>, fallback: T): Promise<T> =>
     error instanceof UndecidedError ? fallback : Promise.reject(error),
   );
 
-/** After a fault or a refusal, correct code repeats requests. */
-const isUndisturbed = (run: Run): boolean => !hasFault(run) && !hasFailedCall(run);
-
 export class Judge {
-  /** Null if the test has a `model`, or only an `invariant`. */
+  /** Null if the test has a `model`, or leaves all results to its `invariant`. */
   readonly sequentialModel: SequentialModel | null;
   /** Null without services, and with `compareData: false`. */
   readonly dataCheck: DataCheck | null;
@@ -87,13 +80,13 @@ export class Judge {
   readonly #oracle: AnyOracle;
   readonly #comparer: Comparer;
   readonly #traces: RetryTraces | null;
-  readonly #exempted = new WeakMap<Run, Exempted>();
-  readonly #warned = new Set<string>();
-  readonly #doubted = new Set<string>();
+  readonly #ambiguities = new WeakMap<Run, Map<Ambiguity, Failure>>();
+  /** The requests and amounts that are already in question. Later runs need not try all orders for them. */
+  readonly #questioned = new Set<string>();
 
   constructor(
     test: AnyRaceOptions,
-    { object, reference, services, vocabulary, execute }: Subjects,
+    { methods, object, reference, services, vocabulary, execute }: Subjects,
   ) {
     const { input = (call: Call) => call } = test;
     const createComparer = (): Comparer =>
@@ -103,11 +96,12 @@ export class Judge {
         vocabulary,
       );
     const comparer = createComparer();
-    const isOwnModel = (test.model ?? test.invariant ?? reference) === undefined;
+    const ignoresResults = !reference && methods.every((method) => comparer.ignored.has(method));
+    const model = test.model ?? (test.invariant && ignoresResults ? ANY_RESULT : undefined);
+    const isOwnModel = (model ?? reference) === undefined;
     // The object's own variations must not loosen the comparison with its specification.
     const ownComparer = isOwnModel ? comparer : createComparer();
     const own = new SequentialModel(object, ownComparer, false);
-    const model = test.model ?? (test.invariant && !reference ? ANY_RESULT : undefined);
     const sequential = reference ? new SequentialModel(reference, comparer, true) : own;
     if (services) services.gate.data.isIgnored = (name) => comparer.ignored.has(name);
     this.#test = test;
@@ -148,29 +142,32 @@ export class Judge {
   async check(run: Run, acceptance: Acceptance): Promise<Failure | null> {
     const isNew = (harm: Harm, name: string): boolean =>
       acceptance.subtract({ harm, damage: [name] }).length > 0;
-    this.#exempted.delete(run);
+    this.#ambiguities.delete(run);
     for (const error of run.uncaughtErrors)
       if (isNew('uncaught', nameError(textOfError(error), run))) return { kind: 'uncaught', error };
+    if (run.invariantError !== null && isNew('invariant', nameAssertion(run)))
+      return { kind: 'invariant', error: run.invariantError };
     const fault = await checkCalls(this.#oracle, run, (method) => !isNew('hang', method));
     if (fault !== null) {
       if (fault.kind !== 'violation' || acceptance.isEmpty) return fault;
       if ((await this.#findWrongResults(run, acceptance)) !== null) return fault;
     }
-    if (run.invariantError !== null && isNew('invariant', nameAssertion(run)))
-      return { kind: 'invariant', error: run.invariantError };
     return this.#checkData(run, acceptance, fault === null);
   }
 
-  /** If wrong data can only cause warnings, later runs need not try all their orders for the same one. */
-  noteWarning(code: string, { damage }: Damage): void {
-    const isDoubt = code === 'unrestored-data' || code === 'repeated-requests';
-    if (isDoubt || hasOwnCheck(this.#test))
-      for (const name of damage) (isDoubt ? this.#doubted : this.#warned).add(name);
+  noteQuestion(code: Ambiguity, { damage }: Damage): void {
+    // Other damage may still fail a later run.
+    if (code === 'unrestored-data' || code === 'repeated-requests')
+      for (const name of damage) this.#questioned.add(name);
   }
 
-  /** Returns the wrong data that the latest check of a run has let pass. */
-  exemptionOf(run: Run): Exempted | undefined {
-    return this.#exempted.get(run);
+  /** Returns the differences that the latest check of a run could not judge. */
+  ambiguitiesOf(run: Run): ReadonlyMap<Ambiguity, Failure> {
+    return this.#ambiguities.get(run) ?? new Map();
+  }
+
+  #noteAmbiguity(run: Run, code: Ambiguity, fault: Failure): void {
+    this.#ambiguities.set(run, new Map(this.ambiguitiesOf(run)).set(code, fault));
   }
 
   /** Calls `check`. Meanwhile, each sequence that contradicts the run is repeated, to find varying parts. */
@@ -231,15 +228,13 @@ export class Judge {
     const { data, dataUse } = this.#services.gate;
     for (const { name, service } of run.changes.filter(({ requests }) => requests === 'unknown')) {
       const varies = dataCheck.comparer.tolerance.varies('count', rootOf('data', name));
-      if (varies || !withResults || !isUndisturbed(run)) data.requests.uncounted.set(name, service);
+      if (varies || !withResults) data.requests.uncounted.set(name, service);
     }
     const history = withResults
       ? undefined
       : this.#withoutReaders(run, withOptionalRejections(run));
     let scope: DataScope = { withResults, history, select: data.isReadable };
     const nameOf = (each: Mismatch): string => nameData(toDifference(each), run);
-    if (withResults && this.#warned.size > 0)
-      scope = excusing(scope, (each) => this.#warned.has(nameOf(each)));
     let mismatches = await dataCheck.findDamage(run, scope);
     dataCheck.noteCompared(run);
     if (mismatches.length > 0 && !acceptance.isEmpty) {
@@ -248,22 +243,22 @@ export class Judge {
       acceptance.subtract({ harm: 'data', damage: closest.map(nameOf) });
       mismatches = closest.filter((each) => !scope.isExcused?.(each));
     }
-    if (mismatches.length === 0)
-      return withResults ? this.#checkDoubts(run, dataCheck, data.isReadable) : null;
-    const fault: Failure = { kind: 'data', differences: mismatches.map(toDifference) };
-    // Without repetitions, the difference may be a generated value, and the caller checks again.
-    if (this.#test.compareData === true || dataCheck.model.repetition === null) return fault;
-    const { varied } = this.observations;
-    const context = { test: this.#test, traces: this.#traces, dataCheck, dataUse, varied };
-    const rest = await exempt(run, scope, context);
-    if (typeof rest !== 'string')
-      return { kind: 'data', differences: rest.map(toDifference), isTentative: withResults };
-    this.#exempted.set(run, { code: rest, fault });
-    return null;
+    if (mismatches.length > 0) {
+      const fault: Failure = { kind: 'data', differences: mismatches.map(toDifference) };
+      // Without repetitions, the difference may be a generated value, and the caller checks again.
+      if (this.#test.compareData === true || dataCheck.model.repetition === null) return fault;
+      const { varied } = this.observations;
+      const context = { test: this.#test, traces: this.#traces, dataCheck, dataUse, varied };
+      const rest = await classifyData(run, scope, context);
+      if (typeof rest !== 'string')
+        return { kind: 'data', differences: rest.map(toDifference), isTentative: withResults };
+      this.#noteAmbiguity(run, rest, fault);
+    }
+    return withResults ? this.#checkUnseen(run, dataCheck, data.isReadable) : null;
   }
 
-  /** Looks for the differences that the comparison of the data cannot see. None of them fails a run. */
-  async #checkDoubts(
+  /** Looks for the differences that the comparison of the data cannot see. They are always ambiguous. */
+  async #checkUnseen(
     run: Run,
     dataCheck: DataCheck,
     isReadable: Selector,
@@ -272,11 +267,11 @@ export class Judge {
     const isUnknown: Selector = ({ requests, service }) =>
       requests === 'unknown' && !comparer.ignored.has(service);
     const isKnown = (each: Mismatch): boolean =>
-      this.#doubted.has(nameData(toDifference(each), run));
-    const scopes = new Map<Doubt, DataFilter>();
+      this.#questioned.has(nameData(toDifference(each), run));
+    const scopes = new Map<Ambiguity, DataFilter>();
     if (comparer.amounts.hasUnrestored)
       scopes.set('unrestored-data', { select: isReadable, byAmounts: true });
-    if (run.changes?.some(isUnknown) && isUndisturbed(run))
+    if (run.changes?.some(isUnknown))
       scopes.set('repeated-requests', { select: isUnknown, isExcused: isFewer });
     for (const [code, filter] of scopes) {
       const scope = excusing({ ...filter, withResults: true }, isKnown);
@@ -284,8 +279,7 @@ export class Judge {
       if (mismatches.length === 0) continue;
       const fault: Failure = { kind: 'data', differences: mismatches.map(toDifference) };
       if (model.repetition === null) return fault;
-      this.#exempted.set(run, { code, fault });
-      break;
+      this.#noteAmbiguity(run, code, fault);
     }
     return null;
   }

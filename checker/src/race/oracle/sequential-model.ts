@@ -175,12 +175,12 @@ export class SequentialModel {
     const { outcomes = [] } = state;
     // Without services, no confirmation repeats the sequence later.
     const isSimulated = outcomes[0]?.provenance.ids === null;
-    const doubtfulIds = mismatches.filter((each) => tolerance.serialIds.needsProbe(each));
-    const isDoubtful = (each: Mismatch): boolean =>
+    const unprobedIds = mismatches.filter((each) => tolerance.serialIds.needsProbe(each));
+    const mayVary = (each: Mismatch): boolean =>
       tolerance.mayExcuse(each) ||
-      doubtfulIds.includes(each) ||
+      unprobedIds.includes(each) ||
       (isSimulated && each.place.area === 'error');
-    const repetition = this.repetition ?? (mismatches.every(isDoubtful) ? ROUTINE : null);
+    const repetition = this.repetition ?? (mismatches.every(mayVary) ? ROUTINE : null);
     if (repetition === null) return null;
     const rounds = (state.rounds ??= new Set());
     const keys = mismatches.map(
@@ -194,7 +194,7 @@ export class SequentialModel {
         rounds.add(repetition.round);
         for (const key of new Set(keys)) this.#repeatedDifferences.set(key, countOf(key) + 1);
         // A part that is known to vary needs new values.
-        const mayReuse = repetition.reusesSamples && !mismatches.every(isDoubtful);
+        const mayReuse = repetition.reusesSamples && !mismatches.every(mayVary);
         if (!mayReuse || !this.#takeSample(state)) await this.#repeat(state, repetition);
       };
     const mayBeReordered = ({ kind, place }: Mismatch): boolean =>
@@ -208,10 +208,10 @@ export class SequentialModel {
         tolerance.learnOrders(this.#comparer.compare(outcomes, rotated, 'learn').mismatches);
       };
     const hasDerived = mismatches.some(({ place }) => tolerance.isDerived(place));
-    if (doubtfulIds.length > 0 || (hasDerived && !rounds.has('probe')))
+    if (unprobedIds.length > 0 || (hasDerived && !rounds.has('probe')))
       return async () => {
         await this.#probe(state);
-        for (const each of doubtfulIds) tolerance.serialIds.markProbed(each);
+        for (const each of unprobedIds) tolerance.serialIds.markProbed(each);
       };
     const slot = mismatches.find(({ kind }) => kind === 'identity')?.place.slot ?? '';
     if (repetition === ROUTINE || !tolerance.variations.has(slot) || rounds.has(slot)) return null;

@@ -19,7 +19,7 @@ interface CheckedWrite {
 export interface CheckedMethod {
   readonly method: string;
   /** `constant` results are compared too, but have never depended on another call. */
-  readonly results: 'compared' | 'constant' | 'uncompared' | 'none';
+  readonly results: 'compared' | 'constant' | 'none';
   readonly writes: readonly CheckedWrite[];
 }
 
@@ -60,15 +60,15 @@ function listWrites(runner: Runner, ignored: Ignored): Attributed[] {
 }
 
 export function listChecked(test: AnyRaceOptions, runner: Runner): CheckedMethod[] {
-  const { services, evidence, sequentialModel } = runner;
+  const { services, evidence } = runner;
   const { varied } = runner.observations;
   const ignored = new Ignored(test.ignore);
   const writes = listWrites(runner, ignored);
   const resultsOf = (method: string): CheckedMethod['results'] => {
     if (test.model !== undefined) return 'compared';
     if (ignored.has(method) || !evidence.methodsWithResults.has(method)) return 'none';
-    if (sequentialModel === null) return 'uncompared';
-    return services === null || varied.has(method) ? 'compared' : 'constant';
+    const isEvidence = services === null ? runner.variety.revealsState : varied.has(method);
+    return isEvidence ? 'compared' : 'constant';
   };
   const methods = new Set([...runner.methods, ...writes.flatMap((write) => write.methods)]);
   return [...methods].map((method) => ({

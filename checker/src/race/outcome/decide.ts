@@ -53,7 +53,8 @@ export function decide<F extends Groupable>(
       : unchecked.filter(
           (each) =>
             hasEffect(each, 'gap') ||
-            (policy.requiresData && ['unseen-writes', 'unrestored-data'].includes(each.code)),
+            hasEffect(each, 'question') ||
+            (policy.requiresData && each.code === 'unseen-writes'),
         );
   const verdictOf = (): Outcome<F>['verdict'] => {
     if (groups.length > 0) return 'failed';

@@ -6,6 +6,7 @@ import { FINAL_CLIENT, clientLetter, isSetup } from '../engine/plan.ts';
 import { formatReference } from '../engine/references.ts';
 import { isBlank, isLazy } from '../engine/results.ts';
 import type { Run } from '../engine/run.ts';
+import type { Ignored } from '../oracle/ignored.ts';
 import { endOf } from './signature.ts';
 import type { Unchecked } from './unchecked.ts';
 
@@ -18,6 +19,7 @@ interface Expectations {
   readonly acceptsErrors: boolean;
   /** False if the user's model interprets the results. */
   readonly comparesResults: boolean;
+  readonly ignored: Ignored;
   readonly isExhaustive: boolean;
   /** Whether the test asks for concurrent clients, even if no run had them. */
   readonly isConcurrent: boolean;
@@ -30,14 +32,14 @@ export class EvidenceTracker {
   lateMethod: string | null = null;
   /** The methods that have returned or thrown anything. */
   readonly methodsWithResults = new Set<string>();
+  /** Whether any run had an event other than the start of a call, such as a request or a timer. */
+  hasWaited = false;
   readonly #expectations: Expectations;
   readonly #counter = new EvidenceCounter();
   /** For each method, why its calls did not complete. */
   readonly #causes = new Map<string, Pick<Unchecked, 'obstacle' | 'detail'>>();
   readonly #undecidedRuns = new WeakSet<Run>();
   #undecidedCount = 0;
-  /** Whether any run had an event other than the start of a call, such as a request or a timer. */
-  #hasWaited = false;
   #isSynchronous = true;
   #isWrappedWhole = false;
   #lazyMethod: string | null = null;
@@ -61,7 +63,7 @@ export class EvidenceTracker {
       this.#undecidedCount++;
       return;
     }
-    this.#hasWaited ||= run.trace.some(({ turn }) => turn.kind !== 'call');
+    this.hasWaited ||= run.trace.some(({ turn }) => turn.kind !== 'call');
     this.#isSynchronous &&= run.isSynchronous && !run.isReal;
     this.#isWrappedWhole ||= run.isSerialized;
     this.#sharedRow ??= run.sharedRow;
@@ -78,32 +80,26 @@ export class EvidenceTracker {
     return { ...evidence, completedByType: { ...expected, ...evidence.completedByType } };
   }
 
-  /** Returns the most fundamental reasons why a pass would be inconclusive. */
+  /** Returns the reasons why a pass would be inconclusive, without those that follow from another. */
   gaps(): Unchecked[] {
     const { evidence } = this;
     const { isConcurrent, comparesResults, unusedServices } = this.#expectations;
     // The calls of a synchronous object in memory cannot overlap in production either.
     const clients = this.#isSynchronous ? 1 : isConcurrent ? 2 : evidence.clients;
     const gaps = evidenceGaps({ ...evidence, clients });
-    if (gaps.length > 0 && this.#undecidedCount > 0)
-      return [{ code: 'too-many-orders', count: this.#undecidedCount }];
+    const causes: Unchecked[] = [];
+    if (this.#undecidedCount > 0)
+      causes.push({ code: 'too-many-orders', count: this.#undecidedCount });
     if (gaps.length === 0 && this.lateMethod !== null)
-      return [{ code: 'late-return', names: [this.lateMethod] }];
+      causes.push({ code: 'late-return', names: [this.lateMethod] });
     if (this.#lazyMethod !== null && comparesResults)
-      return [{ code: 'lazy-result', names: [this.#lazyMethod] }];
+      causes.push({ code: 'lazy-result', names: [this.#lazyMethod] });
     if (this.#sharedRow !== null && evidence.overlaps > 0)
-      return [{ code: 'shared-row', names: [this.#sharedRow] }];
+      causes.push({ code: 'shared-row', names: [this.#sharedRow] });
     return [
-      ...gaps.map((gap) => this.#explain(gap)),
+      ...(causes.length > 0 ? causes : gaps.map((gap) => this.#explain(gap))),
       ...[...unusedServices].map((name): Unchecked => ({ code: 'unused-service', names: [name] })),
     ];
-  }
-
-  /** Returns the main reason why a pass would have weak evidence, if there is one. */
-  weaknesses(inMemory: boolean, isBlind: boolean): Unchecked[] {
-    if (this.#undecidedCount > 0) return [{ code: 'undecided-runs', count: this.#undecidedCount }];
-    if (isBlind && this.#expectations.comparesResults) return [{ code: 'no-results' }];
-    return this.#hasWaited || inMemory ? [] : [{ code: 'no-dependency' }];
   }
 
   #observe(run: Run): ObservedCall[] {
@@ -115,7 +111,7 @@ export class EvidenceTracker {
       const error = completeIndex === null ? undefined : history[completeIndex]?.note;
       const output = completeIndex === null ? undefined : history[completeIndex]?.output;
       if (!isBlank(output)) this.methodsWithResults.add(type);
-      if (isLazy(output)) this.#lazyMethod ??= type;
+      if (isLazy(output) && !this.#expectations.ignored.has(type)) this.#lazyMethod ??= type;
       const hasCrashed =
         outcome === 'ok' &&
         error !== undefined &&

@@ -4,7 +4,7 @@
  * Without services, a failure only has to recur under its schedule. With services, it may instead come
  * from another writer, a slow machine, a value that rarely varies, skipped time or an unfinished job.
  * The examiner rules these out in that order, each by repeating the run under other conditions. A
- * failure that it can neither confirm nor refute becomes a doubt, which makes the test inconclusive.
+ * failure that it can neither confirm nor refute makes the test inconclusive.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -45,7 +45,7 @@ const SHRINK_STEPS = 2_500;
 export const TEST_MS = 4_000;
 
 /** Once a test has failed, a further finding cannot cause a false alarm, and is sampled less. */
-const LATER_SAMPLES = 4;
+export const LATER_SAMPLES = 4;
 
 /** The attempts that a smaller case gets to fail with real concurrency. */
 const CONCURRENT_SHRINK_TRIES = 10;
@@ -61,7 +61,7 @@ export interface ExaminerListener {
 
 export class Examiner {
   /** The failures that could be neither confirmed nor refuted, and the errors that ended the search. */
-  readonly doubts: Unchecked[] = [];
+  readonly unresolved: Unchecked[] = [];
   /** Whether a time limit may end the search. */
   readonly isTimed: boolean;
   /** Whether the time limit has stopped the shrinking of a failure. */
@@ -102,7 +102,7 @@ export class Examiner {
     return this.#runner.now() - this.#startMs;
   }
 
-  /** Returns the shrunk failure, or null if it was refuted or added to `doubts`. */
+  /** Returns the shrunk failure, or null if it was refuted or added to `unresolved`. */
   async examine(
     original: FailedRun,
     isSaved: boolean,
@@ -115,7 +115,7 @@ export class Examiner {
     if (services === null) {
       if (await this.#isGenerated(original)) return null;
       if (await this.#isReproducible(original)) return this.describe(await this.#shrink(original));
-      this.doubts.push({ code: 'aborted', detail: 'a failure could not be reproduced.' });
+      this.unresolved.push({ code: 'aborted', detail: 'a failure could not be reproduced.' });
       return this.describe(original, 'not-reproducible');
     }
     const variant = await this.#asVariant(original, known);
@@ -185,8 +185,8 @@ export class Examiner {
     return groups?.some(([first]) => first === finding) === false ? finding : null;
   }
 
-  #doubt(doubt: Unchecked): null {
-    if (!this.doubts.some(({ code }) => code === doubt.code)) this.doubts.push(doubt);
+  #leaveUnresolved(reason: Unchecked): null {
+    if (!this.unresolved.some(({ code }) => code === reason.code)) this.unresolved.push(reason);
     return null;
   }
 
@@ -210,7 +210,7 @@ export class Examiner {
     }
     if (isEarly && this.#raiseLimits(failure)) return 'retry';
     const finding = { ...(await this.describe(failure, 'not-reproducible')), caveats: [] };
-    return this.#doubt({ code: 'unrepeated-failure', finding });
+    return this.#leaveUnresolved({ code: 'unrepeated-failure', finding });
   }
 
   /** Gives later runs more steps than a failure had. Returns false if its limits are already raised. */
@@ -234,7 +234,8 @@ export class Examiner {
       ...finding,
       caveats: [...finding.caveats, caveat],
     });
-    if (runner.isPremature(failure)) return this.#doubt({ code: 'unfinished-jobs', finding });
+    if (runner.isPremature(failure))
+      return this.#leaveUnresolved({ code: 'unfinished-jobs', finding });
     const { skippedMs } = failure.run;
     const needsReplay = clock.hasSkipped && !runner.isRealTime;
     const isLong = skippedMs > TEST_MS && !hasOtherUsers && !clock.hasGivenUp;
@@ -255,7 +256,7 @@ export class Examiner {
       : !clock.hasGivenUp;
     if (isConfirmed) return finding;
     if (isReplay) return withCaveat('too-long');
-    return this.#doubt({ code: 'unconfirmed-failure', count: clock.waitMsMax, finding });
+    return this.#leaveUnresolved({ code: 'unconfirmed-failure', count: clock.waitMsMax, finding });
   }
 
   async #ruleOutJobs(services: Services, finding: Finding): Promise<Finding | 'retry' | null> {
@@ -266,7 +267,9 @@ export class Examiner {
       this.#raiseLimits(finding) &&
       !finding.run.isConcurrent &&
       (await this.#repeat(finding)) === null;
-    return passesLater ? 'retry' : this.#doubt({ code: 'unfinished-jobs', names, finding });
+    return passesLater
+      ? 'retry'
+      : this.#leaveUnresolved({ code: 'unfinished-jobs', names, finding });
   }
 
   async #recursInRealTime(finding: Finding): Promise<boolean> {
@@ -275,7 +278,7 @@ export class Examiner {
     if ((await this.#repeat(finding)) !== null) return true;
     // A failure with real concurrency may only be too rare to recur.
     if (run.isConcurrent && (await this.#runner.recheck(run, 0)) !== null)
-      this.#doubt({ code: 'unrepeated-failure', finding });
+      this.#leaveUnresolved({ code: 'unrepeated-failure', finding });
     return false;
   }
 

@@ -2,7 +2,6 @@
 
 import type { AnyRaceOptions } from '../options.ts';
 import { Ignored } from '../oracle/ignored.ts';
-import { hasOwnCheck } from '../oracle/exemptions.ts';
 import type { Runner } from '../runner.ts';
 import { budgetOf } from '../search/budget.ts';
 import type { SearchProgress } from '../search/search.ts';
@@ -25,28 +24,66 @@ const methodsWhere = (
   applies: (each: CheckedMethod) => boolean,
 ): string[] => checked.filter(applies).map(({ method }) => method);
 
-/** Returns whether a race could have shown only as an error, a hang or a result that never occurred. */
-const isBlind = (checked: readonly CheckedMethod[]): boolean =>
-  !hasComparedData(checked) && checked.every(({ results }) => results !== 'compared');
+/** Returns whether a race could have shown other than as an error, a hang or a result that never occurred. */
+function checksState(test: AnyRaceOptions, checked: readonly CheckedMethod[]): boolean {
+  // A constant result is evidence if the test specifies it, or has chosen to rely on it.
+  const reliesOn = (method: string): boolean =>
+    test.reference !== undefined || test.compareData === false || method in (test.then ?? {});
+  return (
+    test.invariant !== undefined ||
+    checked.some(
+      ({ method, results, writes }) =>
+        results === 'compared' ||
+        (results === 'constant' && reliesOn(method)) ||
+        writes.some(({ state, isWatched }) => state === 'compared' || isWatched),
+    )
+  );
+}
+
+/** Names the data, and the HTTP requests, that only a method with constant results could check. */
+function findUnjudged(
+  test: AnyRaceOptions,
+  { services }: Runner,
+  checked: readonly CheckedMethod[],
+): Unchecked[] {
+  const ignored = new Ignored(test.ignore);
+  const uncounted = [...(services?.gate.data.requests.uncounted ?? [])];
+  const entriesOf = (name: string): string[] =>
+    services?.gate.data.usesHttp(name)
+      ? uncounted.flatMap(([request, service]) => (service === name ? request : []))
+      : [name];
+  const unjudgedOf = ({ results, writes }: CheckedMethod): string[] =>
+    writes
+      .filter(({ state }) => results !== 'compared' && ['unreadable', 'varying'].includes(state))
+      .filter(({ isReadBack, isWatched }) => !isReadBack && !isWatched)
+      .flatMap(({ name }) => entriesOf(name))
+      .filter((name) => !ignored.has(name));
+  const names = [...new Set(checked.flatMap(unjudgedOf))];
+  const detail = methodsWhere(checked, (each) => unjudgedOf(each).length > 0).join(', ');
+  return when(names.length > 0, 'unjudged-writes', { names, detail });
+}
+
+/** Returns what the runs have neither compared nor scheduled. */
+function findQuestions(test: AnyRaceOptions, runner: Runner): Unchecked[] {
+  const { evidence } = runner;
+  if (evidence.evidence.completed === 0) return [];
+  const checked = listChecked(test, runner);
+  return [
+    ...findUnjudged(test, runner, checked),
+    ...when(test.constantResults !== true && !checksState(test, checked), 'no-results'),
+    ...when(!evidence.hasWaited && test.inMemory !== true, 'no-dependency'),
+  ];
+}
 
 /** Returns the gaps in the evidence that further runs may close. */
 export function findGaps(test: AnyRaceOptions, runner: Runner): Unchecked[] {
   const { services, observations, evidence } = runner;
-  if (services === null) return evidence.gaps();
-  const isAllRejected = observations.isAllRejected(
-    test.invariant !== undefined || test.compareData === true,
-  );
-  const checked = listChecked(test, runner);
-  // Calls that only take and release a lock, or renew a timestamp, leave nothing else to compare.
-  const hasData = checked.some(({ writes }) => writes.some(({ state }) => state !== 'renewed'));
+  const needsData = services !== null && test.compareData === true;
   return [
     ...evidence.gaps(),
-    ...when(isAllRejected, 'all-rejected'),
-    ...when(test.compareData === true && !hasComparedData(checked), 'no-data'),
-    ...when(
-      test.compareData === undefined && !hasOwnCheck(test) && hasData && isBlind(checked),
-      'hidden-data',
-    ),
+    ...when(observations.isAllRejected(test.invariant !== undefined || needsData), 'all-rejected'),
+    ...when(needsData && !hasComparedData(listChecked(test, runner)), 'no-data'),
+    ...findQuestions(test, runner),
   ];
 }
 
@@ -69,11 +106,7 @@ export function findUnchecked(
   };
   return [
     ...gapsOf(),
-    ...naming(
-      'invariant-only',
-      methodsWhere(checked, ({ results }) => results === 'uncompared'),
-    ),
-    ...(progress === null ? [] : ofSearch(test, runner, checked, progress)),
+    ...(progress === null ? [] : ofSearch(test, runner, progress)),
     ...ofServices(test, runner, checked),
     ...[...limits.reached].map(fromLimit),
     ...judge.listUnchecked(hasComparedData(checked)),
@@ -83,14 +116,9 @@ export function findUnchecked(
 function ofSearch(
   test: AnyRaceOptions,
   runner: Runner,
-  checked: readonly CheckedMethod[],
   { plan, counts, complete }: SearchProgress,
 ): Unchecked[] {
-  const { evidence, limits, coverage } = runner;
-  // A constant result is evidence if the test specifies it, or has chosen to rely on it.
-  const trustsResults =
-    (hasOwnCheck(test) || test.compareData === false) &&
-    checked.some(({ results }) => results !== 'none');
+  const { limits, coverage } = runner;
   const hasFewRuns =
     limits.reached.has('time') && counts.scheduled < budgetOf(test).recommendedRuns;
   return [
@@ -101,7 +129,6 @@ function ofSearch(
     ...plan.unchecked.map((code) => ({ code })),
     ...when(hasFewRuns, 'few-runs', { count: counts.scheduled }),
     ...naming('never-succeeded', coverage.summarize(Object.keys(test.calls), plan).neverSucceeded),
-    ...evidence.weaknesses(test.inMemory === true, isBlind(checked) && !trustsResults),
   ];
 }
 
@@ -113,13 +140,6 @@ function ofServices(
   const { services, observations } = runner;
   if (services === null) return [];
   const ignored = new Ignored(test.ignore);
-  const silent = checked.filter(({ results }) => results !== 'compared');
-  const unjudged = silent.flatMap(({ method, writes }) =>
-    writes
-      .filter(({ state }) => state === 'unreadable' || state === 'varying')
-      .filter(({ isReadBack, isWatched }) => !isReadBack && !isWatched)
-      .map(({ name }) => `${method} to ${name}`),
-  );
   const unread = methodsWhere(checked, ({ writes }) =>
     writes.some(({ state }) => state === 'unread'),
   );
@@ -133,12 +153,7 @@ function ofServices(
       names: [method],
       count: status,
     })),
-    ...naming('unjudged-writes', unjudged),
     ...naming('results-only', unread),
-    ...when(
-      test.compareData === undefined && !hasOwnCheck(test) && isBlind(checked),
-      'constant-results',
-    ),
     ...when(test.crashes, 'module-state'),
     ...when(observations.hasLedServer, 'skipped-time'),
   ];

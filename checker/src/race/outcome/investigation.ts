@@ -59,7 +59,7 @@ export class Investigation {
   readonly #cases: CaseGenerator;
   readonly #examiner: Examiner;
   readonly #triage: Triage;
-  readonly #warnings: Unchecked[] = [];
+  readonly #outdated: Unchecked[] = [];
   #search: Search | null = null;
 
   constructor(test: AnyRaceOptions, runner: Runner, baseline: Baseline, listener: Listener) {
@@ -89,9 +89,9 @@ export class Investigation {
     const { findings, newlyAccepted, suspects } = this.#triage;
     const progress = this.#search?.progress ?? null;
     const unchecked = [
-      ...this.#examiner.doubts,
-      ...this.#triage.warnings,
-      ...this.#warnings,
+      ...this.#examiner.unresolved,
+      ...this.#triage.questions,
+      ...this.#outdated,
       ...findUnchecked(test, runner, progress),
     ];
     const left = distinct([...suspects.values()]).filter((each) => !this.#triage.isKnown(each));
@@ -122,7 +122,7 @@ export class Investigation {
   }
 
   get #isStopped(): boolean {
-    return this.#examiner.doubts.some((doubt) => hasEffect(doubt, 'fatal'));
+    return this.#examiner.unresolved.some((each) => hasEffect(each, 'fatal'));
   }
 
   /** Records an error after which no further run is possible. */
@@ -136,7 +136,7 @@ export class Investigation {
     } else if (error instanceof UnrecoverableError && lastHang !== null) {
       const finding = await examiner.describe(lastHang, 'unrecoverable');
       if (this.#runner.isPremature(lastHang))
-        return void examiner.doubts.push({ code: 'unfinished-jobs', finding });
+        return void examiner.unresolved.push({ code: 'unfinished-jobs', finding });
       findings.push(finding);
     } else if (!(
       error instanceof UnrecoverableError ||
@@ -144,7 +144,7 @@ export class Investigation {
       findings.length > 0
     ))
       throw error;
-    examiner.doubts.push({
+    examiner.unresolved.push({
       code: 'aborted',
       detail: error instanceof Error ? error.message : String(error),
     });
@@ -153,7 +153,7 @@ export class Investigation {
   async #replay(replay: string): Promise<void> {
     const plan = loadPlan(this.#runner, 'replay', replay);
     // Refuting a failure changes the conditions of the next attempt, such as its use of real time.
-    while (this.#examiner.doubts.length === 0) {
+    while (this.#examiner.unresolved.length === 0) {
       const { run, fault } = await replayPlan(this.#runner, plan, false);
       if (fault === null) return this.#triage.record({ run, fault }, null);
       const finding = await this.#examiner.examineReplay({ run, fault });
@@ -174,7 +174,7 @@ export class Investigation {
     const test = this.#test;
     const runner = this.#runner;
     const triage = this.#triage;
-    const { doubts } = this.#examiner;
+    const { unresolved } = this.#examiner;
     const { minRuns } = budgetOf(test);
     const isAccepting = this.#isAccepting;
     let startMs = runner.now();
@@ -202,10 +202,10 @@ export class Investigation {
         (isAccepting || !triage.hasFinding) &&
         ((triage.suspects.size > 0 && counts.scheduled < minRuns) ||
           (test.allowInconclusive !== true &&
-            (doubts.length > 0 || findGaps(test, runner).length > 0))),
+            (unresolved.length > 0 || findGaps(test, runner).length > 0))),
       isOver: () =>
         this.#isStopped ||
-        (counts.concurrent > 0 && doubts.length > 0) ||
+        (counts.concurrent > 0 && unresolved.length > 0) ||
         (triage.hasFinding && !isAccepting && this.#hasFoundEnough(search)),
     });
     const { counts } = search.progress;
@@ -244,7 +244,7 @@ export class Investigation {
     const replays = replayedFile === null ? [] : loadReplayStrings(replayedFile);
     const saved = replays.flatMap((replay) => this.#planOf(replay) ?? []);
     if (saved.length < replays.length)
-      this.#warnings.push({ code: 'outdated-failure', names: [String(replayedFile)] });
+      this.#outdated.push({ code: 'outdated-failure', names: [String(replayedFile)] });
     await this.#replayAccepted();
     const passed: Plan[] = [];
     let realMs = Infinity;

@@ -8,13 +8,15 @@ import { hasMode } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import type { CheckedRun, FailedRun } from '../oracle/check-run.ts';
 import type { Runner } from '../runner.ts';
+import { SAMPLES } from '../runner.ts';
 import type { Examiner } from './examiner.ts';
+import { LATER_SAMPLES } from './examiner.ts';
 import type { Finding } from './finding.ts';
+import type { Question } from './question.ts';
+import { confirmQuestion } from './question.ts';
 import { sizeOf } from './shrink.ts';
 import type { Harm, Signature } from './signature.ts';
 import { RANKS, byHarm, callsOf, containsCalls, explains, keyOf, newDamage } from './signature.ts';
-import type { Warning } from './warning.ts';
-import { confirmWarning } from './warning.ts';
 
 /** One run gives at most this many findings. */
 const FINDINGS_PER_RUN = 6;
@@ -44,7 +46,7 @@ export class Triage {
   readonly suspects = new Map<string, Suspect>();
   /** The number of runs since a failure of a new kind. */
   quietRuns = 0;
-  readonly #warnings: Warning[] = [];
+  readonly #questions: Question[] = [];
   readonly #runner: Runner;
   readonly #examiner: Examiner;
   readonly #harmsToAccept: readonly Harm[];
@@ -79,13 +81,13 @@ export class Triage {
     const runner = this.#runner;
     this.quietRuns++;
     if (fault === null) {
-      await this.#warnIfExempted(run);
+      await this.#collectQuestions(run);
       return runner.addPassedRun(run);
     }
     if (run.hasLagged && (await runner.repeat(run.plan, fault.kind)) === null)
       return void runner.limits.reached.add('lag');
     const suspect = await this.#toSuspect({ run, fault }, runNumber);
-    // An exemption may still apply, once the results have varied.
+    // The difference may still become ambiguous, once the results have varied.
     const isTentative = fault.isTentative === true && !hasMode(run.plan, 'data');
     if (!this.isKnown(suspect)) {
       if (isTentative || !this.#isUrgent(suspect)) await this.#hold(suspect);
@@ -107,10 +109,10 @@ export class Triage {
     }
   }
 
-  /** The damage that exemptions have let pass, unless another run fails on it. */
-  get warnings(): Warning[] {
+  /** The ambiguous differences, unless another run fails on their damage. */
+  get questions(): Question[] {
     const known = [...this.findings, ...this.newlyAccepted];
-    return this.#warnings.filter(({ finding }) => newDamage(known, finding).length > 0);
+    return this.#questions.filter(({ finding }) => newDamage(known, finding).length > 0);
   }
 
   get #worstRank(): number {
@@ -133,21 +135,23 @@ export class Triage {
   /** Returns null if the findings, or newly learned variations, account for a failure. */
   async #reassess({ run, runNumber }: Suspect): Promise<Suspect | null> {
     const fault = await this.#runner.check(run);
-    if (fault === null) await this.#warnIfExempted(run);
+    if (fault === null) await this.#collectQuestions(run);
     const suspect = fault && (await this.#toSuspect({ run, fault }, runNumber));
     return suspect === null || this.isKnown(suspect) ? null : suspect;
   }
 
-  async #warnIfExempted(run: Run): Promise<void> {
+  async #collectQuestions(run: Run): Promise<void> {
     const runner = this.#runner;
-    const fault = runner.judge.exemptionOf(run)?.fault;
-    if (fault === undefined || runner.isPremature({ run, fault })) return;
-    const known = [...this.findings, ...this.#warnings.map(({ finding }) => finding)];
-    if (newDamage(known, await runner.assess({ run, fault })).length === 0) return;
-    const warning = await confirmWarning(runner, this.#examiner, run);
-    if (warning === null || newDamage(known, warning.finding).length === 0) return;
-    this.#warnings.push(warning);
-    runner.judge.noteWarning(warning.code, warning.finding);
+    for (const [code, fault] of runner.judge.ambiguitiesOf(run)) {
+      if (runner.isPremature({ run, fault })) continue;
+      const known = [...this.findings, ...this.#questions.map(({ finding }) => finding)];
+      if (newDamage(known, await runner.assess({ run, fault })).length === 0) continue;
+      const samples = known.length > 0 ? LATER_SAMPLES : SAMPLES;
+      const question = await confirmQuestion(runner, this.#examiner, { run, code, samples });
+      if (question === null || newDamage(known, question.finding).length === 0) continue;
+      this.#questions.push(question);
+      runner.judge.noteQuestion(code, question.finding);
+    }
   }
 
   async #hold(suspect: Suspect): Promise<void> {

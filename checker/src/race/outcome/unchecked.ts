@@ -24,7 +24,19 @@ export const CODES = {
     'unused-service',
     'all-rejected',
     'no-data',
-    'hidden-data',
+    'outdated-failure',
+  ],
+  /** The test is inconclusive until it answers with an option. */
+  question: [
+    'differing-data',
+    'refused-writes',
+    'retry-traces',
+    'fault-traces',
+    'repeated-requests',
+    'unrestored-data',
+    'unjudged-writes',
+    'no-results',
+    'no-dependency',
   ],
   /** The search is partial. */
   partial: [
@@ -35,19 +47,6 @@ export const CODES = {
     'unplanned-orders',
     'few-runs',
     'unexamined-failures',
-  ],
-  /** A pass prints a warning. */
-  warning: [
-    'excused-data',
-    'retry-traces',
-    'fault-traces',
-    'repeated-requests',
-    'unrestored-data',
-    'unjudged-writes',
-    'outdated-failure',
-    'undecided-runs',
-    'no-results',
-    'no-dependency',
   ],
   /** The result lists these in `limits`. */
   limit: [
@@ -65,7 +64,6 @@ export const CODES = {
     'limit:waiting',
     'limit:lag',
     'only-rejected',
-    'constant-results',
     'unstable-results',
     'varying-data',
     'assumed-ids',
@@ -86,7 +84,6 @@ export const CODES = {
   remark: [
     'never-succeeded',
     'results-only',
-    'invariant-only',
     'generated-values',
     'other-cases',
     'shared-connection',
@@ -115,7 +112,7 @@ export interface Unchecked {
   readonly detail?: string;
   readonly count?: number;
   readonly obstacle?: Obstacle | undefined;
-  /** The failure that could be neither confirmed nor refuted, or that an exemption has let pass. */
+  /** The failure that could be neither confirmed nor refuted, or an example of the difference in question. */
   readonly finding?: Finding;
 }
 

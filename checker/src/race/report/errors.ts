@@ -24,7 +24,7 @@ export class RaceError extends Error {
 
 /**
  * Thrown when `race()` found no failure but could not have detected one, for example because no
- * calls overlapped.
+ * calls overlapped, or when it cannot tell whether a difference is a bug.
  */
 export class InconclusiveError extends Error {
   override readonly name = 'InconclusiveError';
@@ -36,9 +36,11 @@ export class InconclusiveError extends Error {
     reasons: readonly string[],
     evidence: Evidence,
     unchecked: RaceResult['unchecked'],
-    mayBeAllowed: boolean,
+    suggestsAllowing: boolean,
   ) {
-    const advice = mayBeAllowed ? '\nTo accept this result, set `allowInconclusive: true`.' : '';
+    const advice = suggestsAllowing
+      ? '\nTo accept this result, set `allowInconclusive: true`.'
+      : '';
     super(
       `race: inconclusive: ${reasons.join('\nAlso, ').replace(/(?<=\nAlso, )[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase())}${advice}`,
     );

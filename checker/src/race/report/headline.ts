@@ -11,7 +11,7 @@ import { nameRejection } from '../oracle/damage.ts';
 import { groupOf } from '../oracle/stored-data.ts';
 import type { Group } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
-import type { Harm, Signature } from '../outcome/signature.ts';
+import type { Calls, Harm, Signature } from '../outcome/signature.ts';
 import { describeThrown, isThrown } from './diagram.ts';
 import { describeDifference, describeValue, isOpaque } from './difference.ts';
 import { createAbbreviator } from './tokens.ts';
@@ -175,18 +175,26 @@ function describeSymptom({ harm, damage, run, fault, diagnosis, differences }: F
   return allowed.length === 0 || full.length > SYMPTOM_LENGTH_MAX ? outcome : full;
 }
 
-export const formatSignature = ({ harm, methods, trigger }: Omit<Signature, 'damage'>): string =>
-  `${HARMS[harm]} in ${methods.join(trigger === 'sequence' ? ', ' : ' + ')}${trigger === 'fault' ? ' after a fault' : ''}`;
+const formatCalls = ({ methods, trigger }: Calls): string =>
+  `${methods.join(trigger === 'sequence' ? ', ' : ' + ')}${trigger === 'fault' ? ' after a fault' : ''}`;
+
+export const formatSignature = (signature: Omit<Signature, 'damage'>): string =>
+  `${HARMS[signature.harm]} in ${formatCalls(signature)}`;
+
+function formatSymptom(finding: Finding): string {
+  const abbreviate = createAbbreviator();
+  return shorten(toOneLine(abbreviate(maskSecrets(describeSymptom(finding)))), SYMPTOM_LENGTH_MAX);
+}
+
+/** Describes a difference without calling it wrong. */
+export const formatExample = (finding: Finding): string =>
+  `In ${formatCalls(finding)}: ${formatSymptom(finding)}`;
 
 export const listRaces = (findings: readonly Finding[]): string =>
   abridge([...new Set(findings.map(({ methods }) => methods.join(' + ')))]);
 
 export function formatSummary([finding, ...variants]: Group<Finding>): string {
-  const abbreviate = createAbbreviator();
-  const symptom = shorten(
-    toOneLine(abbreviate(maskSecrets(describeSymptom(finding)))),
-    SYMPTOM_LENGTH_MAX,
-  );
+  const symptom = formatSymptom(finding);
   const others = listRaces(variants);
   const names = finding.harm === 'data' ? finding.damage.slice(1) : [];
   const further = maskSecrets(abridge(names.map((name) => name.replace(/ \(\w+ rows\)$/, ''))));

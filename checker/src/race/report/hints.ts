@@ -28,6 +28,9 @@ const UNRECOVERABLE_HINT =
 const RESET_HINT =
   'This failure needs no concurrency. Check that `reset` restores all state, including caches in memory. If it does, the bug is sequential.';
 
+const RESULTS_HINT =
+  'Results are compared in addition to the `invariant`. If this one may differ under concurrency, list its method or field in `ignore`, or allow it with `mayRefuse`.';
+
 const SORT_COLUMN = /\border by (?:\S+\.)?["`]?(\w+)/i;
 
 export function hintsFor(finding: Finding, headline: string, test: AnyRaceOptions): string[] {
@@ -48,13 +51,14 @@ export function hintsFor(finding: Finding, headline: string, test: AnyRaceOption
   const hasBackground = run.trace
     .slice(run.setupSteps)
     .some(({ turn, lateMs }) => turn.owner === SETUP_OWNER || turn.kind === 'timer' || lateMs > 1);
-  const mayKeepState =
-    run.isReal || test.reset !== undefined || (test.reference ?? test.model) === undefined;
+  const isOwnModel = (test.reference ?? test.model) === undefined;
+  const mayKeepState = run.isReal || test.reset !== undefined || isOwnModel;
   return [
     ...(trigger === 'sequence' && !hasBackground && mayKeepState ? [RESET_HINT] : []),
     ...(test.services === undefined
       ? []
       : [...timeOrderHints(finding), ...serviceHints(headline, run, fault)]),
+    ...(test.invariant && isOwnModel && fault.kind === 'violation' ? [RESULTS_HINT] : []),
     ...caveats.map((caveat) => hints[caveat]),
     ...(limits.length > 0 ? [`Limits reached: ${limits.join('; ')}.`] : []),
   ];

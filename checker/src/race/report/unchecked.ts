@@ -6,13 +6,12 @@ import { BACKGROUND_MS } from '../services/shared-clock.ts';
 
 const WRAP_DEPENDENCIES =
   'Wrap the connections, pools and other dependencies that the object waits for in `slow()`, with `{ real: true }` if they do I/O.';
-const TOO_MANY_ORDERS = '{count} runs had too many overlapping calls to check';
 const FEWER_ORDERS = 'Reduce `clients`, or provide a `model`.';
 const LONG_WAIT = "that takes longer than the service's `timeoutMs` of {count} ms";
 const SHORTEN_WAITS =
   'Shorten the sleeps, timeouts, expiry times and `lateMs` in this test, or raise `timeoutMs`.';
 const DECIDE_ON_DATA =
-  'Set `compareData: true` to fail on this difference, or list harmless data in `ignore`.';
+  'If that is a bug, set `compareData: true`. If it is harmless, set {ignore}.';
 const FINISH_PLAN = 'Raise `runs`, or set `thorough: true` or RACE_THOROUGH=1 to finish the plan.';
 
 /** An obstacle replaces the second part of a message. */
@@ -29,7 +28,7 @@ const OBSTACLES: Record<Obstacle, string> = {
   exhaustive: 'Remove `exhaustive`, which runs one event at a time and injects no faults.',
 };
 
-/** `{names}`, `{first}`, `{detail}` and `{count}` stand for fields. Text in square brackets appears only if there are names. */
+/** `{names}`, `{first}`, `{detail}` and `{count}` stand for fields, and `{ignore}` and `{writes}` for the lines that answer a question. Text in square brackets appears only if there are names. */
 export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> = {
   aborted: [
     '{detail}',
@@ -54,14 +53,14 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
   ],
   'unrepeatable-results': [
     'the same calls have different results even without concurrency: {detail}',
-    'Check that `reset` restores all state, including caches in memory. If the value depends on time or chance, list it in `ignore`, or check the data with `invariant`.',
+    'Check that `reset` restores all state, including caches in memory. If the value depends on time or chance, list it in `ignore`.',
   ],
   'server-clock': [
     `the runs depend on a server's clock or on work that started before the race, so they wait in real time, and ${LONG_WAIT}`,
     SHORTEN_WAITS,
   ],
   'too-few-runs': ['{count} runs are too few to find a race', 'Set `runs` to at least {detail}.'],
-  'too-many-orders': [TOO_MANY_ORDERS, FEWER_ORDERS],
+  'too-many-orders': ['{count} runs had too many overlapping calls to check', FEWER_ORDERS],
   'no-calls': [
     'there were no operations',
     'Set `runs` to at least 1, or list calls in `exhaustive`.',
@@ -103,9 +102,46 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
     '`compareData` found no written data to compare',
     'Check `reset` and `ignore`, or use `invariant`.',
   ],
-  'hidden-data': [
-    'the results never varied, and the written data could not be compared',
-    'Read the data in `then` or `invariant`. If a race would change a result or make a call hang, set `compareData: false`.',
+  'outdated-failure': [
+    'a saved failure in {names} was skipped, because this test cannot make its calls',
+    'Rename the methods in that file, or delete it. If it belongs to another race of this test, give each its own `name`.',
+  ],
+
+  'differing-data': [
+    'no sequential order writes the same data to {names}, although the results are correct',
+    DECIDE_ON_DATA,
+  ],
+  'refused-writes': [
+    'a refused call should have no effect, but the data in {names} differs after one',
+    DECIDE_ON_DATA,
+  ],
+  'retry-traces': [
+    'retries added to {names}, which is harmless only in a record of attempts',
+    DECIDE_ON_DATA,
+  ],
+  'fault-traces': [
+    '{names} differed after a fault, which is harmless only if that data is optional or records attempts',
+    DECIDE_ON_DATA,
+  ],
+  'repeated-requests': [
+    'the calls sent more requests than any sequential order: {names}',
+    'If each has an effect, as a charge does, list {writes}. If it only reads or is undone, set {ignore}.',
+  ],
+  'unrestored-data': [
+    '`reset` leaves different values in {names}, and concurrent calls changed them by another amount than any sequential order',
+    'To confirm a lost update, make `reset` write fixed values there. If the difference is harmless, set {ignore}.',
+  ],
+  'unjudged-writes': [
+    'no comparison covers the writes of {detail} to {names}',
+    'Check that `reset` restores the data, read it in `then`, or list an HTTP request in `writes`. If `invariant` checks it, or it does not matter, set {ignore}.',
+  ],
+  'no-results': [
+    'the results never varied and no written data was compared, so a lost update would not show',
+    'To check the state, read it in a final call, as in `then: { read: [] }`. If a race would change a result, throw or hang, set `constantResults: true`.',
+  ],
+  'no-dependency': [
+    'the object used no `slow()` dependency or timer, so only the start order of calls was varied',
+    'Wrap its asynchronous dependencies in `slow()`: `object: (slow) => new Cache(slow(database))`. If it has none, set `inMemory: true`.',
   ],
 
   'unfinished-pairs': [`orders remain for {names}`, FINISH_PLAN],
@@ -126,16 +162,6 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
   'unexamined-failures': [
     'runs of {names} also failed, but were not examined',
     'Set `runs` to remove the time limit.',
-  ],
-
-  'undecided-runs': [`no failure was found, but ${TOO_MANY_ORDERS}`, FEWER_ORDERS],
-  'no-results': [
-    'no call returned data to compare, so only errors and deadlocks could be found',
-    'To check the state, add a method that reads it to `calls` or `then`.',
-  ],
-  'no-dependency': [
-    'no failure was found, but the object used no `slow()` dependency or timer, so only the start order of calls was varied',
-    'Wrap its asynchronous dependencies in `slow()`: `object: (slow) => new Cache(slow(database))`. If it has none, set `inMemory: true`.',
   ],
 
   'limit:schedule': [
@@ -188,10 +214,6 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
     '{names} returned only client errors, such as HTTP status {count}',
     'Check the URLs, the credentials and the data that `reset` creates.',
   ],
-  'constant-results': [
-    'the results never varied, and no written data could be compared',
-    'Check that the calls succeed, and read their effects in `then`.',
-  ],
   'unstable-results': [
     'results vary without concurrency in {names}',
     'Check that `reset` restores all state, or check these values with `invariant`.',
@@ -203,34 +225,6 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
   'assumed-ids': [
     'IDs of unknown origin were renamed in {names}',
     'If their exact values matter, check them with `invariant`.',
-  ],
-  'retry-traces': [
-    'retries added to {names}, which is harmless only in a record of attempts',
-    DECIDE_ON_DATA,
-  ],
-  'fault-traces': [
-    '{names} differed after a fault, which is harmless only if that data is optional or records attempts',
-    DECIDE_ON_DATA,
-  ],
-  'excused-data': [
-    'no sequential order writes the same data to {names}, although the other checks passed',
-    DECIDE_ON_DATA,
-  ],
-  'repeated-requests': [
-    'concurrent calls sent more requests than any sequential order: {names}',
-    'If each has an effect, as a charge does, fail the test through `writes`: {detail}. If it only reads or is undone, list it in `ignore`.',
-  ],
-  'unrestored-data': [
-    '`reset` leaves different values in {names}, and concurrent calls changed them by another amount than any sequential order',
-    'Make `reset` write fixed values there, so that a lost update can be confirmed.',
-  ],
-  'unjudged-writes': [
-    'no comparison covers the writes of {names}',
-    'Check that `reset` restores the data, add a method that reads it, or list an HTTP request in `writes`. If `invariant` checks it, or it does not matter, list it in `ignore`.',
-  ],
-  'outdated-failure': [
-    'a saved failure in {names} was skipped, because this test cannot make its calls',
-    'Rename the methods in that file, or delete it.',
   ],
   'module-state': [
     'crashes did not clear the variables of modules',
@@ -290,10 +284,6 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
     'the writes of {names} were checked only through results',
     'Set `compareData: true` to check the data too.',
   ],
-  'invariant-only': [
-    'the results of {names} were not compared, because the test has an `invariant`',
-    'To compare them too, set `reference`, which may create the same object as `object`.',
-  ],
   'generated-values': [
     'generated values may differ in {names}',
     'If their exact values matter, check them with `invariant`.',
@@ -308,25 +298,27 @@ export const MESSAGES: Record<Code, readonly [reason: string, remedy: string]> =
   ],
 };
 
-function fill(template: string, { names = [], detail, count }: Unchecked): string {
+type Answers = Readonly<Record<'ignore' | 'writes', string>>;
+
+function fill(template: string, unchecked: Unchecked, answers?: Answers): string {
+  const { names = [], detail, count } = unchecked;
   const fields: Record<string, unknown> = {
+    ...answers,
     names: names.join(', '),
     first: names[0],
     detail,
     count,
   };
   return template
-    .replace(/\[(.*)\]/, names.length > 0 ? '$1' : '')
+    .replace(/\[(.+)\]/, names.length > 0 ? '$1' : '')
     .replaceAll(/\{(\w+)\}/g, (_, field: string) => String(fields[field]));
 }
 
 export const describeReason = (unchecked: Unchecked): string =>
   fill(MESSAGES[unchecked.code][0], unchecked);
 
-export function describeRemedy(unchecked: Unchecked): string {
+export function describeUnchecked(unchecked: Unchecked, answers?: Answers): string {
   const { code, obstacle } = unchecked;
-  return fill(obstacle === undefined ? MESSAGES[code][1] : OBSTACLES[obstacle], unchecked);
+  const remedy = obstacle === undefined ? MESSAGES[code][1] : OBSTACLES[obstacle];
+  return `${describeReason(unchecked).replace(/\.$/, '')}. ${fill(remedy, unchecked, answers)}`;
 }
-
-export const describeUnchecked = (unchecked: Unchecked): string =>
-  `${describeReason(unchecked).replace(/\.$/, '')}. ${describeRemedy(unchecked)}`;

@@ -12,9 +12,8 @@ import { InconclusiveError, RaceError } from './errors.ts';
 import type { FindingReport, ReportContext } from './finding.ts';
 import { formatBriefly, isShortReplay, reportFinding } from './finding.ts';
 import { abridge, formatSignature, formatSummary } from './headline.ts';
-import { isRepeatedRequest, suggestWrites } from './repeated-requests.ts';
+import { describeQuestion, describeQuestions } from './questions.ts';
 import { describeReason, describeUnchecked } from './unchecked.ts';
-import { groupWarnings } from './warnings.ts';
 import { maskSecrets } from '../../secrets/mask.ts';
 
 export interface Conclusion extends ReportContext, Observed, Outcome<Finding> {
@@ -33,13 +32,14 @@ export function describePairs({ finishedPairs, unfinishedPairs }: PlanProgress):
     : `${finishedPairs.length} of ${plural(count, 'pair')} finished`;
 }
 
-function describeWithRemedy(each: Unchecked, context: ReportContext): string {
-  const full = isRepeatedRequest(each) ? { ...each, detail: suggestWrites([each], context) } : each;
-  return maskSecrets(describeUnchecked(full));
-}
+const isQuestion = (each: Unchecked): boolean => hasEffect(each, 'question');
+
+/** A search that has ended early cannot tell what it would have compared, but its differences stand. */
+const isAboutDifference = (each: Unchecked): boolean => isQuestion(each) && Boolean(each.finding);
 
 function describeFully(each: Unchecked, context: ReportContext): string {
-  const text = describeWithRemedy(each, context);
+  if (isQuestion(each)) return describeQuestion([each], context);
+  const text = maskSecrets(describeUnchecked(each));
   return each.finding ? `${text}\n  ${formatBriefly(each.finding, context, true)}` : text;
 }
 
@@ -53,7 +53,7 @@ function withHidden<V extends object, H extends object>(visible: V, hidden: H): 
 const listUnchecked = (conclusion: Conclusion): RaceResult['unchecked'] =>
   conclusion.unchecked.map((each) => {
     const entry = { code: each.code, message: describeFully(each, conclusion) };
-    const isGap = conclusion.gaps.includes(each) && !hasEffect(each, 'fatal');
+    const isGap = conclusion.gaps.includes(each) && hasEffect(each, 'limit');
     return withHidden(entry, { effect: isGap ? 'gap' : effectOf(each) });
   });
 
@@ -72,7 +72,7 @@ function describeOmissions(conclusion: Conclusion): string[] {
   // The hints of such a finding explain why it has ended the search.
   const isExplained = findings.some(({ endsSearch }) => endsSearch);
   const lines = unchecked.flatMap((each) => {
-    if (each.finding && !hasEffect(each, 'warning'))
+    if (each.finding && !isQuestion(each))
       return `Not confirmed (${each.code}): ${formatSummary([each.finding])}`;
     if (each.code === 'aborted' && !isExplained)
       return `The search ended early: ${maskSecrets(describeReason(each))}`;
@@ -81,12 +81,8 @@ function describeOmissions(conclusion: Conclusion): string[] {
       : [];
   });
   // An error has no `unchecked` list, so its message gives the details.
-  for (const { line, warnings } of groupWarnings(unchecked, conclusion)) {
-    const details = warnings.flatMap(({ finding }) =>
-      finding ? formatBriefly(finding, conclusion) : [],
-    );
-    if (details.length > 0) lines.push([`Warning: ${line}`, ...details].join('\n  '));
-  }
+  for (const text of describeQuestions(unchecked.filter(isAboutDifference), conclusion))
+    lines.push(`Undecided: ${text}`);
   const { unfinishedPairs = [], untriedPairs = 0 } = progress?.plan ?? {};
   const isCutShort =
     untriedPairs > 0 ||
@@ -148,13 +144,24 @@ export function createInconclusiveError(conclusion: Conclusion): InconclusiveErr
   const isFatal = gaps.some((gap) => hasEffect(gap, 'fatal'));
   // A limit of a service or of the comparison is often the cause of a gap.
   const causes = unchecked.filter(
-    (each) => (hasEffect(each, 'limit') && !each.code.startsWith('limit:')) || each.finding,
+    (each) => hasEffect(each, 'limit') && !each.code.startsWith('limit:'),
   );
-  const reasons = [...new Set([...gaps, ...(isFatal ? [] : causes)])].map((each) => {
+  const questions = unchecked.filter(isFatal ? isAboutDifference : isQuestion);
+  const describe = (each: Unchecked): string => {
     const failure = each.finding ? `\n\n${reportFinding([each.finding], conclusion).message}` : '';
-    return describeWithRemedy(each, conclusion) + failure;
-  });
-  return new InconclusiveError(reasons, evidence, listUnchecked(conclusion), !isFatal);
+    return maskSecrets(describeUnchecked(each)) + failure;
+  };
+  const others = gaps.filter((each) => !isQuestion(each));
+  // A question about a difference explains itself.
+  const needsCauses = !isFatal && !gaps.every(isAboutDifference);
+  const reasons = [
+    ...others.map(describe),
+    ...describeQuestions(questions, conclusion),
+    ...(needsCauses ? causes.filter((each) => !gaps.includes(each)).map(describe) : []),
+  ];
+  // A question has a narrower answer than `allowInconclusive`.
+  const suggestsAllowing = !isFatal && others.length > 0;
+  return new InconclusiveError(reasons, evidence, listUnchecked(conclusion), suggestsAllowing);
 }
 
 export function reportAccepted(
@@ -173,38 +180,26 @@ export function reportAccepted(
 const formatCode = ({ code, names = [] }: Unchecked): string =>
   names.length === 0 ? code : `${code} (${maskSecrets(abridge(names))})`;
 
-/** Only the user can tell whether a repeated request is a double charge, so the first line asks. */
 function formatOpening(conclusion: Conclusion, runs: number): string {
-  const { verdict, evidence, unchecked } = conclusion;
+  const { verdict, evidence } = conclusion;
   const opening =
     verdict === 'partial'
       ? 'partial search, no failure in'
       : verdict === 'allowed'
         ? 'inconclusive (allowed),'
         : 'passed,';
-  const outcome = `${titleOf(conclusion)}: ${opening} ${plural(runs, 'run')}`;
-  const repeated = unchecked.filter(isRepeatedRequest);
-  if (repeated.length === 0) return `${outcome}, ${describeEvidence(evidence)}`;
-  const names = new Set(repeated.flatMap((each) => each.names ?? []));
-  const warning = `concurrent calls repeated ${abridge([...names])}`;
-  const remedy = `To fail on a request that has an effect, ${suggestWrites(repeated, conclusion)}`;
-  return `${outcome}, but ${maskSecrets(`${warning}. ${remedy}`)}. If it has none, list it in \`ignore\`.\n  ${describeEvidence(evidence)}`;
+  return `${titleOf(conclusion)}: ${opening} ${plural(runs, 'run')}, ${describeEvidence(evidence)}`;
 }
 
 function formatPass(conclusion: Conclusion, runs: number): string {
   const { verdict, progress, unchecked, accepted, hasComparedData, test } = conclusion;
   const codes = unchecked.filter(
-    (each) =>
-      !hasEffect(each, 'partial') && !hasEffect(each, 'warning') && each.code !== 'never-succeeded',
+    (each) => !hasEffect(each, 'partial') && each.code !== 'never-succeeded',
   );
   const { neverSucceeded = [], neverWrote = [] } = conclusion.coverage ?? {};
   // Only the user can tell a reader from a method whose calls were all rejected.
   const idle =
     test.services === undefined ? [] : neverWrote.filter((each) => !neverSucceeded.includes(each));
-  const excused = unchecked.flatMap(
-    (each) =>
-      (hasEffect(each, 'warning') && !isRepeatedRequest(each) && each.finding?.damage) || [],
-  );
   const parts = [
     progress !== null && !Array.isArray(test.exhaustive) && describePairs(progress.plan),
     verdict === 'partial' &&
@@ -213,9 +208,7 @@ function formatPass(conclusion: Conclusion, runs: number): string {
       `${test.runs === undefined ? 'set' : 'raise'} \`runs\` to search further`,
     codes.some(({ code }) => code === 'shared-connection') &&
       'other orders need `instances` with separate connections',
-    excused.length > 0
-      ? `written data differs in ${abridge(excused)}`
-      : hasComparedData && 'written data compared',
+    hasComparedData && 'written data compared',
     neverSucceeded.length > 0 && `never succeeded: ${neverSucceeded.join(', ')}`,
     idle.length > 0 && `never wrote: ${idle.join(', ')}`,
     accepted.length > 0 && plural(accepted.length, 'accepted finding'),
@@ -233,9 +226,6 @@ function formatPass(conclusion: Conclusion, runs: number): string {
 export function reportPass(conclusion: Conclusion): RaceResult {
   const { unchecked, evidence, coverage, progress, test } = conclusion;
   const { runs = test.replay === undefined ? 0 : 1, complete = false } = progress ?? {};
-  // The first line of the summary has the repeated requests.
-  const others = unchecked.filter((each) => !isRepeatedRequest(each));
-  for (const { line } of groupWarnings(others, conclusion)) console.warn(`race: ${line}`);
   process.stderr.write(formatPass(conclusion, runs));
   const limits = unchecked
     .filter((each) => hasEffect(each, 'limit'))

@@ -1,6 +1,5 @@
 /** Chooses the random calls of blind runs, which ignore the learned conflicts. */
 
-import { hasOwnCheck } from '../oracle/exemptions.ts';
 import type { CaseGenerator, CaseSize } from './generate.ts';
 import type { AnyRaceOptions } from '../options.ts';
 import { first } from '../engine/pending-event.ts';
@@ -34,10 +33,7 @@ export class BlindCases {
       batch.push(...(await this.#cases.generate(size, seed + count, BATCH_SIZE)));
     const plan = first(batch.splice(0, 1));
     const isMixed =
-      this.#test.compareData === undefined &&
-      !hasOwnCheck(this.#test) &&
-      observations.hasVaried &&
-      silentWriters.length > 0;
+      this.#test.compareData === undefined && observations.hasVaried && silentWriters.length > 0;
     if (!isMixed || count % SILENT_CASE_INTERVAL !== 0) return plan;
     return (await this.#cases.generate(size, seed + count, 1, silentWriters))[0] ?? plan;
   }

@@ -50,7 +50,7 @@ export class ConcurrentSearch {
         const attempt = await runner.attemptFully(plan, undefined, { isRealTime });
         realTimeMs -= clock.waitedMs - waitedMs;
         budget.counts.concurrent++;
-        if (attempt.fault === null && !runner.judge.exemptionOf(attempt.run)) continue;
+        if (attempt.fault === null && runner.judge.ambiguitiesOf(attempt.run).size === 0) continue;
         // A failure that needs real time would not recur without it.
         if (attempt.fault !== null && clock.waitedMs > waitedMs && !runner.isRealTime) {
           runner.useRealTime();

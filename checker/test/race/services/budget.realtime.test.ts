@@ -36,6 +36,8 @@ function search(resetMs: number, op: App['op'], options: Partial<RaceOptions<App
     object: () => ({ op }),
     calls: { op: [fc.constantFrom('a', 'b')] },
     invariant: () => true,
+    // Without a comparison, each run resets the service once.
+    ignore: ['op'],
     compareData: false,
     ...options,
   });

@@ -80,36 +80,31 @@ describe.skipIf(missing('postgres'))('wrong data in PostgreSQL', () => {
       reference: { reference: () => ({ op() {} }) },
       model: { model: { name: 'any', init: () => 0, step: () => 0 } },
     }),
-  )(
-    'beside `%s` fails with `compareData`, and otherwise warns and returns its replay',
-    async (name, check) => {
-      const warn = vi.spyOn(console, 'warn').mockReturnValue();
-      const first = pausedAt('update.stats', name === 'then' ? 'then [["ping"]] ' : '');
-      const { unchecked } = await raceOn(count, { ...check, replay: first });
-      expect(unchecked).toMatchObject([{ code: 'excused-data', effect: 'warning' }]);
-      const [, replay] =
-        /stats\.n[^]*`compareData: true`[^]*replay: '(.*)'/.exec(String(unchecked?.[0]?.message)) ??
-        [];
-      expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^.*stats\.n.*$/));
-      expect(
-        await damageOf(count, { ...check, replay: String(replay), compareData: true }),
-      ).toEqual(['stats.n']);
-    },
-  );
+  )('fails beside `%s`', async (name, check) => {
+    const replay = pausedAt('update.stats', name === 'then' ? 'then [["ping"]] ' : '');
+    expect(await damageOf(count, { ...check, replay })).toEqual(['stats.n']);
+  });
+
+  it('fails although `then` reads another column of the table', async () => {
+    const op = async () => {
+      await count();
+      await rows('insert into charges values (1)');
+    };
+    const ping = () => rows('select count(*) from stats, charges');
+    const options = { object: () => ({ op, ping }), then: { ping: [] }, seed: 1, runs: 20 };
+    expect(await damageOf(op, options)).toEqual(['stats.n']);
+  });
 
   it('excludes the port and the session ID that the server stores', async () => {
     const options = { replay: pausedAt('update.wallet'), compareData: true };
     expect(await damageOf(other, options)).toEqual([]);
   });
 
-  it('that cannot be read is named beside a method that is checked', async () => {
-    vi.spyOn(console, 'warn').mockReturnValue();
+  it('that cannot be read is undecided beside a method that is checked', async () => {
     const op = () => rows('update large set n = -n').then(() => 'done');
     const options = { calls: { op: [], other: [] }, replay: '[["op"]] [["other"]]' };
-    expect((await raceOn(op, options)).unchecked).toContainEqual({
-      code: 'unjudged-writes',
-      message: expect.stringContaining('op to large'),
-    });
+    await expect(raceOn(op, options)).rejects.toThrow(/op to large.*`ignore: \['large']`/);
+    expect(await damageOf(op, { ...options, ignore: ['large'] })).toEqual([]);
   });
 
   it('is accepted by its column, also by an entry of version 0.5', async () => {

@@ -11,7 +11,7 @@ import type { RaceError } from '../../../src/race/index.ts';
 import { randomLetters } from '../random-letters.ts';
 import { useFewSamples } from './few-samples.ts';
 import type { Options } from './verdicts.ts';
-import { raceOn, useService } from './verdicts.ts';
+import { raceOn, search, useService } from './verdicts.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'race-names-'));
 const index = join(directory, 'index');
@@ -68,21 +68,23 @@ it('names an error without the path of the listed directory', async () => {
 });
 
 /** Returns the output of a search that is slow enough to announce its unconfirmed failures. */
-async function slowOutputOf(op: () => Promise<void>, options: Options): Promise<string> {
+async function slowOutputOf(op: (n: number) => unknown, options: Options): Promise<string> {
   const now = performance.now.bind(performance);
   let leadMs = 0;
   vi.spyOn(performance, 'now').mockImplementation(() => now() + leadMs);
-  vi.spyOn(console, 'warn').mockReturnValue();
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  await raceOn(op, { ...options, reset: () => ((leadMs = 3_000), reset()) });
-  return write.mock.calls.join('');
+  const message = await search(op, { ...options, reset: () => ((leadMs = 3_000), reset()) });
+  return write.mock.calls.join('') + message;
 }
 
-it('does not announce a warning as a possible failure', async () => {
-  const op = async (): Promise<void> => {
-    if ((await readdir(directory)).length === 1) create(`up-${randomLetters()}.bin`);
+it('does not announce an open question as a possible failure', async () => {
+  const op = async (n: number): Promise<string> => {
+    await readdir(directory);
+    create(`up-${randomLetters()}.bin`);
+    return n === 2 ? 'busy' : 'ok';
   };
-  const output = await slowOutputOf(op, { compareData: undefined as never, invariant: () => true });
-  expect(output).toContain('written data differs in up-*.bin (extra rows);');
+  const mayRefuse = (result: unknown): boolean => result === 'busy';
+  const output = await slowOutputOf(op, { compareData: undefined as never, mayRefuse });
+  expect(output).toContain("`ignore: ['up-*.bin']`");
   expect(output).not.toContain('possibly');
 });

@@ -59,7 +59,7 @@ await race({
   },
   instances: 2,
   object: ({ instance }) => createInstance(pools[instance]),
-  // With an invariant, `race` compares the results only if it has a reference.
+  // The baseline compares the results next to an invariant only if it has a reference.
   reference: () => createInstance(pools[0]),
   calls: {
     deposit: [account, amount],

@@ -21,7 +21,7 @@ await race({
   services: [process.env.SERVICE],
   reset: () => knex.raw('delete from registrations; delete from courses'),
   object: () => registrar,
-  // With an invariant, `race` compares the results only if it has a reference.
+  // The baseline compares the results next to an invariant only if it has a reference.
   reference: () => registrar,
   calls: {
     createCourse: [course, count],

@@ -31,7 +31,7 @@ await race({
     `),
   instances: 2,
   object: ({ instance }) => createRota(pools[instance]),
-  // With an invariant, `race` compares the results only if it has a reference.
+  // The baseline compares the results next to an invariant only if it has a reference.
   reference: () => createRota(pools[0]),
   calls: {
     join: [person, shift],

@@ -1,7 +1,7 @@
 /**
- * The exemptions of a test that does not set `compareData`. Correct code often writes data that no
- * sequential order writes, such as a cache or a log of attempts. These rules only guess at such data,
- * so all they can do is turn a failure into a warning.
+ * Recognizes the differences in data that may be correct, in a test that does not set `compareData`.
+ * Correct code often writes data that no sequential order writes, such as a cache or a log of attempts.
+ * These rules only guess at such data, so they never let a test pass: they leave it undecided.
  */
 
 import { hasMode } from '../engine/plan.ts';
@@ -18,7 +18,7 @@ import { isFewer } from './difference.ts';
 import type { RetryTraces } from './retry-traces.ts';
 import { hasFailedCall, hasFault } from './retry-traces.ts';
 
-export type Exemption = 'excused-data' | 'retry-traces' | 'fault-traces';
+export type AmbiguousData = 'differing-data' | 'refused-writes' | 'retry-traces' | 'fault-traces';
 
 interface Context {
   readonly test: AnyRaceOptions;
@@ -29,37 +29,35 @@ interface Context {
   readonly varied: ReadonlySet<string>;
 }
 
-export const hasOwnCheck = (test: AnyRaceOptions): boolean =>
-  (test.then ?? test.invariant ?? test.reference ?? test.model) !== undefined;
-
 const isStreamOrder = ({ kind, place }: Mismatch): boolean =>
   kind === 'order' && place.field === `.${STREAM_FIELD}`;
 
 const isListed: Selector = ({ requests }) => requests === 'writes';
 
-/** Takes a run with wrong data. Returns the code of its warning, or the differences that still fail it. */
-export async function exempt(
+/** Takes a run with wrong data. Returns the code of its question, or the differences that still fail it. */
+export async function classifyData(
   run: Run,
   fullScope: DataScope,
   { test, dataCheck, dataUse, traces, varied }: Context,
-): Promise<Exemption | readonly Mismatch[]> {
-  if (hasFailedCall(run)) return hasFault(run) ? 'fault-traces' : 'excused-data';
+): Promise<AmbiguousData | readonly Mismatch[]> {
   // The test has stated that these requests have an effect, which no guess may overrule.
-  if (!hasFault(run) && run.changes?.some(isListed)) {
+  if (run.changes?.some(isListed)) {
     const select: Selector = (change) => isListed(change) && fullScope.select(change);
     const repeated = await dataCheck.findDamage(run, excusing({ ...fullScope, select }, isFewer));
     if (repeated.length > 0) return repeated;
   }
+  if (hasFailedCall(run)) return hasFault(run) ? 'fault-traces' : 'refused-writes';
   let scope = excusing(fullScope, isStreamOrder);
-  // Correct results vouch for the data that they may depend on.
+  // Correct results speak for the data that they may depend on.
   if (scope.withResults) {
+    // A replay has too few results to tell which of them vary.
     const replaysResults = test.replay !== undefined && !hasMode(parsePlan(test.replay), 'data');
-    if (hasOwnCheck(test) || replaysResults) return 'excused-data';
+    if (replaysResults) return 'differing-data';
     const isHidden = dataUse.selectHidden(run, varied);
     scope = { ...scope, select: (change) => fullScope.select(change) && isHidden(change) };
   }
   const hidden = await dataCheck.findDamage(run, scope);
-  if (hidden.length === 0) return 'excused-data';
+  if (hidden.length === 0) return 'differing-data';
   if (hasFault(run)) {
     const damage = await traces.checkFault(run, scope);
     return damage.length === 0 ? 'fault-traces' : damage;
