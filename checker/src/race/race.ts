@@ -103,6 +103,7 @@ async function runTest(test: AnyRaceOptions, id: TestId, now: Clock): Promise<Ra
     throw createRaceError(conclusion, reports, save(reports, baseline, context));
   } finally {
     await services?.close();
+    await runner.closer?.finishRun().catch(() => undefined);
   }
 }
 

@@ -11,6 +11,7 @@ import { findHang, isMismatch } from './oracle/check-run.ts';
 import type { Clock, Conditions } from './engine/conditions.ts';
 import { AcceptedDamage } from './outcome/acceptance.ts';
 import type { AcceptedEntry } from './outcome/accepted.ts';
+import { Closer } from './engine/closer.ts';
 import { snapshot } from './engine/copy.ts';
 import { MethodCoverage } from './search/method-coverage.ts';
 import type { DataCheck } from './oracle/data-check.ts';
@@ -22,15 +23,21 @@ import type { Observations } from './oracle/observations.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './engine/pending-event.ts';
 import type { Plan, PlannedCall } from './engine/plan.ts';
-import { createReplaySchedule, hasMode } from './engine/plan.ts';
+import { createReplaySchedule, hasMode, withMode } from './engine/plan.ts';
 import { toComparable } from './engine/results.ts';
 import type { ObjectFactory, Run, Subject } from './engine/run.ts';
 import { execute } from './engine/run.ts';
-import { createRandomSchedule, withDelayLimit, withIdleLimit } from './engine/schedules.ts';
+import {
+  createRandomSchedule,
+  instanceByInstance,
+  withDelayLimit,
+  withIdleLimit,
+} from './engine/schedules.ts';
 import type { SequentialModel } from './oracle/sequential-model.ts';
 import { NondeterminismError } from './oracle/sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
+import { SharedClients } from './services/shared-clients.ts';
 import { requireMethods, validateReferences, validateSetupRun } from './validate.ts';
 import { TimedOutError } from './engine/timed-out-error.ts';
 import { Vocabulary } from './engine/vocabulary.ts';
@@ -65,6 +72,9 @@ export class Runner {
   readonly limits = new Limits();
   readonly coverage = new MethodCoverage();
   readonly services: Services | null;
+  readonly sharedClients: SharedClients | null;
+  /** Null with services, whose deployment closes its instances. */
+  readonly closer: Closer | null;
   readonly evidence: EvidenceTracker;
   readonly variety: Variety;
   readonly sequentialModel: SequentialModel | null;
@@ -84,6 +94,8 @@ export class Runner {
   #modelFacts = 0;
   /** The conditions under which the models have cached their results. */
   #modelConditions: readonly unknown[] = [this.limits.steps];
+  /** Whether the models record the writes of the startup, like the run that is being checked. */
+  #modelsOverlapStartup = false;
   /** The limit on message delays. Unset while a saved failure is replayed exactly. */
   #delayLimitMs: number | undefined;
   /** Message delays are injected only after the code under test has read the clock. */
@@ -121,16 +133,19 @@ export class Runner {
     });
     const required = [...this.methods, ...this.setup.map(({ call }) => call[0])];
     const makeOne = requireMethods('object', test.object, required);
+    const closer = services === null && test.close ? new Closer(test.close) : null;
+    this.closer = closer;
     const factory: ObjectFactory = {
       prepare:
         services === null
-          ? reset && (async () => reset())
+          ? (closer?.before(reset) ?? (reset && (async () => reset())))
           : (world, slow, conditions) =>
               services.beginRun(world, slow, () => reset?.(), {
+                overlapsStartup: this.#modelsOverlapStartup,
                 ...conditions,
                 ...this.#conditions,
               }),
-      make: (slow) => services?.deployment?.start(makeOne, slow) ?? makeOne(slow),
+      make: (slow) => (services?.deployment ?? closer)?.start(makeOne, slow) ?? makeOne(slow),
       knownFacts: this.knownFacts,
       limits: this.limits,
     };
@@ -144,6 +159,7 @@ export class Runner {
       capture: comparesResults ? toComparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.evidence.lateMethod ??= method),
     };
+    this.sharedClients = services && new SharedClients(services, this.#subject);
     const make = reference && requireMethods('reference', reference, required);
     this.judge = new Judge(test, {
       methods: this.methods,
@@ -166,6 +182,11 @@ export class Runner {
     validateSetupRun(run);
     const { invariantError } = run;
     if (invariantError === null) return;
+    // The search reports a race between the startups of two instances.
+    if (run.hasStartup && (this.#test.instances ?? 1) > 1) {
+      const serial = await this.#execute(withMode(run.plan, 'startup'), instanceByInstance);
+      if (serial.invariantError === null) return;
+    }
     if (this.services?.clock.hasSkipped === true && !this.isRealTime) {
       this.useRealTime();
       return this.checkInitialState();
@@ -223,13 +244,15 @@ export class Runner {
     return work().finally(() => (this.#conditions = before));
   }
 
-  #prepareModels(): void {
+  #prepareModels({ overlapsStartup }: Run): void {
     const { limits, services } = this;
+    this.#modelsOverlapStartup = overlapsStartup;
     const conditions = [
       limits.steps,
       services?.gate.data.revision,
       services?.gate.rowIds.columnCount,
       services ? this.#waitsForTime : undefined,
+      services ? overlapsStartup : undefined,
     ];
     if (conditions.every((value, index) => value === this.#modelConditions[index])) return;
     this.#modelConditions = conditions;
@@ -410,7 +433,7 @@ export class Runner {
     const acceptance = this.accepted.in(failure.run);
     const assess = (): Promise<Assessment> => this.judge.assess(failure, acceptance);
     if (this.services === null) return assess();
-    this.#prepareModels();
+    this.#prepareModels(failure.run);
     return this.#withRepetitions(failure.run, 0, assess);
   }
 
@@ -421,7 +444,7 @@ export class Runner {
   }
 
   async #check(run: Run): Promise<CheckedRun['fault']> {
-    this.#prepareModels();
+    this.#prepareModels(run);
     try {
       return await this.judge.check(run, this.accepted.in(run));
     } catch (error) {
@@ -449,6 +472,7 @@ export class Runner {
     const run = await execute(this.#subject, plan, limited, conditions);
     const fault = this.services === null ? null : findHang(run);
     this.lastHang = fault && { run, fault };
+    await this.sharedClients?.check(run);
     if (run.timedOut === null || this.#test.allowInconclusive === true) return run;
     throw new TimedOutError(run, run.timedOut);
   }

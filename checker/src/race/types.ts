@@ -170,7 +170,7 @@ export interface RaceOptions<C extends object, I = unknown> {
   readonly crashes?: boolean;
   /**
    * Stops the workers and closes the connections that `object` started. It is called for each instance
-   * after each run. Requires `services`. Default: none.
+   * after each run. Default: none.
    */
   readonly close?: (object: NoInfer<C>) => unknown;
   /**

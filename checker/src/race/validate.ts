@@ -27,7 +27,6 @@ interface UncheckedOptions {
   readonly reset?: unknown;
   readonly instances?: number;
   readonly crashes?: unknown;
-  readonly close?: unknown;
   readonly ignore?: unknown;
 }
 
@@ -80,14 +79,14 @@ export function validateRaceOptions({
     throw optionError(
       "`services` needs `reset`, a function that restores the data before each run, such as () => pool.query('truncate bookings')",
     );
-  const { instances = 1, crashes, close } = otherOptions;
+  const { instances = 1, crashes } = otherOptions;
   if (!Number.isInteger(instances) || instances < 1 || instances > CLIENTS_MAX)
     throw optionError(
       `\`instances\` must be an integer from 1 to ${CLIENTS_MAX}, not ${formatValue(instances)}`,
     );
-  if (services === undefined && (instances > 1 || crashes === true || close !== undefined))
+  if (services === undefined && (instances > 1 || crashes === true))
     throw optionError(
-      '`instances`, `crashes` and `close` need `services`. List the database that the instances share',
+      '`instances` and `crashes` need `services`. List the database that the instances share',
     );
   if (keep !== false && typeof keep !== 'string')
     throw optionError(`\`keep\` must be a directory path or false, not ${formatValue(keep)}`);

@@ -12,6 +12,7 @@ import { budgetOf } from '../search/budget.ts';
 import { CaseGenerator } from '../search/generate.ts';
 import type { SearchProgress } from '../search/search.ts';
 import { Search } from '../search/search.ts';
+import { ResetError } from '../services/resetter.ts';
 import { UnrecoverableError } from '../services/unrecoverable-error.ts';
 import type { Coverage } from '../types.ts';
 import type { Baseline } from './baseline.ts';
@@ -82,7 +83,8 @@ export class Investigation {
       await runner.services?.open();
       await runner.checkInitialState();
       await (test.replay === undefined ? this.#findAll() : this.#replay(test.replay));
-      if (!this.#triage.hasFinding && !this.#isStopped) await runner.services?.finishRun();
+      if (!this.#triage.hasFinding && !this.#isStopped)
+        await (runner.services ?? runner.closer)?.finishRun();
     } catch (error) {
       await this.#abort(error);
     }
@@ -130,7 +132,11 @@ export class Investigation {
     const examiner = this.#examiner;
     const { findings } = this.#triage;
     const { lastHang } = this.#runner;
-    if (error instanceof TimedOutError) {
+    const broken = this.#runner.sharedClients?.blame(error);
+    if (broken) {
+      const fault = { kind: 'stuck', error: broken.message } as const;
+      findings.push(await examiner.describe({ run: broken.run, fault }, 'broken-client'));
+    } else if (error instanceof TimedOutError) {
       const fault = { kind: 'stuck', error: error.message } as const;
       findings.push(await examiner.describe({ run: error.run, fault }, 'timed-out'));
     } else if (error instanceof UnrecoverableError && lastHang !== null) {
@@ -141,6 +147,7 @@ export class Investigation {
     } else if (!(
       error instanceof UnrecoverableError ||
       error instanceof StalledError ||
+      error instanceof ResetError ||
       findings.length > 0
     ))
       throw error;

@@ -34,10 +34,11 @@ export class Variety {
 
   addRun({ history, plan, trace }: Run): void {
     if (this.#resultsVary) return;
-    for (const { input, output, return: end } of operationsOf(history)) {
-      if (end === null || isSetup(input.plannedCall)) continue;
-      const [method] = input.plannedCall.call;
-      const result = this.#ignored.omitFrom(method, output);
+    for (const operation of operationsOf(history)) {
+      const { plannedCall } = operation.input;
+      if (operation.return === null || isSetup(plannedCall)) continue;
+      const [method] = plannedCall.call;
+      const result = this.#ignored.omitFrom(method, operation.output);
       this.#resultsVary ||= differs(this.#firstResults, method, result);
     }
     for (const { turn } of this.#requestsVary ? [] : trace) {

@@ -1,5 +1,6 @@
 /** Advice that accompanies a finding. */
 
+import { hasMode } from '../engine/plan.ts';
 import type { Run } from '../engine/run.ts';
 import { BACKGROUND_MS } from '../services/shared-clock.ts';
 import { SETUP_OWNER, instanceOf } from '../engine/world.ts';
@@ -25,6 +26,12 @@ const TIMEOUT_HINT =
 const UNRECOVERABLE_HINT =
   'The call still holds or waits for a resource of this process, such as a pooled connection or a mutex, so the failure was not shrunk, and later tests that need the resource will hang too. If it may wait forever, describe that with `reference` or `model`. Work that started before the race had 5 seconds to complete the call.';
 
+const BROKEN_CLIENT_HINT =
+  'Release each connection in `finally`, and use a client that reconnects, such as a pool. If the code does both, the driver may have a bug. The failure was not shrunk, and later tests that need the client will fail too. A replay repeats the run up to 100 times.';
+
+const STARTUP_HINT =
+  'The run overlaps the work that `object` started. If the application accepts calls only after that work, await it in `object`.';
+
 const RESET_HINT =
   'This failure needs no concurrency. Check that `reset` restores all state, including caches in memory. If it does, the bug is sequential.';
 
@@ -38,6 +45,7 @@ export function hintsFor(finding: Finding, headline: string, test: AnyRaceOption
   const hints: Record<Caveat, string> = {
     'timed-out': TIMEOUT_HINT,
     unrecoverable: UNRECOVERABLE_HINT,
+    'broken-client': BROKEN_CLIENT_HINT,
     'not-reproducible': run.hasRealOverlap ? REAL_TIMING_HINT : NOT_REPRODUCIBLE_HINT,
     'virtual-time': `This failure skipped ${run.skippedMs} ms, which were not replayed in real time.`,
     'too-long':
@@ -54,6 +62,7 @@ export function hintsFor(finding: Finding, headline: string, test: AnyRaceOption
   const isOwnModel = (test.reference ?? test.model) === undefined;
   const mayKeepState = run.isReal || test.reset !== undefined || isOwnModel;
   return [
+    ...(hasMode(run.plan, 'startup') ? [STARTUP_HINT] : []),
     ...(trigger === 'sequence' && !hasBackground && mayKeepState ? [RESET_HINT] : []),
     ...(test.services === undefined
       ? []

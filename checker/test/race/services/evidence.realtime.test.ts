@@ -165,13 +165,26 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
 
   describe('with faults', () => {
     const set = () => rows('update tally set n = 1');
+    const inQuestion = (table: string) => new RegExp(`^race: inconclusive.*ignore: \\['${table}`);
     const retry = (work: () => Promise<unknown>) => work().catch(work);
     it.each<[string, () => Promise<unknown>, RegExp | string]>([
       ['finds an increment that a retry applies twice', () => retry(add), WRONG_DATA],
       ['finds it next to a log of attempts', () => retry(() => log().then(add)), /tally\.n/],
-      ['passes an idempotent retry with such a log', () => retry(() => log().then(set)), PASSED],
-      ['passes a log that may fail', () => add().then(() => log().catch(() => {})), PASSED],
-      ['passes the partial writes of a call that throws', () => add().then(log), PASSED],
+      [
+        'asks about the log of an idempotent retry',
+        () => retry(() => log().then(set)),
+        inQuestion('log'),
+      ],
+      [
+        'asks about a log that may fail',
+        () => add().then(() => log().catch(() => {})),
+        inQuestion('log'),
+      ],
+      [
+        'asks about the partial writes of a call that throws',
+        () => add().then(log),
+        inQuestion(''),
+      ],
       ['finds a call that succeeds without any write', () => add().catch(() => {}), WRONG_DATA],
     ])('%s', async (_, work, verdict) => {
       const options = { services: [{ url, fails: true }], runs: runs(60, 20), clients: runs(2, 1) };

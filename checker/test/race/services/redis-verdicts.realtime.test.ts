@@ -56,7 +56,7 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
     expect(countOf('get')).toBeLessThan(SAMPLES);
   });
 
-  it('passes a counter of attempts, but not a retry that loses its update', async () => {
+  it('asks about a counter of attempts, but fails a retry that loses its update', async () => {
     const op = (rereads: boolean) => async () => {
       const swap =
         "if (redis.call('get', KEYS[1]) or '0') == ARGV[1] then return redis.call('incr', KEYS[1]) end";
@@ -67,12 +67,13 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
         if (await redis.eval(swap, 1, 'n', n)) return;
       }
     };
-    expect(await search(op(true))).toBe(PASSED);
+    expect(await search(op(true))).toMatch(/^race: inconclusive.*`ignore: \['attempts']`/);
+    expect(await search(op(true), { ignore: ['attempts'] })).toBe(PASSED);
     expect(await search(op(true), { compareData: true })).toContain('`attempts.value` is');
     expect(await search(op(false))).toContain('`n.value` is');
   });
 
-  it('passes a key that an overlapping call with varying results also writes', async () => {
+  it('asks about a key that an overlapping call with varying results also writes', async () => {
     const op = async () => void (await redis.multi().incr('n').del('seen').exec());
     const read = async () => {
       const n = await redis.get('n');
@@ -81,7 +82,7 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
     };
     expect(
       await search(op, { object: () => ({ op, read }), calls: { op: [fc.constant(1)], read: [] } }),
-    ).toBe(PASSED);
+    ).toMatch(/^race: inconclusive.*`compareData: true`.*`ignore: \['seen']`/);
   });
 
   it('finds a hidden lost update among many methods that read the same key', async () => {

@@ -211,8 +211,8 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     const other = new pg.Pool({ connectionString: url });
     onTestFinished(() => other.end());
     startBystander(() => other.query('insert into log values (2)'), 100);
-    expect(String((await raceCounter({ ...counter, finish() {} }, true)).limits)).toMatch(
-      /\blog\b/,
+    await expect(raceCounter({ ...counter, finish() {} }, true)).rejects.toThrow(
+      /^race: inconclusive.*`ignore: \['log']`[^]*other code writes it too/,
     );
   });
 

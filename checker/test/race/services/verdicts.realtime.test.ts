@@ -60,13 +60,14 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     expect(await search(op, { replay: String(replay) })).toMatch(WRONG_DATA);
   });
 
-  it('compares data next to an invariant on request, except what is ignored', async () => {
-    const replay = `${TWO_CALLS} @ A1 B1 A1:pg.update.tally?`;
-    const options = { replay, invariant: () => true };
-    expect(await search(addUnsafely, options)).toBe(PASSED);
-    expect(await search(addUnsafely, { ...options, compareData: true })).toMatch(WRONG_DATA);
+  it('compares data next to an invariant, except what is ignored', async () => {
+    const options = {
+      replay: `${TWO_CALLS} @ data A1 B1 A1:pg.update.tally?`,
+      invariant: () => true,
+    };
+    expect(await search(addUnsafely, options)).toMatch(WRONG_DATA);
     for (const ignore of [['tally'], ['*.n']])
-      expect(await search(addUnsafely, { ...options, compareData: true, ignore })).toBe(PASSED);
+      expect(await search(addUnsafely, { ...options, ignore })).toBe(PASSED);
   });
 
   it('passes rows with generated IDs, references, tokens and times', async () => {
@@ -96,7 +97,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const reset = () => client.query(clear);
     const op = async () => void (await client.query('update tally set n = n + 1'));
     expect(await search(op, { reset })).toMatch(/^race: inconclusive[^]*tally.*no call commits/);
-    expect(await search(op, { reset, compareData: false })).toBe(PASSED);
+    expect(await search(op, { reset, ignore: ['tally'], constantResults: true })).toBe(PASSED);
   });
 
   it('is inconclusive with a constant result of any shape if the written data varies', async () => {
@@ -108,7 +109,8 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   it('passes calls that only renew a timestamp', async () => {
     const reset = () =>
       pool.query(`${clear} insert into orders (at) values (now() - interval '1 s')`);
-    expect(await search(() => row('update orders set at = now()'), { reset })).toBe(PASSED);
+    const renew = () => row('update orders set at = now()');
+    expect(await search(renew, { reset, constantResults: true })).toBe(PASSED);
   });
 
   describe('next to a method whose results vary', () => {
@@ -129,7 +131,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
       );
     });
 
-    it('passes a log of attempts with serial IDs and timestamps, and names it', async () => {
+    it('asks about a log of attempts with serial IDs and timestamps', async () => {
       const op = async () => {
         for (;;) {
           await row('insert into orders (token) values (null)');
@@ -137,10 +139,9 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
           if (await row('update tally set n = n + 1 where n = $1 returning n', n)) return;
         }
       };
-      expect((await raceOn(op, beside(op))).unchecked).toContainEqual({
-        code: 'retry-traces',
-        message: expect.stringMatching(/^retries added to orders[^]*replay: /),
-      });
+      expect(await search(op, beside(op))).toMatch(
+        /^race: inconclusive: retries added to orders,.*`ignore: \['orders']`/,
+      );
     });
   });
 
@@ -160,6 +161,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     const { runs } = await raceOn(add, {
       runs: 60,
       compareData: false,
+      ignore: ['op', 'read'],
       read: () => void checks++,
       invariant: () => true,
     });

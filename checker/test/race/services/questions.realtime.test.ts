@@ -1,4 +1,4 @@
-/** Tests the damage that the final data does not show: repeated requests, and changes behind `reset`. */
+/** Tests the differences that `race` cannot judge: repeated requests, refusals, and changes behind `reset`. */
 
 // @module-tag own-process
 
@@ -7,20 +7,21 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Redis } from 'ioredis';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
+import type { InconclusiveError } from '../../../src/race/index.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSED } from './search.ts';
 import type { TestServer } from './servers.ts';
 import { startRedis } from './servers.ts';
 import type { Options } from './verdicts.ts';
-import { raceOn, search, useService } from './verdicts.ts';
+import { WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
 
 const BOTH_READ = '[["op",1]] [["op",2]] @ A1 B1 A1:redis.get= B1:redis.get=';
 
 useFewSamples();
 
-describe.skipIf(missing('redis'))('damage that the final data does not show', () => {
+describe.skipIf(missing('redis'))('open questions', () => {
   let server: TestServer;
   let redis: Redis;
   let url = '';
@@ -37,13 +38,53 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
   });
   beforeEach(() => {
     status = () => 200;
-    vi.spyOn(console, 'warn').mockReturnValue();
   });
-  afterEach(() => void vi.restoreAllMocks());
   afterAll(() => (provider.close().closeAllConnections(), redis.disconnect(), server.stop()));
 
-  const warningsOf = async (...args: Parameters<typeof raceOn>) =>
-    (await raceOn(...args)).unchecked?.filter(({ effect }) => effect === 'warning') ?? [];
+  const questionsOf = (...args: Parameters<typeof raceOn>) =>
+    raceOn(...args).then(
+      () => [],
+      (error: InconclusiveError) =>
+        error.unchecked.flatMap(({ code, effect }) => (effect === 'question' ? code : [])),
+    );
+  const BY_DEFAULT = { compareData: undefined as never };
+  const mayRefuse = (result: unknown) => result === 'busy';
+
+  describe('a refused call that changes data', () => {
+    const order = async (n: number) => {
+      await redis.decr(`stock:${n}`);
+      await redis.incr('orders');
+      if (n === 1) return 'ok';
+      await redis.decr('orders');
+      return 'busy';
+    };
+    const options = { ...BY_DEFAULT, mayRefuse, replay: '[["op",1]] [["op",2]] @ A1 B1' };
+
+    it('is undecided, and each line of the message decides it', async () => {
+      const message = await search(order, options);
+      expect(message).toMatch(/^race: inconclusive: a refused.*`compareData: true`/);
+      expect(message).toContain("`ignore: ['stock:*']`");
+      expect(await search(order, { ...options, compareData: true })).toMatch(WRONG_DATA);
+      expect(await search(order, { ...options, ignore: ['stock:*'] })).toBe(PASSED);
+    });
+
+    it('is listed with the other questions of its run, and one line answers them all', async () => {
+      const op = async (n: number) => (await fetch(`${url}/quote`, { method: 'POST' }), order(n));
+      const both = { ...options, services: [server.url, url], ignore: ['log'] };
+      expect(await questionsOf(op, both)).toEqual(['refused-writes', 'repeated-requests']);
+      expect(await search(op, both)).toContain("`ignore: ['log', 'stock:*', 'POST /quote']`");
+      expect(await search(op, { ...both, ignore: ['stock:*', 'POST /quote'] })).toBe(PASSED);
+    });
+
+    it('is listed beside a failure', async () => {
+      const op = async (n: number) => {
+        if (n === 2) return redis.incr('refusals').then(() => 'busy');
+        return redis.set('n', Number(await redis.get('n')) + 1);
+      };
+      const message = await search(op, { ...BY_DEFAULT, mayRefuse });
+      expect(message).toMatch(/^not linearizable[^]*\nUndecided: a refused.*'refusals'/);
+    });
+  });
 
   describe('a repeated POST', () => {
     const post = async (path: string, init: RequestInit = {}) =>
@@ -119,59 +160,54 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       expect(await search(postOnce('/orders/7/charge'), options)).toBe(PASSED);
     });
 
-    it('passes with a warning that names `writes` if it is not listed', async () => {
-      const [warning] = await warningsOf(postOnce('/token'), withProvider(CHARGES));
-      expect(warning?.code).toBe('repeated-requests');
-      expect(warning?.message).toMatch(
-        /writes: \[.*'POST \/token'\][^]*two requests to `POST \/token`, expected one/,
+    it('is undecided if it is not listed, and the message gives both lines', async () => {
+      const message = await search(postOnce('/token'), withProvider(['PUT /mail key=id']));
+      expect(message).toMatch(
+        /^race: inconclusive[^]*two requests to `POST \/token`, expected one/,
       );
+      expect(message).toContain(
+        "services[1] as `{ url, writes: ['PUT /mail key=id', 'POST /token'] }`",
+      );
+      expect(message).toContain("`ignore: ['POST /token']`");
+      expect(message).not.toMatch(/wrong|not linearizable/);
+    });
+
+    it('is undecided after a lost response, and fails once it is listed', async () => {
+      const op = () =>
+        post('/pay')
+          .catch(() => post('/pay'))
+          .then(() => redis.set('id', 'sent'));
+      const faulty = (writes: string[]): Options => ({
+        ...BY_DEFAULT,
+        services: [server.url, { url, writes, fails: ['lost'] }],
+        clients: 1,
+      });
+      expect(await questionsOf(op, faulty([]))).toEqual(['repeated-requests']);
+      expect(await search(op, faulty(['POST /pay']))).toMatch(WRONG_DATA);
     });
 
     it.each([
       ['every call sends it', async () => void (await redis.set('id', await post('/token'))), []],
       ['`ignore` lists it', postOnce('/token'), ['POST /token']],
       ['`ignore` lists its service', postOnce('/token'), ['http']],
-    ])('causes no such warning if %s', async (_, op, ignore) => {
-      const codes = (await warningsOf(op, withProvider([], { ignore }))).map(({ code }) => code);
-      expect(codes).not.toContain('repeated-requests');
+    ])('raises no question if %s', async (_, op, ignore) => {
+      expect(await search(op, withProvider([], { ignore }))).toBe(PASSED);
     });
 
     describe('that is not listed, from a method with constant results', () => {
       const codesOf = async (op: () => Promise<unknown>, more?: Options) => {
         const write = async () => void (await op(), await redis.set('id', 'sent'));
-        const warnings = await warningsOf(write, withProvider([], more));
-        return warnings.map(({ code }) => code);
+        return questionsOf(write, withProvider([], more));
       };
       const put = () => post('/mail', { method: 'PUT' });
 
-      it('causes no warning if its number is compared', async () => {
+      it('raises no question if its number is compared', async () => {
         expect(await codesOf(() => post('/mail'))).toEqual([]);
       });
 
       it('is unjudged if it is a PUT, until `ignore` lists it', async () => {
         expect(await codesOf(put)).toEqual(['unjudged-writes']);
         expect(await codesOf(put, { ignore: ['PUT /mail'] })).toEqual([]);
-      });
-
-      it('is unjudged if a refused call prevents the comparison', async () => {
-        const object = () => ({
-          op: async (n: number) => {
-            if (n === 2) return 'busy';
-            await post('/mail');
-            return void (await redis.set('id', 'sent'));
-          },
-          read() {},
-        });
-        const options = { object, mayRefuse: (result: unknown) => result === 'busy' };
-        expect(await codesOf(put, options)).toEqual(['unjudged-writes']);
-      });
-
-      it('is printed only in the headline if concurrent calls repeat it', async () => {
-        const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-        const warnings = await warningsOf(postOnce('/token'), withProvider([]));
-        expect(warnings.map(({ code }) => code)).toEqual(['repeated-requests']);
-        expect(console.warn).not.toHaveBeenCalled();
-        expect(write.mock.lastCall?.[0]).toMatch(/^.*writes: \['POST \/token'\].*`ignore`\.\n/);
       });
     });
 
@@ -182,31 +218,18 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         await redis.mset({ id, state: 'paid' });
       };
       const NAME = 'POST /v1/orders/*/charge';
-      const headlineOf = async (...args: Parameters<typeof raceOn>) => {
-        const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-        await raceOn(...args);
-        return String(write.mock.lastCall?.[0]).split('\n')[0];
-      };
 
-      it('passes, and the headline gives the entry that fails the test', async () => {
-        const headline = await headlineOf(chargeOnce, withProvider([]));
-        expect(headline).toContain(`passed, 1 run, but concurrent calls repeated ${NAME}.`);
-        expect(headline).toContain(`list services[1] as { url, writes: ['${NAME}'] }.`);
-        expect(await search(chargeOnce, withProvider([NAME]))).toContain('two requests');
-      });
-
-      it('keeps the listed entries in the headline', async () => {
-        expect(await headlineOf(chargeOnce, withProvider(['PUT /mail key=id']))).toContain(
-          `writes: ['PUT /mail key=id', '${NAME}']`,
-        );
+      it('is undecided, and the message gives the entry that fails the test', async () => {
+        expect(await search(chargeOnce, withProvider([]))).toContain(`writes: ['${NAME}']`);
+        expect(await search(chargeOnce, withProvider([NAME]))).toMatch(WRONG_DATA);
       });
 
       it('fails once it is listed, even if the test has its own check and no `compareData`', async () => {
-        const own = { compareData: undefined as never, invariant: () => true };
-        expect(await search(chargeOnce, withProvider([NAME], own))).toContain('two requests');
+        const own = { ...BY_DEFAULT, invariant: () => true };
+        expect(await search(chargeOnce, withProvider([NAME], own))).toMatch(WRONG_DATA);
       });
 
-      it('is in the headline if workers repeat it', async () => {
+      it('is undecided if workers repeat it', async () => {
         const work = async () => {
           while ((await redis.get('due')) === null) await new Promise((go) => setTimeout(go, 50));
           await chargeOnce();
@@ -217,7 +240,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
           return { op: () => redis.set('due', 1), read() {} };
         };
         const options = { object, services: [server.url, url], runs: 40 };
-        expect(await headlineOf(() => {}, options)).toContain(`writes: ['${NAME}']`);
+        expect(await search(() => {}, options)).toContain(`writes: ['${NAME}']`);
       });
 
       it('is shown in a folded diagram', async () => {
@@ -265,13 +288,14 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       );
     });
 
-    it('only causes a warning without `compareData`', async () => {
-      const warnings = await warningsOf(subtract, { ...options, compareData: undefined as never });
-      expect(warnings.map(({ code }) => code)).toContain('unrestored-data');
+    it('is also inconclusive without `compareData`', async () => {
+      expect(await questionsOf(subtract, { ...options, ...BY_DEFAULT })).toContain(
+        'unrestored-data',
+      );
     });
 
     it.each([
-      ['has no warning if calls add a fixed amount', (n: number) => n, []],
+      ['raises no question if calls add a fixed amount', (n: number) => n, []],
       [
         'is unjudged if calls add a random amount',
         () => Math.ceil(Math.random() * 1e6),
@@ -283,8 +307,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
         await redis.multi().incrby('stock', amountOf(n)).incr('updates').exec();
       };
       const restore = async () => (await reset(), redis.del('updates'));
-      const warnings = await warningsOf(op, { ...options, reset: restore });
-      expect(warnings.map(({ code }) => code)).toEqual(expected);
+      expect(await questionsOf(op, { ...options, reset: restore })).toEqual(expected);
     });
 
     it.each([
@@ -295,10 +318,7 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       ['overwrite it', update((_stock, n) => n)],
       ['overwrite it with a random number', update(() => Math.floor(Math.random() * 1e6))],
     ])('gives no such code if the calls correctly %s', async (_name, op) => {
-      const codes = (await warningsOf(op, { ...options, compareData: undefined as never })).map(
-        ({ code }) => code,
-      );
-      expect(codes).not.toContain('unrestored-data');
+      expect(await questionsOf(op, { ...options, ...BY_DEFAULT })).not.toContain('unrestored-data');
     });
   });
 
@@ -360,8 +380,8 @@ describe.skipIf(missing('redis'))('damage that the final data does not show', ()
       ['replaced text', randomly(randomUUID), () => randomUUID().slice(random(3))],
       ['capped list', forgetful([]), (list, n) => [...list, n].slice(-7)],
       ['number with a random step', forgetful(1), (value) => value + 1 + random(3)],
-    ])('has no such doubt about correct updates of a %s', async (_, reset, next) => {
-      expect(await search(updateInTurn(next), { reset })).toBe(PASSED);
+    ])('finds no lost update among correct updates of a %s', async (_, reset, next) => {
+      expect(await questionsOf(updateInTurn(next), { reset })).not.toContain('unrestored-data');
     });
   });
 });
