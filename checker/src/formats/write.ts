@@ -56,8 +56,7 @@ function* streamLinHist(history: HistoryFile): Generator<string> {
     model: model === 'cas-register' ? 'cas' : model,
     ops: operations.length,
     pending: operations.filter((operation) => operation.return === null).length,
-    ...(initialOf(history) !== undefined && { initial: initialOf(history) }),
-    ...(initial === undefined && model === 'kv' && { initial: null }),
+    ...((initial !== undefined || model === 'kv') && { initial: initial ?? null }),
     ...(isKeyed && { keyed: true }),
   };
   yield `${stringifyExactly(header)}\n`;
@@ -67,14 +66,6 @@ function* streamLinHist(history: HistoryFile): Generator<string> {
     const row = [operation.process, name, key, argument, result, operation.call, operation.return];
     yield `${stringifyExactly(row)}\n`;
   }
-}
-
-/**
- * Returns the header's `initial` field. It is omitted for a kv history that starts with "", the
- * lin-hist default.
- */
-function initialOf({ model, initial }: HistoryFile): unknown {
-  return model === 'kv' && initial === '' ? undefined : initial;
 }
 
 function* streamEdn(history: HistoryFile): Generator<string> {
