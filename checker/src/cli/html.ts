@@ -1,17 +1,17 @@
 /** Renders the HTML report for `check --html`. */
 
+import type { FileCheck } from '../formats/index.ts';
 import type { Fault } from '../internal/formats.ts';
 import { partialLinearizations } from '../index.ts';
-import type { CheckOptions, CheckResult, Model, Operation } from '../index.ts';
+import type { CheckOptions, Model, Operation } from '../index.ts';
 import { renderPage } from '../page/index.ts';
 import { formatRemarks } from './remarks.ts';
 import type { Remarks } from './remarks.ts';
 
 interface ReportInput {
-  /** The output that the terminal shows. Its verdict overrides that of `result`. */
+  /** The output that the terminal shows. */
   readonly output: Remarks & {
     readonly file: string;
-    readonly verdict: string;
     readonly cause: string | null;
     readonly anomaly: string | null;
     readonly warnings: readonly string[];
@@ -19,7 +19,7 @@ interface ReportInput {
   readonly sentences: readonly string[];
   /** The IDs of the operations that show the violation. */
   readonly conflict: readonly number[];
-  readonly result: CheckResult;
+  readonly result: FileCheck['result'];
   readonly model: Model<unknown, unknown, unknown>;
   readonly operations: readonly Operation<unknown, unknown>[];
   readonly faults: readonly Fault[];
@@ -38,8 +38,6 @@ export function renderCheckReport(input: ReportInput): Promise<string> {
   const { output, sentences, conflict, result, model, operations, faults } = input;
   const { file: title, warnings } = output;
   const anomaly = output.anomaly ?? output.cause;
-  const isWithdrawn = output.verdict !== result.verdict;
-  const explanation = anomaly !== null && { anomaly, sentences, core: isWithdrawn ? [] : conflict };
   return renderPage({
     title,
     model,
@@ -47,10 +45,9 @@ export function renderCheckReport(input: ReportInput): Promise<string> {
     faults,
     notes: formatRemarks(output),
     warnings,
-    ...(isWithdrawn
-      ? { result: { verdict: 'unknown' } }
-      : { result, partials: findPartials(input) }),
-    ...(explanation && { explanation }),
+    result,
+    partials: findPartials(input),
+    ...(anomaly !== null && { explanation: { anomaly, sentences, core: conflict } }),
   });
 }
 
@@ -64,7 +61,7 @@ function findPartials({
   result,
   limits,
 }: Pick<ReportInput, 'model' | 'operations' | 'result' | 'limits'>): (readonly number[])[] {
-  if (result.verdict === 'linearizable') return [];
+  if (!('partition' in result)) return [];
   const { partition } = result;
   const ids = [...operations.keys()].filter(
     (id) => (model.partition?.(operations[id]?.input) ?? '') === partition,
