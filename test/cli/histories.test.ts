@@ -87,7 +87,7 @@ describe('check', () => {
     expect(stdout).toContain('note: events of the non-client process :nemesis: 1');
   });
 
-  it('warns that a weaker guarantee ignores the comparison of a cas to null', async () => {
+  it('gives no pass if a weaker guarantee cannot check the comparison of a cas to null', async () => {
     const cas = event(0, 'invoke', 0, { input: { kind: 'cas', from: 7, to: null } });
     const name = cli.write('c.json', historyJson(cas, event(0, 'ok', 1, { output: true })));
     const { stdout } = await cli.run(
@@ -98,7 +98,7 @@ describe('check', () => {
       '--guarantee',
       'sequential',
     );
-    expect(stdout).toContain('without its comparison');
+    expect(stdout).toMatch(/unknown.*cannot check the comparison/s);
   });
 
   it('reads a history from standard input', async () => {

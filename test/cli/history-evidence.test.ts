@@ -18,20 +18,18 @@ describe.each(['check --spec kv', 'recheck'])('%s', (command) => {
   const run = (...flags: string[]) =>
     cli.run(...command.split(' '), cli.write('open.json', text), ...flags);
 
-  it('warns when no operation completed and when --clients has no effect', async () => {
+  it('says that no operation completed, and that --clients has no effect', async () => {
     const { code, stdout } = await run('--clients', '2');
     expect(code).toBe(2);
-    expect(stdout).toMatch(
-      /evidence: 0 of 1 .*--clients has no effect.*no get operation ever completed/s,
-    );
+    expect(stdout).toMatch(/No operation was checked.*evidence: 0 of 1 .*--clients has no effect/s);
   });
 
   it.each(['linearizable', 'sequential'])(
-    'exits with code 2 under --strict when a %s check passes without completed operations',
+    'exits with code 2 when a %s check passes without completed operations',
     async (name) => {
-      const result = await run('--guarantee', name, '--strict', '--json');
+      const result = await run('--guarantee', name, '--json');
       expect(result.code).toBe(2);
-      expect(parseJsonOutput(result)).toMatchObject({ verdict: 'unknown', inconclusive: true });
+      expect(parseJsonOutput(result)).toMatchObject({ verdict: 'unknown' });
     },
   );
 });
@@ -43,12 +41,15 @@ describe('check on a Jepsen history', () => {
   };
 
   it('mentions --nil when that flag would change the verdict', async () => {
-    expect((await run('ok')).stdout).toContain('With --nil absent the history is a violation');
+    expect(await run('ok')).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining('--nil absent'),
+    });
     expect((await run('ok', '--nil', 'absent')).code).toBe(1);
   });
 
   it('does not count failed operations as evidence for a pass', async () => {
-    expect((await run('fail', '--strict')).code).toBe(2);
+    expect((await run('fail')).code).toBe(2);
   });
 });
 

@@ -16,7 +16,7 @@ afterAll(cli.clear);
 const write = (name: string, text: string): string => join(cli.folder, cli.write(name, text));
 
 const HEADER = 'op,value,start,end,error\n';
-const AMBIGUOUS = `${HEADER}write,1,0,1,\nread,,2,3,E42`;
+const AMBIGUOUS = `${HEADER}write,1,0,1,\nread,,2,3,E42\nread,1,4,5,`;
 const PATHS = 'client,op,path,value,start,end\n0,write,a,1,0,1\n0,write,b,2,2,3\n0,read,a,2,4,5';
 const STALE = PATHS.replace('read,a,2', 'read,a,1');
 const LOST = `0 :invoke :write 1\n0 :ok :write 1\n${['1', 'nil'].map((value) => `0 :invoke :read nil\n0 :ok :read ${value}\n`).join('')}`;
@@ -35,8 +35,9 @@ describe.each([
     [2, 'has no operations. Check that', '[]', ['--json']],
     [2, 'has no operations. Check that', '{"format":"lin-hist/1","model":"register"}', []],
     [2, 'has no operations. Check that', '{"format":"linlab/history@1","events":[]}', []],
-    [0, 'whether the column "path"', PATHS, []],
-    [0, 'whether the column \\"path\\"', PATHS, ['--json', '--strict']],
+    [2, 'use --key path', PATHS, []],
+    [1, 'value-never-written', PATHS, ['--key', 'path']],
+    [0, 'linearizable', PATHS, ['--key', 'none']],
     [2, 'depends on whether the column "path"', STALE, []],
     [1, 'stale-read', STALE, ['--no-independent']],
     [2, '--initial 0', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, []],
@@ -44,13 +45,13 @@ describe.each([
     [1, 'value-never-written', `${HEADER}read,0,0,1,\nwrite,1,2,3,`, ['--initial', 'null']],
     [1, 'hint: if the object had an initial value', `${HEADER}read,7,0,1,\nwrite,1,2,3,`, []],
     [
-      0,
-      'warning: the pass depends on',
+      2,
+      '--failures observed',
       '0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :fail :read nil :odd\n',
       [],
     ],
-    [0, 'With --nil absent', LOST, []],
-    [2, 'choose --nil absent', LOST, ['--strict']],
+    [2, 'Use --nil absent', LOST, []],
+    [0, 'linearizable', `${LOST}:audit :ok :scan 1\n`, ['--nil', 'anything', '--skip', 'scan']],
   ])('exits with %i and prints %j', async (code, message, text, flags) => {
     const result = await run(['check', write('history', text), ...flags]);
     expect(result).toMatchObject({ code, stdout: expect.stringContaining(message) });
@@ -58,7 +59,7 @@ describe.each([
 });
 
 it.each([
-  [0, 'warning: the history was read as one object', PATHS],
+  [2, '--key path', PATHS],
   [2, 'may depend', STALE],
   [1, 'violation', PATHS.replace('read,a,2', 'read,a,3')],
 ])(
@@ -82,10 +83,12 @@ it('porcupine-ts keeps a failed final read when it tries a key for --eventual', 
   expect(JSON.parse(stdout)).toMatchObject({ verdict: 'unknown', cause: 'ambiguous' });
 });
 
-it('shows the warning about a possible key on the HTML page', async () => {
+it('shows the question about a possible key on the HTML page', async () => {
   const page = write('page.html', '');
   await runInProcess(['check', write('history', PATHS.replace('path', '<b>')), '--html', page]);
-  expect(readFileSync(page, 'utf8')).toMatch(/Linearizable.*Warning:[^\n]*&(lt|#60);b/);
+  expect(readFileSync(page, 'utf8')).toMatch(
+    /Unknown: ambiguous[^]*whether the column [^\n]*&(lt|#60);b/,
+  );
 });
 
 it('porcupine-ts reports no anomaly for a withdrawn violation of --eventual', async () => {

@@ -76,7 +76,6 @@ describe('porcupine-ts check', () => {
       format: 'porcupine-ts/check@1',
       verdict: 'violation',
       evidence: null,
-      inconclusive: false,
       warnings: [],
       cause: null,
       model: 'kv',
@@ -85,6 +84,9 @@ describe('porcupine-ts check', () => {
       ms: expect.any(Number) as unknown,
       anomaly: 'stale-read',
       explanation: expect.stringContaining('process 1') as unknown,
+      conflict: expect.arrayContaining([
+        expect.objectContaining({ operation: 'put a "1"' }),
+      ]) as unknown,
       core: [
         {
           process: 0,

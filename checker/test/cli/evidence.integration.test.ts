@@ -1,6 +1,6 @@
 /**
  * Tests that the CLI reports how many operations a passing check covered, and warns about
- * assumptions and unused flags.
+ * unused flags.
  */
 
 import { expect, it } from 'vitest';
@@ -10,34 +10,35 @@ const twoWrites = (end: string): string =>
   `0 :invoke :write 1\n1 :invoke :write 2\n0 :${end} :write 1\n1 :${end} :write 2\n`;
 
 it('prints the numbers of completed and overlapping operations after a pass', async () => {
-  const { code, stdout } = await run(['check', '-', '--strict'], { input: twoWrites('ok') });
+  const { code, stdout } = await run(['check', '-'], { input: twoWrites('ok') });
   expect(code).toBe(0);
   expect(stdout).toMatch(/\nevidence: 2 of 2 operations completed, 1 overlapped\n$/);
 });
 
-it('warns and exits with 2 if every operation timed out', async () => {
-  const { code, stdout } = await run(['check', '-'], { input: twoWrites('info') });
-  expect(code).toBe(2);
-  expect(stdout).toMatch(/warning: .* no write operation ever completed/s);
-});
-
-it('exits with 2 under --strict if every operation timed out', async () => {
-  const result = await run(['check', '-', '--strict', '--json'], { input: twoWrites('info') });
+it('exits with 2 if every operation timed out', async () => {
+  const result = await run(['check', '-', '--json'], { input: twoWrites('info') });
   expect(result.code).toBe(2);
   expect(parseJsonOutput(result)).toMatchObject({
     verdict: 'unknown',
     cause: 'inconclusive',
-    evidence: { calls: 2, completed: 0 },
-    warnings: [expect.stringContaining('no write operation')],
+    explanation: expect.stringContaining('No operation was checked'),
   });
 });
 
 it.each(['check -', 'convert - --to linlab'])(
-  'the command "%s" warns about reads of nil and unused flags',
+  'the command "%s" exits with 2 until --nil decides a read, and warns about an unused flag',
   async (line) => {
     const input = `${twoWrites('ok')}0 :invoke :read nil\n0 :ok :read nil\n`;
-    const { stdout, stderr } = await run([...line.split(' '), '--order', 'time'], { input });
-    expect(stdout + stderr).toMatch(/warning: --order has no effect.*\n.*warning: .*--nil absent/);
+    const open = await run(line.split(' '), { input });
+    expect([open.code, open.stdout + open.stderr]).toEqual([
+      2,
+      expect.stringContaining('--nil absent'),
+    ]);
+    const decided = await run(`${line} --nil anything --order time`.split(' '), { input });
+    expect([decided.code, decided.stdout + decided.stderr]).toEqual([
+      0,
+      expect.stringContaining('warning: --order has no effect'),
+    ]);
   },
 );
 

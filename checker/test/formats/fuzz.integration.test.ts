@@ -7,7 +7,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkable, FormatError } from '../../src/formats/index.ts';
+import { AmbiguityError, checkable, FormatError } from '../../src/formats/index.ts';
 import { FORMATS } from '../../src/formats/history-file.ts';
 import { InitialValueError } from '../../src/formats/verdict/checkable.ts';
 import { MODEL_NAMES } from '../../src/formats/history-file.ts';
@@ -120,6 +120,7 @@ function tryCheck(text: string, readOptions: ReadOptions): 'read' | 'refused' {
     checkOperations(model, operations, { maxStates: 500 });
     return 'read';
   } catch (error) {
+    if (error instanceof AmbiguityError) return 'read';
     if (error instanceof FormatError) {
       const line = text.split('\n')[error.line - 1];
       expect(line).toBeDefined();

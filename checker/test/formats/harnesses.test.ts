@@ -1,8 +1,8 @@
 /** Tests histories as harnesses record them with common client libraries. */
 
 import { describe, expect, it } from 'vitest';
-import { parseOutcomes, readHistory } from '../../src/formats/index.ts';
-import { call, rows, table, verdictOf } from './verdict.ts';
+import { parseOutcomes } from '../../src/formats/index.ts';
+import { call, reasonOf, rows, table, verdictOf } from './verdict.ts';
 
 const events = (...list: [f: string, value: unknown, response?: object][]): string =>
   JSON.stringify(
@@ -45,7 +45,7 @@ describe('a cas', () => {
   it('without a result succeeded only if mismatches are known to be errors', () => {
     const lost = [PUT, CAS, get('a')];
     expect(verdictOf(rows(...lost))).toBe('ambiguous');
-    expect(readHistory(rows(...lost), 'h').warnings?.[0]).toContain("'no result=ok'");
+    expect(reasonOf(rows(...lost))).toContain("'no result=ok'");
     expect(stating(rows(...lost), 'no result=ok')).toBe('violation');
     expect(stating(rows(...lost), '*=missing')).toBe('ambiguous');
     expect(stating(rows({ ...CAS, error: 'E9' }, ...lost), 'E9=refused')).toBe('violation');
@@ -66,7 +66,7 @@ describe('a cas', () => {
 it('suggests an entry that tells errors with one name apart', () => {
   const failed = (code: number): object => ({ ...get(null), error: { name: 'DbError', code } });
   const text = rows(failed(71), PUT, failed(72));
-  expect(readHistory(text, 'h').warnings?.[0]).toContain("'DbError 71=MEANING'");
+  expect(reasonOf(text)).toContain("'DbError 71=MEANING'");
   expect(stating(text, 'DbError 71=missing,DbError 72=unknown')).toBe('linearizable');
 });
 
@@ -135,11 +135,17 @@ it('names the operation to rename', () => {
   expect(() => verdictOf(rows({ ...PUT, op: 'save' }, get('a')))).toThrow('--rename save=NEW,');
 });
 
-it.each(['info', 'fail'])('an arbitrary error of a Jepsen :%s event keeps the pass', (type) => {
+it.each([
+  ['info', {}],
+  ['fail', { failures: 'ignored' }],
+] as const)('an arbitrary error of a Jepsen :%s event keeps the pass with %j', (type, options) => {
   for (const error of [':stale-epoch', '[:sql "40001"]', '{:type :odd}', ':precondition-failed']) {
     const failed =
       call(1, 'read', 'nil', `nil :error ${error}`, type) +
       call(2, 'cas', '[1 2]', `[1 2] :error ${error}`, type);
-    expect(verdictOf(call(0, 'write', '1') + failed), error).toBe('linearizable');
+    expect(
+      verdictOf(call(0, 'write', '1') + call(0, 'read', 'nil', '1') + failed, options),
+      error,
+    ).toBe('linearizable');
   }
 });

@@ -204,7 +204,7 @@ describe('queues', () => {
         [0, 'invoke', 'dequeue', 'nil'],
         [0, 'fail', 'dequeue', 'nil', error],
       ]);
-    expect(verdict(text(':empty'))).toBe('linearizable');
+    expect(verdict(text(':empty'), { failures: 'ignored' })).toBe('linearizable');
     expect(verdict(text(':empty'), observed)).toBe('lost-value');
     expect(verdict(text('[:empty "q"]'), observed)).toBe('lost-value');
     expect(verdict(text(':timeout'), observed)).toBe('linearizable');

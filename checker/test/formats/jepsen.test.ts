@@ -53,7 +53,7 @@ describe('Jepsen histories', () => {
   it('treats a nil read as any value or as absent, depending on the nil option', () => {
     const text = `{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write :value 1}
       {:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value nil}`;
-    expect(verdict(text)).toBe('linearizable');
+    expect(() => verdict(text)).toThrow('--nil absent');
     expect(verdict(text, { nil: 'anything' })).toBe('linearizable');
     expect(verdict(text, { nil: 'absent' })).toBe('violation');
     expect(read(text).notes[0]?.count).toBe(1);

@@ -18,7 +18,7 @@ describe('a get without a value after a put', () => {
     ['error', 'no error occurred', '', 'ambiguous'],
     ['error', 'ERROR_SUCCESS', '', 'ambiguous'],
     ['error', 'IOException: disk full', '', 'linearizable'],
-    ['error_message', '', 'timed out', 'linearizable'],
+    ['error_message', '', 'timed out', 'inconclusive'],
     ['note', '', 'timed out', 'ambiguous'],
     ['status,note', 'ok,', 'error,not found', 'ambiguous'],
     ['status,output', 'ok,', 'error,not found', 'violation'],
@@ -27,7 +27,7 @@ describe('a get without a value after a put', () => {
     ['status_code', '204', '404', 'violation'],
     ['ok', 'true', 'false', 'ambiguous'],
     ['ok,found', 'false,false', 'true,false', 'ambiguous'],
-    ['found,err', 'false,', 'false,EOF', 'linearizable'],
+    ['found,err', 'false,', 'false,EOF', 'inconclusive'],
     ['result', 'WAT', '', 'ambiguous'],
     ['result', 'OK', 'NOT_FOUND', 'violation'],
   ])('with the columns %s, %j and %j is %s', (columns, put, get, verdict) => {
@@ -36,9 +36,9 @@ describe('a get without a value after a put', () => {
 
   it.each([
     ['error', 'E42', 'E42=missing', 'violation'],
-    ['error', 'E42', '*=unknown', 'linearizable'],
+    ['error', 'E42', '*=unknown', 'inconclusive'],
     ['error', 'not found', '*=unknown', 'violation'],
-    ['error', 'not found', 'not*=unknown', 'linearizable'],
+    ['error', 'not found', 'not*=unknown', 'inconclusive'],
     ['error', '"a=1, b"', 'c=ok,a=1, b=missing', 'violation'],
     ['ok', 'false', 'get:false=missing', 'violation'],
     ['ok', 'false', 'put:false=fail', 'ambiguous'],
@@ -49,7 +49,7 @@ describe('a get without a value after a put', () => {
 });
 
 it.each([
-  ['an irrelevant ambiguity', table('error', 'get,x,,E42', 'put,x,a,'), 'linearizable'],
+  ['an irrelevant ambiguity', table('error', 'get,x,,E42', 'put,x,a,', 'get,x,a,'), 'linearizable'],
   [
     'a failed put that timed out',
     table('status,error', 'put,x,a,failed,timeout', 'get,x,a,ok,'),
@@ -87,7 +87,7 @@ it.each([
     call(0, 'read', 'nil') + call(0, 'write', '1', '1', 'info'),
     'inconclusive',
   ],
-  ['only skipped processes', call(':a', 'store', '1'), 'inconclusive'],
+  ['only skipped processes', call(':a', 'store', '1'), 'ambiguous'],
   ['no operations', '[]', 'inconclusive'],
   ['a named reader', call(0, 'write', '1') + call('"db user"', 'read', 'nil', '2'), 'violation'],
   [

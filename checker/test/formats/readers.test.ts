@@ -64,7 +64,7 @@ describe('etcd logs', () => {
     expect(messageOf(log('0 :invoke :read nil', '0 :o'))).toMatch(
       /^file:2:21: "0.*expected process/,
     );
-    expect(messageOf('nothing', { format: 'etcd-log' })).toContain('no line with an operation');
+    expect(messageOf('nothing', { format: 'etcd-log' })).toContain('no client operations');
     expect(messageOf(log('0 :invoke :write [1'))).toContain('unclosed');
   });
 
@@ -107,7 +107,7 @@ describe('lin-hist', () => {
 
   it('names the initial value when a read finds an unwritten key absent', () => {
     const { model, operations } = checkable(
-      readHistory(text('kv', [0, 'get', 'k', null, null, 0, 1]), 'x'),
+      readHistory(text('kv', [0, 'get', 'k', null, null, 0, 1]), 'x', { initial: '' }),
     );
     expect(explain(model, operations).sentences[0]).toContain(
       'saw that the key was absent, but initially the value was ""',

@@ -38,6 +38,8 @@ describe('a history of transactions', () => {
     [call('op', '{:steps [[:r 1 nil]]}'), 'line 3: the value is not a list of steps'],
     [call('quorum-read', 'nil', '{1 []}'), 'line 4: the value is not a list of steps'],
     [call('read', '[1]', '[]'), 'h:4:1: a read of no keys'],
+    [call('txn', '[] :time 1 :time 2'), 'h:3:1: duplicate :time'],
+    [call('read', 'nil', '{:clock 3}', 'ok', ':nemesis'), '--skip nemesis'],
     [call('append', '[1 6]'), 'line 3: 1 is not a step'],
   ])('refuses %j', (text, message) => {
     expect(() => check(text)).toThrow(message);
@@ -46,12 +48,10 @@ describe('a history of transactions', () => {
   it.each([
     [call('slow-reads', '"n1"', '"n1"', 'ok', ':nemesis'), ':nemesis'],
     [call('break-disk', '[[:write "n1"]]', undefined, 'ok', ':nemesis'), ':nemesis'],
-    [call('read', 'nil', '{:clock 3}', 'ok', ':nemesis'), ':nemesis'],
     [call('read', 'nil', 'nil', 'info', ':nemesis').repeat(2), ':nemesis'],
-    [call('create-tables', 'nil', '["t1"]', 'ok', ':setup'), ':create-tables'],
+    [call('create-tables', 'nil', 'nil', 'ok', ':setup'), ':create-tables'],
     [call('enable-follower-reads', 'nil'), ':enable-follower-reads'],
-    [call('grant', '[:read :write]'), ':grant'],
-    [call('txn', '[] :time 1 :time 2'), 'duplicate field'],
+    [call('grant', '[:read :write]', 'true'), ':grant'],
   ])('accepts %j with a note', (text, note) => {
     expect(check(text + call('txn', '[[:r 1 [5]]]'))).toMatchObject({
       verdict: 'valid',
@@ -61,10 +61,9 @@ describe('a history of transactions', () => {
 
   it.each([
     [call('txn', '[[:r 1 nil]]') + call('init', 'nil'), 'valid'],
-    [call('txn', '[[:r 1 nil]]') + call('verify', 'nil', '{1 9}'), 'no-anomaly-found'],
-    ['{"type":"ok","value":[["r",1,9]],"value":[["r",1,null]]}', 'no-anomaly-found'],
-    ['{"history":[{"type":"ok","value":[["r",1,null]]}],"last":{"type":"ok"}}', 'no-anomaly-found'],
-  ])('claims a proof for %j only if no skipped input can be a read', (text, verdict) => {
+    [call('txn', '[[:r 1 nil]]') + call('verify', 'nil', '{1 9}'), 'unknown'],
+    ['{"history":[{"type":"ok","value":[["r",1,null]]}],"last":{"type":"ok"}}', 'unknown'],
+  ])('passes %j only if no skipped input can be a read', (text, verdict) => {
     expect(checkTransactionText(() => [text], 'h', {})).toMatchObject({
       verdict,
       levels: { 'read-committed': verdict },
@@ -118,17 +117,16 @@ describe('a history of operations', () => {
     call('write', '1') + call('audit', 'nil', '2', 'ok', ':final'),
     '0 :invoke :write 1\n:final :ok :read 2',
     `${INVOKE}{"process":"final","type":"ok","f":"read"}`,
-  ])('warns about a named process other than the nemesis in %j', (text) => {
-    expect(readHistory(text, 'h').warnings).toEqual([
-      expect.stringContaining('of :final were not checked'),
+  ])('asks about a named process other than the nemesis in %j', (text) => {
+    expect(readHistory(text, 'h').questions).toMatchObject([
+      { remedy: expect.stringContaining('--skip') },
     ]);
-    expect(readHistory(text.replaceAll('final', 'nemesis'), 'h').warnings).toBeUndefined();
+    expect(readHistory(text.replaceAll('final', 'nemesis'), 'h').questions).toBeUndefined();
   });
 
   it.each([
     [INVOKE.replace('{', '{"node":1,"node":2,'), 'duplicate field'],
     ['[{"op":"write","value":1,"value":1,"start":0,"end":1}]', 'duplicate field'],
-    [`{"type":"info","history":[${INVOKE}],"last":${INVOKE}}`, 'outside the list "history"'],
     ['0 :invoke :write 1\n:nemesis :info :kill {1 :dead\n  2 :dead}', 'without an operation'],
     [`${HEADER}[0,"read","",null,7,0,null]`, 'without a return time'],
     [`${HEADER}[0,"write","x",1,null,0,1]`, 'keys that the model ignores'],

@@ -176,12 +176,9 @@ describe('a table', () => {
   });
 });
 
-it('a table without a key warns about an ignored column that may be one', () => {
-  const text = 'op,slot,id,value,start,end\nwrite,a,1,1,1,2\nwrite,b,2,2,3,4\nread,a,3,1,5,6';
-  expect(readHistory(text, 'h').warnings).toEqual([
-    expect.stringContaining('"slot", "id" name separate'),
-  ]);
-  expect(readHistory(text.replace('id', 'key'), 'h').warnings).toBeUndefined();
+it('a table with deeply nested JSON in a cell is rejected with its line', () => {
+  const text = `op,value,start,end\nwrite,${'['.repeat(20_000)}${']'.repeat(20_000)},0,1`;
+  expect(() => readHistory(text, 'h')).toThrow(/h:2:1: .*1000 levels/);
 });
 
 describe('the clients of a table', () => {
@@ -193,11 +190,11 @@ describe('the clients of a table', () => {
     expect(notes).toEqual([{ count: 1, text: 'assumption: process 0 is "web", 1 is "0"' }]);
   });
 
-  it('cause a warning if one overlaps its own completed operation', () => {
-    expect(read('7,write,1,1,2000\n7,read,,3,4000').warnings?.[0]).toMatch(
-      /lines 2 and 3 overlap.*one unit/,
+  it('raise a question if one overlaps its own completed operation', () => {
+    expect(read('7,write,1,1,2000\n7,read,,3,4000').questions?.[0]?.subject).toMatch(
+      /overlap, as at lines 2 and 3/,
     );
-    expect(read('7,write,1,1,\n7,read,,3,4\n7,read,,3,3\n7,read,,4,5').warnings).toBeUndefined();
+    expect(read('7,write,1,1,\n7,read,,3,4\n7,read,,3,3\n7,read,,4,5').questions).toBeUndefined();
   });
 });
 

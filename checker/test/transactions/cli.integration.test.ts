@@ -37,7 +37,11 @@ it('exits with 0 at a level that allows it, and prints JSON', async () => {
 
 it('exits with 2 without evidence, and with 254 for a malformed step', async () => {
   expect((await check('', 'serializable')).code).toBe(2);
-  expect((await check('{:type :ok :value [[:r 1 nil]]}', 'serializable', '--strict')).code).toBe(2);
+  const missed = await check(
+    '{:type :ok :value [[:w 1 2]]} {:type :ok :value [[:r 1 nil]]}',
+    'serializable',
+  );
+  expect([missed.code, missed.stdout]).toEqual([2, expect.stringContaining('drops every write')]);
   const { code, stderr } = await check('\n{:type :ok :value [[:r]]}', 'serializable');
   expect([code, stderr]).toEqual([
     254,

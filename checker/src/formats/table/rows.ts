@@ -4,6 +4,7 @@
  * Source: RFC 4180 for CSV, and Porcupine's `Operation` type for the nested `Input` and `Output`.
  */
 
+import { readJson } from '../../text/json-parser.ts';
 import type { Edn } from '../syntax/edn.ts';
 import { errorAt } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
@@ -160,6 +161,16 @@ function findTable(text: string): { first: Line; titles: readonly Line[] } | und
 export const looksLikeCsv = (head: string): boolean =>
   !/^\s*[[{(]/.test(head) && findTable(head) !== undefined;
 
+/** A shorter cell cannot be nested too deeply. */
+const NESTED_LENGTH_MIN = 2000;
+
+/** A cell that is not JSON stays text, but deeply nested JSON would overflow the stack. */
+function rejectDeepJson({ part, cursor }: TextWindow, text: string): void {
+  const json = readJson(text, { isCheckOnly: true });
+  if ('expected' in json && json.expected.startsWith('nesting'))
+    throw errorAt(part, cursor, 'a cell that is nested too deeply', json.expected);
+}
+
 function* splitRows(
   window: TextWindow,
   start: number,
@@ -197,6 +208,7 @@ function* splitRows(
         'a malformed quoted field',
         'a closing quote at the end of the field, and "" for a quote inside it',
       );
+    for (const text of cells) if (text.length > NESTED_LENGTH_MIN) rejectDeepJson(window, text);
     yield [window.offset + window.cursor, cells.map(detach)];
     window.cursor = end;
   }
