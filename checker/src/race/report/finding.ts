@@ -7,6 +7,7 @@ import type { AnyRaceOptions } from '../options.ts';
 import type { Group } from '../outcome/decide.ts';
 import type { Finding } from '../outcome/finding.ts';
 import type { ServiceSettings } from '../services/options.ts';
+import { mayHaveLeaked } from '../services/shared-clients.ts';
 import type { RaceFinding } from '../types.ts';
 import { buildDiagram, formatDiagram } from './diagram.ts';
 import { summarize } from './failure-summary.ts';
@@ -43,14 +44,15 @@ export const toStringLiteral = (text: string): string =>
   `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'").replaceAll('\n', '\\n')}'`;
 
 /** Returns null if the arguments cannot be serialized or contain a secret that a replay could not restore. */
-function replayOf(
-  { run: { plan }, fault, caveats }: Finding,
-  { services }: ReportContext,
-): string | null {
+function replayOf({ run, fault, caveats }: Finding, { services }: ReportContext): string | null {
+  const { plan } = run;
   const calls = serializePlan({ calls: plan.calls, last: plan.last, order: [] }) ?? '';
   if (maskKnownSecrets(calls) !== calls || (services.length > 0 && hasUrlPassword(calls)))
     return null;
-  if (caveats.includes('broken-client')) return serializePlan(withMode(plan, 'reuse'));
+  // Earlier runs may have taken most connections of the pool for which a call waits.
+  const mayAddUp =
+    caveats.includes('broken-client') || (caveats.includes('unrecoverable') && mayHaveLeaked(run));
+  if (mayAddUp) return serializePlan(withMode(plan, 'reuse'));
   return serializePlan(fault.kind === 'data' ? withMode(plan, 'data') : plan);
 }
 

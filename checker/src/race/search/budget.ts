@@ -34,10 +34,10 @@ const BUDGETS = {
 const CONCURRENT = { share: 0.3, runs: 30 } as const;
 
 /**
- * The runs that overlap the startup are not counted, so that they take none from the others. There
- * are at most `share` times as many, or `runs`. A time limit leaves them `time` of it, but `minRuns`.
+ * The runs that overlap the startup are not counted, so that they take none from the others. Beyond
+ * `minRuns`, they add at most `share` to the runs, and take at most `time` of a time limit.
  */
-const STARTUP = { share: 0.3, runs: 30, minRuns: 8, time: 0.2 } as const;
+const STARTUP = { share: 0.3, minRuns: 10, time: 0.2 } as const;
 
 /** The parts of `minRuns` that the time limit cannot take away. Learning may use the rest. */
 const RESERVED = { scheduled: 10, blind: 2, concurrent: 4 } as const;
@@ -123,8 +123,8 @@ export class Budget {
   /** `count` is the number of such runs so far. */
   allowsStartupRun(count: number): boolean {
     if (count < STARTUP.minRuns || this.#test.thorough === true) return true;
-    const max = Math.max(STARTUP.runs, this.runsMax * STARTUP.share);
-    return count < max && !this.#hasUsed(1 - CONCURRENT.share + STARTUP.time);
+    const timeShare = 1 - CONCURRENT.share + STARTUP.time;
+    return count < this.runsMax * STARTUP.share && !this.#hasUsed(timeShare);
   }
 
   allowsConcurrentRun(caseCount: number): boolean {

@@ -272,7 +272,11 @@ export class Services implements Host, RealServices<World> {
     this.world = null;
     this.#flush();
     // The call would disturb every later run, or make the object's own model block as well.
-    if (!isRecovered) throw new UnrecoverableError();
+    if (isRecovered) return;
+    const hasRequest = world.trace.some(
+      ({ turn }) => turn.owner !== SETUP_OWNER && this.names.includes(turn.of),
+    );
+    throw new UnrecoverableError(!hasRequest);
   }
 
   /** Ends the network faults of this run. Background work may still crash. */

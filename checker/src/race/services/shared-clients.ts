@@ -23,6 +23,9 @@ const faultOf = ({ trace }: Run): ExecutedStep | undefined =>
 const errorOf = ({ history }: Run): string | undefined =>
   history.find(({ note }) => note !== undefined)?.note;
 
+/** Code that omits a `finally` keeps its connection after a fault or another error. */
+export const mayHaveLeaked = (run: Run): boolean => (faultOf(run) ?? errorOf(run)) !== undefined;
+
 const hasHang = ({ history }: Run): boolean =>
   operationsOf(history).length > history.filter(({ type }) => type !== 'invoke').length;
 
@@ -31,6 +34,7 @@ export class SharedClients {
   readonly #subject: Subject;
   /** The kinds of request and fault after which the calls have been tried again. */
   readonly #tried = new Set<string>();
+  /** The latest run whose calls have all returned. */
   #latest: Run | null = null;
   #latestWithFault: Run | null = null;
 
@@ -42,11 +46,12 @@ export class SharedClients {
   /** Takes each run. After a new kind of fault, throws unless the same calls still reach the service. */
   async check(run: Run): Promise<void> {
     const fault = faultOf(run);
+    if (hasHang(run)) return;
     this.#latest = run;
     if (fault === undefined) return;
     this.#latestWithFault = run;
     const kind = `${fault.turn.label} ${fault.mishap}`;
-    if (fault.mishap === 'crash' || this.#tried.has(kind) || hasHang(run)) return;
+    if (fault.mishap === 'crash' || this.#tried.has(kind)) return;
     this.#tried.add(kind);
     await this.#services.finishRun();
     let symptom = await this.#probe(run, fault.turn.of);
@@ -61,13 +66,15 @@ export class SharedClients {
   /** Returns the run that has caused an error, and a description, or null if no run is to blame. */
   blame(error: unknown): { readonly run: Run; readonly message: string } | null {
     const latest = this.#latest;
-    if (latest === null || !(error instanceof ResetError || error instanceof BrokenClientError))
-      return null;
+    if (latest === null) return null;
+    const isHang = error instanceof UnrecoverableError && error.isSilent && mayHaveLeaked(latest);
+    if (!(isHang || error instanceof ResetError || error instanceof BrokenClientError)) return null;
     // A leak shows as soon as the pool is empty, but a broken connection only when it has its turn.
-    const run = errorOf(latest) === undefined ? (this.#latestWithFault ?? latest) : latest;
+    const run = mayHaveLeaked(latest) ? latest : (this.#latestWithFault ?? latest);
     // A real crash would have ended the client too.
     if (faultOf(run)?.mishap === 'crash') return null;
-    return { run, message: `a shared client is unusable after this run: ${error.message}` };
+    const symptom = isHang ? 'the next call sends no request, and never returns' : error.message;
+    return { run, message: `a shared client is unusable after this run: ${symptom}` };
   }
 
   /** Repeats a run without its fault. Returns why its calls do not reach the service, or null. */
@@ -94,15 +101,9 @@ export class SharedClients {
     }
     if (run.trace.some(({ turn }) => turn.of === service && turn.owner !== SETUP_OWNER))
       return null;
-    if (!hasHang(run)) {
-      const error = errorOf(run);
-      return error === undefined ? null : `the next call fails without a request: ${error}`;
-    }
-    // The end of a run gives a call the longest time to return.
-    await this.#services.finishRun().catch((error: unknown) => {
-      if (!(error instanceof UnrecoverableError)) throw error;
-      throw new BrokenClientError('the next call sends no request, and never returns');
-    });
-    return null;
+    const error = hasHang(run) ? undefined : errorOf(run);
+    // This throws if a call still hangs after the longest wait.
+    await this.#services.finishRun();
+    return error === undefined ? null : `the next call fails without a request: ${error}`;
   }
 }
