@@ -264,7 +264,10 @@ export async function createObject(
   world.setupSteps = world.trace.length;
   if (world.services !== null) await world.services.beginCalls(knownFacts);
   // Sequential calls expect a startup that has had no race of its own.
-  if (world.overlapsStartup && world.direct) await drain(world, undefined, instanceByInstance);
+  if (world.overlapsStartup && world.direct) {
+    await drain(world, undefined, instanceByInstance);
+    world.setupSteps = world.trace.length;
+  }
   const object = outcome.value;
   if (typeof object === 'object' && object !== null) return object;
   throw new TypeError(`race: \`object\` must return an object, not ${String(object)}`);
