@@ -22,7 +22,8 @@ export function npm(cwd: string, ...args: string[]): void {
 /** Makes the name `linlab` resolve to the driver below `directory`, and to the build of `checkout` in the driver. */
 export async function installDriver(directory = CACHE, checkout = CHECKOUT): Promise<void> {
   const outdir = join(directory, 'node_modules/linlab');
-  const built = (path: string): string => pathToFileURL(join(checkout, path, 'index.js')).href;
+  const built = (path: string, file = 'index.js'): string =>
+    pathToFileURL(join(checkout, path, file)).href;
   await build({
     entryPoints: [join(import.meta.dirname, 'driver.ts')],
     outdir,
@@ -33,6 +34,7 @@ export async function installDriver(directory = CACHE, checkout = CHECKOUT): Pro
       linlab: built('dist'),
       'linlab/porcupine': built('checker/dist'),
       'linlab/porcupine/race': built('checker/dist/race'),
+      'linlab/porcupine/internal/text': built('checker/dist/internal', 'text.js'),
       'fast-check': import.meta.resolve('fast-check'),
       ioredis: import.meta.resolve('ioredis'),
       pg: import.meta.resolve('pg'),
