@@ -27,6 +27,7 @@ function search(op: (execution: number, call: number) => unknown) {
       reset: () => (execution++, writeFileSync(file, '0')),
       object: () => ({ op: () => readFile(file).then(() => op(execution, call++)) }),
       calls: { op: [] },
+      constantResults: true,
     }),
   );
 }
