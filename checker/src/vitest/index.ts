@@ -24,8 +24,8 @@ import type { ExplainOptions, Explanation, History, Model, Operation } from '../
 /** The options of `toBeLinearizable`. */
 interface MatcherOptions<I> extends ExplainOptions<I> {
   /**
-   * How to treat a linearizable history that proves little, for example because no calls overlap.
-   * `true` fails the test and `false` accepts the history. Default: pass with a warning.
+   * How much a linearizable history must show. With `true`, every operation type must complete and
+   * calls must overlap. With `false`, any history passes. Default: it fails if no result was checked.
    */
   readonly strict?: boolean;
 }
@@ -67,13 +67,21 @@ function toBeLinearizable<S, I, O>(
   const operations = toOperations<I, O>(received);
   const result = knownResult ?? checkOperations(model, operations, limits);
   if (result.verdict === 'linearizable' && !this.isNot && strict !== false) {
-    const { warnings } =
+    const { evidence, warnings } =
       received === operations
         ? evidenceOfOperations(operations, failed)
         : evidenceOfEvents(received as History<I, O>);
-    if (strict && warnings.length > 0) return { pass: false, message: () => warnings.join('\n') };
-    for (const warning of warnings)
-      console.warn(`toBeLinearizable: ${warning} Set { strict: false } to accept this.`);
+    const hasResult = operations.some(
+      (each) => each.return !== null && (each.output ?? null) !== null,
+    );
+    // Without a result, the operations that never completed may be the only ones with one.
+    const isUnchecked =
+      evidence.completed === 0 ||
+      (!hasResult && Object.values(evidence.completedByType).includes(0));
+    if (warnings.length > 0 && (strict || isUnchecked)) {
+      const lines = [...warnings, 'Set { strict: false } to accept this.'];
+      return { pass: false, message: () => lines.join('\n') };
+    }
   }
   // Compute the explanation only if vitest requests the message.
   const message = (): string =>

@@ -3,7 +3,7 @@
  * never overlapped.
  */
 
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { evidenceOfEvents, models } from '../../src/index.ts';
 import type { History, RegisterInput } from '../../src/index.ts';
 import '../../src/vitest/index.ts';
@@ -35,15 +35,17 @@ it('does not require overlapping calls from a single client, even with `strict: 
   expect(writeThenRead(0, 'ok')).toBeLinearizable(models.register, { strict: true });
 });
 
-it('the `strict` option selects whether an inconclusive pass fails, warns or is accepted silently', () => {
-  const warn = vi.spyOn(console, 'warn').mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
+it('fails a history in which no result was checked, unless `strict` is false', () => {
   const history = writeThenRead(0, 'info');
-  expect(() => expect(history).toBeLinearizable(models.register, { strict: true })).toThrow(
-    'inconclusive',
-  );
+  expect(() => expect(history).toBeLinearizable(models.register)).toThrow('no read operation');
+  expect(() => expect([]).toBeLinearizable(models.register)).toThrow('no operations');
   expect(history).toBeLinearizable(models.register, { strict: false });
-  expect(warn).not.toHaveBeenCalled();
+});
+
+it('requires overlapping calls only with `strict: true`', () => {
+  const history = writeThenRead(1, 'ok');
   expect(history).toBeLinearizable(models.register);
-  expect(warn).toHaveBeenCalledOnce();
+  expect(() => expect(history).toBeLinearizable(models.register, { strict: true })).toThrow(
+    'never overlapped',
+  );
 });
