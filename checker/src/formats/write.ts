@@ -36,7 +36,7 @@ export function writeHistory(history: HistoryFile, format: OutputFormat): string
 
 /** Yields the text of `writeHistory` in small pieces. It may throw `FormatError` after some of them. */
 export function streamHistory(history: HistoryFile, format: OutputFormat): Iterable<string> {
-  if ('checkedResults' in history && format !== 'lin-hist')
+  if (history.checkedResults && format !== 'lin-hist')
     throw unsupportedError(format, 'results of updates');
   switch (format) {
     case 'lin-hist':

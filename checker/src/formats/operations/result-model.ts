@@ -2,16 +2,10 @@
 
 import { ILLEGAL, UNKNOWN } from '../../index.ts';
 import type { Model } from '../../index.ts';
-import type { ModelName } from '../history-file.ts';
+import type { HistoryFile, ModelName } from '../history-file.ts';
 
 /** Whether an update reports the state after it, or the state before it. */
 export type ResultMeaning = 'new' | 'old';
-
-/** The updates whose outputs are checked, and the meaning of those outputs. */
-export interface CheckedResults {
-  readonly meaning: ResultMeaning;
-  readonly kinds: readonly string[];
-}
 
 export interface UpdateInput {
   readonly kind: string;
@@ -46,12 +40,13 @@ function fits(
   return output === (name === 'setall' ? sizeOf(after) > sizeOf(before) : sizeOf(state));
 }
 
-/** Returns `model` with the check added. It has no fast path, and names no anomalies. */
-export function withCheckedResults(
-  name: ModelName,
-  model: AnyModel,
-  { meaning, kinds }: CheckedResults,
-): AnyModel {
+/** Adds the check if the history asks for it. The model then has no fast path, and names no anomalies. */
+export function withCheckedResults(model: AnyModel, history: HistoryFile): AnyModel {
+  if (history.checkedResults === undefined) return model;
+  const {
+    model: name,
+    checkedResults: { meaning, kinds },
+  } = history;
   const { classify: _, step, observes, enables, commutes, describeOperation, ...rest } = model;
   const initial = model.init();
   const hasNullState = meaning === 'old' && (name === 'kv' || name.endsWith('register'));

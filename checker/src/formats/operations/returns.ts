@@ -8,10 +8,10 @@
 
 import type { Operation } from '../../index.ts';
 import type { Scalar } from '../../internal/index.ts';
-import type { HistoryFile, HistoryOf, ModelName } from '../history-file.ts';
+import type { HistoryFile, HistoryOf, ModelName, Question } from '../history-file.ts';
 import { isScalar } from './payload.ts';
 import type { OperationPayload } from './payload.ts';
-import type { CheckedResults, ResultMeaning, UpdateInput } from './result-model.ts';
+import type { ResultMeaning, UpdateInput } from './result-model.ts';
 import { guessTotals, withTotals } from './totals.ts';
 
 /** The result of an update, as the file records it. */
@@ -23,9 +23,9 @@ export interface Reply {
   readonly isEcho: boolean;
 }
 
-export interface ResultReading {
-  readonly history: HistoryFile & { readonly checkedResults?: CheckedResults };
-  /** The meaning that unchecked results may have. A pass must hold for it too. */
+interface ResultReading {
+  readonly history: HistoryFile;
+  /** The meaning that unchecked results may have. */
   readonly possibleMeaning?: ResultMeaning;
 }
 
@@ -50,7 +50,7 @@ export function replyOf(
   model: ModelName,
   id: number,
   input: unknown,
-  { argument, result, response = result }: OperationPayload & { readonly response?: unknown },
+  { argument, result, response = result }: OperationPayload,
 ): Reply | undefined {
   if (!isScalar(response) || !UPDATE_KINDS[model]?.includes((input as UpdateInput).kind))
     return undefined;
@@ -61,8 +61,26 @@ export function replyOf(
   };
 }
 
-/** Applies the `returns` option to a history. Without it, looks for a meaning of the results. */
+/** Applies the `returns` option. Without it, adds a question if the results resemble a state. */
 export function readResults(
+  recorded: HistoryFile,
+  replies: readonly Reply[],
+  returns: Returns,
+): HistoryFile {
+  const { history, possibleMeaning } = interpret(recorded, replies, returns);
+  if (possibleMeaning === undefined) return history;
+  const [first] = replies.filter(({ isEcho }) => !isEcho).concat(replies);
+  const { kind } = (recorded.operations[first?.id ?? 0]?.input ?? {}) as UpdateInput;
+  const question: Question = {
+    subject: `whether updates such as ${kind} return the ${possibleMeaning} state of the ${recorded.model}`,
+    remedy: `If so, use --returns ${possibleMeaning}. If they return something else, such as a version or their argument, use --returns ignored.`,
+    affects: 'pass',
+    reading: { returns: possibleMeaning },
+  };
+  return { ...history, questions: [...(history.questions ?? []), question] };
+}
+
+function interpret(
   history: HistoryFile,
   replies: readonly Reply[],
   returns: Returns,
@@ -167,7 +185,7 @@ function guessMeanings(history: HistoryFile, replies: readonly Reply[]): Guesses
       kind === 'add' || (kind === 'delete' && areFlags(updates))
         ? guessFlags(updates, all, inputs)
         : history.model === 'kv' || kind === 'write'
-          ? guessValues(updates, inputs, history.initial)
+          ? guessValues(updates, inputs, history)
           : guessLengths(updates, inputs);
     if (guess !== undefined) guesses.set(kind, guess);
   }
@@ -176,6 +194,9 @@ function guessMeanings(history: HistoryFile, replies: readonly Reply[]): Guesses
 
 const areFlags = (updates: readonly Reply[]): boolean =>
   updates.every(({ value }) => FLAGS.has(String(value)));
+
+const isConstant = (updates: readonly Reply[]): boolean =>
+  updates.every(({ value }) => value === updates[0]?.value);
 
 const hasDuplicates = (texts: readonly string[]): boolean => new Set(texts).size < texts.length;
 
@@ -186,11 +207,9 @@ function guessFlags(
   inputs: readonly UpdateInput[],
 ): 'flag' | undefined {
   if (!areFlags(updates)) return undefined;
-  const isConstant = (list: readonly Update[]): boolean =>
-    list.every(({ value }) => value === list[0]?.value);
-  // A result that other updates share is an acknowledgement, and so is the status code 0.
-  if (isConstant(all) && (all.length > updates.length || String(all[0]?.value) === '0'))
-    return undefined;
+  // A result that other updates share is an acknowledgement. So is the zero value of an unused field.
+  const isUnused = updates[0]?.input.kind === 'add' && !FLAGS.get(String(updates[0].value));
+  if (isConstant(all) && (all.length > updates.length || isUnused)) return undefined;
   const added = inputs.filter(({ kind }) => kind === 'add');
   const isAlwaysNew =
     added.length > 0 &&
@@ -204,8 +223,15 @@ function guessFlags(
 function guessValues(
   updates: readonly Update[],
   inputs: readonly (UpdateInput & { readonly to?: unknown })[],
-  initial: unknown,
+  { initial, operations }: HistoryFile,
 ): ResultMeaning | undefined {
+  const [{ input: first, value: result }] = updates as [Update];
+  const completed = operations.filter(
+    ({ input, return: end }) => end !== null && input.kind === first.kind,
+  );
+  // One result for all updates is an acknowledgement, or the zero value of an unused field.
+  const isAlways = updates.length === completed.length && result !== initial;
+  if (isConstant(updates) && (isAlways || !result || result === '0')) return undefined;
   const written = new Set(
     [initial ?? '', ...inputs.map(({ value, to }) => value ?? to ?? '')].map(String),
   );
@@ -243,7 +269,7 @@ function withResults(
   replies: readonly Reply[],
   guesses: Guesses,
   meaning: ResultMeaning,
-): ResultReading['history'] {
+): HistoryFile {
   const { model } = history;
   const kinds = guesses.size > 0 ? [...guesses.keys()] : (UPDATE_KINDS[model] ?? []);
   if (kinds.length === 0) return history;
@@ -257,5 +283,5 @@ function withResults(
     const flag = isFlag ? FLAGS.get(String(value)) : undefined;
     operations[id] = { ...operation, output: flag ?? (model === 'kv' ? String(value) : value) };
   }
-  return { ...history, operations, checkedResults: { meaning, kinds } } as ResultReading['history'];
+  return { ...history, operations, checkedResults: { meaning, kinds } } as HistoryFile;
 }
