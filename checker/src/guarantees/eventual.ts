@@ -280,16 +280,18 @@ export function checkEventualCounter(
     );
   };
   const counts = countsOf(operations);
+  const invented = findInventedCount(operations, counts, initial);
   const onlyGrows = amounts.every((amount) => amount >= 0);
   const result = checkFinalReads(
     operations,
     options,
     (finalReads) =>
-      findWrongSum(finalReads) ?? (onlyGrows ? findLostCount(counts, finalReads) : undefined),
+      findWrongSum(finalReads) ??
+      invented ??
+      (onlyGrows ? findLostCount(counts, finalReads) : undefined),
     (output) => output,
   );
-  if (result.verdict === 'violation') return result;
-  return findInventedCount(operations, counts, initial) ?? result;
+  return result.verdict === 'violation' ? result : (invented ?? result);
 }
 
 type Count = Read<CounterInput, number>;
