@@ -1,7 +1,8 @@
 /** Tests how the results of updates are read and checked. */
 
 import { describe, expect, it } from 'vitest';
-import { checkFile, explainFile, readSources, writeHistory } from '../../src/formats/index.ts';
+import { checkFile, explainFile, readSources } from '../../src/formats/index.ts';
+import { writeHistory } from '../../src/formats/write.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
 
 /** Builds a table of sequential operations from rows of `op,key,input,output`. */
@@ -63,6 +64,11 @@ describe('the results of updates', () => {
     ['a lost append', 'new', table('append,x,a,a', 'append,x,b,ab', 'append,x,c,ac', 'get,x,,abc')],
     ['a key deleted twice', 'old', table('put,x,a,OK', 'delete,x,,1', 'delete,x,,1', 'get,x,,')],
     ['a delete that misses its key', 'old', table('put,x,a,OK', 'delete,x,,0', 'get,x,,')],
+    [
+      'a delete that reports a missing key',
+      'old',
+      table('put,x,a,', 'delete,x,,not found', 'get,x,,'),
+    ],
     ['an element added twice', 'old', table('add,,a,1', 'add,,a,1', 'read,,,"[""a""]"')],
     ['a wrong length of a queue', 'new', table('enq,,a,1', 'enq,,b,1', 'deq,,,a')],
     ['a wrong length of a stack', 'new', table('push,,a,1', 'push,,b,1', 'pop,,,b')],
@@ -78,7 +84,7 @@ describe('the results of updates', () => {
 
   it.each([
     ['a table', table('inc,,,1', 'inc,,,2', 'inc,,,2')],
-    ['a Jepsen history', edn('add 1 [1 1]', 'add 1 [1 1]')],
+    ['a Jepsen history', edn('inc 1 [1 1]', 'inc 1 [1 1]')],
   ])('are a violation without an option if %s states a repeated total', (_, text) => {
     expect(check(text).result.verdict).toBe('violation');
   });

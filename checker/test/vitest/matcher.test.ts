@@ -29,7 +29,7 @@ const failureMessage = (check: () => void): string => {
 it('passes for events and for operations that are linearizable', () => {
   expect(putThenGet('1')).toBeLinearizable(kvModel);
   expect(operationsOf(putThenGet('1'))).toBeLinearizable(kvModel);
-  expect([]).toBeLinearizable(kvModel);
+  expect([]).toBeLinearizable(kvModel, { strict: false });
   expect(putThenGet(null)).not.toBeLinearizable(kvModel);
 });
 
