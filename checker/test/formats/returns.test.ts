@@ -89,6 +89,16 @@ describe('the results of updates', () => {
     expect(check(text).result.verdict).toBe('violation');
   });
 
+  it('may be old totals, although an update with an unknown outcome makes both meanings fit', () => {
+    const text = 'op,output,start,end\ninc,,0,\ninc,1,1,2\nread,2,3,4\ninc,2,5,6';
+    expect(check(text).result.verdict).toBe('linearizable');
+  });
+
+  it('stay unchecked with --returns if they are acknowledgements', () => {
+    const text = table('put,x,a,OK', 'get,x,,a');
+    expect(check(text, { returns: 'old' }).result.verdict).toBe('linearizable');
+  });
+
   it('are checked atomically with the update', () => {
     const text = 'op,key,input,output,start,end\nput,x,a,,0,1\nput,x,b,a,2,5\nput,x,c,a,3,6';
     const { sentences, conflict } = check(text, { returns: 'old' });

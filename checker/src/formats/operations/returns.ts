@@ -69,11 +69,9 @@ export function readResults(
 ): HistoryFile {
   const { history, possibleMeaning } = interpret(recorded, replies, returns);
   if (possibleMeaning === undefined) return history;
-  const [first] = replies.filter(({ isEcho }) => !isEcho).concat(replies);
-  const { kind } = (recorded.operations[first?.id ?? 0]?.input ?? {}) as UpdateInput;
   const question: Question = {
-    subject: `whether updates such as ${kind} return the ${possibleMeaning} state of the ${recorded.model}`,
-    remedy: `If so, use --returns ${possibleMeaning}. If they return something else, such as a version or their argument, use --returns ignored.`,
+    subject: `whether the result of an update reports the state ${possibleMeaning === 'new' ? 'after' : 'before'} it`,
+    remedy: `If so, use --returns ${possibleMeaning}. If it is something else, such as a version or the argument, use --returns ignored.`,
     affects: 'pass',
     reading: { returns: possibleMeaning },
   };
@@ -262,7 +260,7 @@ function guessLengths(
 
 /**
  * Turns the results into outputs, for the kinds of updates whose results resemble a state. If there
- * is no such kind, the option is meant for all of them.
+ * is no such kind, the option is meant for all that return more than an acknowledgement.
  */
 function withResults(
   history: HistoryFile,
@@ -271,7 +269,13 @@ function withResults(
   meaning: ResultMeaning,
 ): HistoryFile {
   const { model } = history;
-  const kinds = guesses.size > 0 ? [...guesses.keys()] : (UPDATE_KINDS[model] ?? []);
+  const acknowledged = new Set(
+    replies.flatMap(({ id, value }) =>
+      /^(?:true|:?ok)$/i.test(String(value)) ? (history.operations[id]?.input.kind ?? []) : [],
+    ),
+  );
+  const others = (UPDATE_KINDS[model] ?? []).filter((kind) => !acknowledged.has(kind));
+  const kinds = guesses.size > 0 ? [...guesses.keys()] : others;
   if (kinds.length === 0) return history;
   const operations = [...history.operations] as Operation<UpdateInput, unknown>[];
   for (const { id, value } of replies) {
@@ -279,7 +283,10 @@ function withResults(
     if (operation === undefined || operation.return === null) continue;
     const { kind } = operation.input;
     if (!kinds.includes(kind)) continue;
-    const isFlag = guesses.get(kind) === 'flag' || model === 'setall';
+    const isFlag =
+      guesses.get(kind) === 'flag' ||
+      model === 'setall' ||
+      (kind === 'delete' && !guesses.has(kind));
     const flag = isFlag ? FLAGS.get(String(value)) : undefined;
     operations[id] = { ...operation, output: flag ?? (model === 'kv' ? String(value) : value) };
   }

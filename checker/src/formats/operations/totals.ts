@@ -1,6 +1,8 @@
 /** Interprets the numbers that the updates of a counter return. */
 
+import { checkOperations } from '../../index.ts';
 import type { HistoryOf } from '../history-file.ts';
+import { toCheckable } from '../verdict/rounding.ts';
 import type { ResultMeaning, UpdateInput } from './result-model.ts';
 
 type Counter = HistoryOf<'counter'>;
@@ -25,8 +27,20 @@ export function withTotals(
   return { ...history, operations, notes };
 }
 
-/** Returns the meaning under which fewer operations start from a count that nothing produced. */
+/** A wrong meaning fails among the first operations, so a short search refutes it. */
+const STATES_MAX = 20_000;
+
+/**
+ * Returns the meaning that a short search does not refute. If it refutes both, returns the one under
+ * which fewer operations start from a count that nothing produced.
+ */
 export function guessTotals(history: Counter, totals: Totals): ResultMeaning {
+  const initial = typeof history.initial === 'number' ? history.initial : 0;
+  const possible = (['new', 'old'] as const).find((meaning) => {
+    const { model, operations } = toCheckable(withTotals({ ...history, initial }, totals, meaning));
+    return checkOperations(model, operations, { maxStates: STATES_MAX }).verdict !== 'violation';
+  });
+  if (possible !== undefined) return possible;
   const countMisfits = (meaning: ResultMeaning): number => {
     const steps = withTotals(history, totals, meaning).operations.flatMap((operation) => {
       const { key = '', amount = 0 } = operation.input as UpdateInput;
@@ -36,7 +50,6 @@ export function guessTotals(history: Counter, totals: Totals): ResultMeaning {
     const produced = new Set(
       steps.filter(({ amount }) => amount !== 0).map(({ key, to }) => `${key} ${to}`),
     );
-    const initial = history.initial ?? 0;
     return steps.filter(({ key, from }) => from !== initial && !produced.has(`${key} ${from}`))
       .length;
   };
