@@ -73,6 +73,7 @@ const ISOLATION_FLAGS: readonly Flag[] = [
   'order',
   'rename',
   'skip',
+  'outcomes',
   'max-states',
   'max-ms',
   'json',

@@ -191,6 +191,25 @@ describe('a history of transactions', () => {
     expect(readTransactions(text, 'h').map(({ line }) => line)).toEqual([1, 2, 4, 5]);
   });
 
+  it('is read from a table, whose status aborted has two meanings', () => {
+    const text = [
+      'client;op;start;end;status;value',
+      '2;txn;20;30;committed;[["r","x",[1,2]]]',
+      '1;txn;0;10;committed;[["append","x",1]]',
+      '1;txn;10;15;aborted;[["append","x",2]]',
+    ].join('\n');
+    expect(check(text)).toMatchObject({
+      cause: 'ambiguous',
+      explanation: expect.stringContaining('"aborted" (txn, line 4)'),
+    });
+    expect(check(text, { outcomes: { aborted: 'unknown' } }).verdict).toBe('valid');
+    expect(check(text, { outcomes: { aborted: 'fail' } }).anomalies[0]?.name).toBe('G1a');
+    expect(check(text.replace('1,2', '1')).verdict).toBe('valid');
+    expect(
+      readTransactions(text, 'h', { outcomes: { aborted: 'fail' } }).map(({ line }) => line),
+    ).toEqual([3, 3, 4, 4, 2, 2]);
+  });
+
   const APPEND = call(0, 'txn', '[[:append 1 5]]');
 
   it('has no pass while a skipped operation may be a read', () => {

@@ -4,33 +4,28 @@ import { assertKnownOptions } from '../../internal/index.ts';
 import type { TransactionEvent } from '../../index.ts';
 import type { Edn } from '../syntax/edn.ts';
 import { ednToScalar, formatEdn, isList, nameOf } from '../syntax/edn.ts';
-import { errorAt, FormatError, previewValue } from '../format-error.ts';
+import { errorAt, previewValue } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
-import type { Note, ReadOptions, Tally } from '../history-file.ts';
+import type { Note, Question, Reading, ReadOptions, Tally } from '../history-file.ts';
 import { newTally } from '../history-file.ts';
 import { renameOperation } from '../operations/rename.ts';
 import { validateOptions } from '../options.ts';
-import { DETECTION_LENGTH, detectFormat } from '../read.ts';
 import { AmbiguityError, describeQuestions } from '../verdict/questions.ts';
 import { isNemesis, isSkipped, skippedQuestion } from './clients.ts';
-import { isEventFormat, readEvents } from './events.ts';
-import type { EventFormat } from './events.ts';
 import { kindOf } from './fields.ts';
 import { orderEvents, parseTimestamp } from './order.ts';
 import { toReports } from '../outcomes/reports.ts';
 import { meaningOf } from '../outcomes/spellings.ts';
-import { TextWindow } from '../syntax/text-window.ts';
+import { openTransactions, placeEvents } from './transaction-sources.ts';
+import type { TransactionSource } from './transaction-sources.ts';
 
 /** An event with the fields that determine its order. */
 export interface RecordedTransactionEvent extends TransactionEvent {
   readonly time: number | undefined;
   readonly index: number | undefined;
-  /** The offset of the event in the text. */
+  /** The offset of the event in its part of the text. */
   readonly at: number;
 }
-
-/** The read options that apply to transactions. */
-export type TransactionReadOptions = Pick<ReadOptions, 'format' | 'order' | 'rename' | 'skip'>;
 
 /** An operation with such a name accesses the data, so that skipping it could change the verdict. */
 const READ_NAME =
@@ -85,59 +80,23 @@ function rejectError(source: Source, at: number, error: Edn): void {
   }
 }
 
-/** Events of transactions may omit the fields by which `detectFormat` recognizes EDN and JSON. */
-function detectEventFormat(head: string, name: string): EventFormat | 'table' {
-  if (/^[\s[]*\{\s*"/.test(head)) return 'jepsen-json';
-  try {
-    const format = detectFormat(head, name);
-    return isEventFormat(format) ? format : 'table';
-  } catch (error) {
-    if (error instanceof FormatError) return 'jepsen-edn';
-    throw error;
-  }
-}
-
-/** Returns the syntax of the events. Throws `FormatError` for a format that has none. */
-export function eventFormatOf(
-  open: () => Iterable<string>,
-  name: string,
-  { format }: TransactionReadOptions,
-): EventFormat {
-  let head = '';
-  if (format === undefined)
-    for (const chunk of open()) if ((head += chunk).length >= DETECTION_LENGTH) break;
-  const found = format ?? detectEventFormat(head.slice(0, DETECTION_LENGTH), name);
-  if (isEventFormat(found)) return found;
-  const expected =
-    'Jepsen events in EDN, JSON or text, such as {"process":0,"type":"ok","value":[["append","x",1]]}';
-  throw errorAt({ name, text: '' }, 0, `the format ${found}`, expected);
-}
-
-const AS_STEPS = 'record it as :f :read, with the result as steps';
+/** A skipped read cannot undo an anomaly among the other operations. */
+const skippedRead = (name: string): Question => ({
+  ...skippedQuestion(name, 'record it as :f :read, with the result as steps'),
+  affects: 'pass',
+});
 
 /** Yields the transaction events in line order, and counts everything else in `tally`. */
 export function* parseTransactions(
-  open: () => Iterable<string>,
-  name: string,
-  options: TransactionReadOptions & { readonly format: EventFormat },
+  source: TransactionSource,
+  options: Reading,
   tally: Tally,
 ): Generator<RecordedTransactionEvent> {
   /** The processes whose pending operation is no transaction. */
   const skipped = new Set<unknown>();
   /** The name of the transaction that the nemesis has invoked. */
   let nemesisCall: string | undefined;
-  const reopen = (): TextWindow => new TextWindow(name, open());
-  const window = reopen();
-  let part = window.part;
-  let line = 1;
-  let lineEnd = -1;
-  for (const [offset, fields] of readEvents(window, options.format, tally, reopen)) {
-    const at = offset - window.offset;
-    if (part !== window.part) {
-      part = window.part;
-      line = part.start?.line ?? 1;
-      lineEnd = part.text.indexOf('\n');
-    }
+  for (const [fields, line, part, at] of placeEvents(source, options, tally)) {
     const process = toProcess(fields.process);
     const value = fields.value ?? null;
     if (options.skip && isSkipped(process, nameOf(fields.f), options)) {
@@ -154,7 +113,7 @@ export function* parseTransactions(
       if (isCall || isReply) nemesisCall = isCall ? f : undefined;
       if (!isCall && !(type === 'ok' && isData)) {
         tally.count(`events of the non-client process :${String(process)}`);
-        if (isRead && type === 'ok') tally.ask(skippedQuestion(String(process), AS_STEPS));
+        if (isRead && type === 'ok') tally.ask(skippedRead(String(process)));
         if (!isReply) continue;
         // The reply has no result to check, but it must end the invocation.
         if (type === 'ok') type = 'info';
@@ -177,13 +136,12 @@ export function* parseTransactions(
       tally.count(
         `events of the operation :${f.slice(0, 40)}, which has no steps and was not checked`,
       );
-      if (type === 'ok' && itemsOf(value).length > 0) tally.ask(skippedQuestion(f, AS_STEPS));
+      if (type === 'ok' && itemsOf(value).length > 0) tally.ask(skippedRead(f));
       continue;
     }
     // In Jepsen's own formats, the error of an event never overrides its type.
-    if (type === 'ok' && fields.error && options.format === 'jepsen-json')
+    if (type === 'ok' && fields.error && source.format === 'jepsen-json')
       rejectError(part, at, fields.error);
-    for (; lineEnd >= 0 && lineEnd < at; line++) lineEnd = part.text.indexOf('\n', lineEnd + 1);
     // A read of all keys does not know its steps in advance.
     const isOpenRead = isRead && type === 'invoke' && !hasSteps(value);
     yield {
@@ -193,7 +151,7 @@ export function* parseTransactions(
       line,
       time: parseTimestamp(fields.time, 'time', tally),
       index: parseTimestamp(fields.index, 'index', tally),
-      at: offset,
+      at,
     } as RecordedTransactionEvent;
   }
 }
@@ -201,7 +159,7 @@ export function* parseTransactions(
 /**
  * Reads the events of a list-append or rw-register history in real-time order. Throws `FormatError`
  * for invalid syntax, or if the order is ambiguous, and `AmbiguityError` if a skipped operation may be a
- * read. `onNote` receives a count of each kind of skipped event.
+ * read or a status has two meanings. `onNote` receives a count of each kind of skipped event.
  *
  * @example
  * ```ts
@@ -212,18 +170,24 @@ export function* parseTransactions(
 export function readTransactions(
   text: string,
   name: string,
-  options: Pick<ReadOptions, 'format' | 'order' | 'rename' | 'skip'> & {
+  options: Pick<ReadOptions, 'format' | 'order' | 'rename' | 'skip' | 'outcomes'> & {
     readonly onNote?: (note: Note) => void;
   } = {},
 ): readonly TransactionEvent[] {
-  assertKnownOptions('readTransactions', options, ['format', 'order', 'rename', 'skip', 'onNote']);
-  const open = (): string[] => [text];
-  const format = eventFormatOf(open, name, validateOptions(options));
+  assertKnownOptions('readTransactions', options, [
+    'format',
+    'order',
+    'rename',
+    'skip',
+    'outcomes',
+    'onNote',
+  ]);
+  const source = openTransactions(() => [text], name, validateOptions(options).format);
   const tally = newTally();
   const events = orderEvents(
     { name, text },
-    [...parseTransactions(open, name, { ...options, format }, tally)],
-    options,
+    [...parseTransactions(source, options, tally)],
+    source.format === 'table' ? {} : options,
     tally,
   );
   if (tally.questions().length > 0)

@@ -114,7 +114,7 @@ function parseStep(value: Edn): Step {
     const found = `${formatEdn(value).slice(0, 40)}, which appends to a list`;
     throw new PhraseError(
       found,
-      'reads and writes of registers; to check a list-append history, use --isolation on Jepsen events',
+      'reads and writes of registers; to check a list-append history, use --isolation',
     );
   }
   if (name === undefined || key === null) {

@@ -51,6 +51,23 @@ function isNumeric(
 /** Parses a table. Throws `FormatError` for invalid input. */
 export function readTable(source: Source, options: Reading): HistoryFile {
   const tally = newTally();
+  const { model, operations, initial, isKeyed } = parseTable(source, options, tally);
+  return buildHistory(model, operations, {
+    source,
+    format: 'table',
+    initial,
+    isKeyed,
+    options,
+    tally,
+  });
+}
+
+interface ParsedTable extends Pick<HistoryFile, 'model' | 'initial' | 'isKeyed'> {
+  readonly operations: readonly ParsedOperation[];
+}
+
+/** Returns the operations in call order, before they are converted to the types of their model. */
+export function parseTable(source: Source, options: Reading, tally: Tally): ParsedTable {
   const isJson = looksLikeJsonRows(headOf(source).slice(0, 1 << 16));
   const table = readRows(source, isJson, tally, {
     isRemark: (text) => isRemark(options, text),
@@ -115,14 +132,7 @@ export function readTable(source: Source, options: Reading): HistoryFile {
     ? expandDrainRows(source, timed, outcomes, tally)
     : timed;
   outcomes.ask(source, tally);
-  return buildHistory(model, expanded, {
-    source,
-    format: 'table',
-    initial,
-    isKeyed,
-    options,
-    tally,
-  });
+  return { model, operations: expanded, initial, isKeyed };
 }
 
 /** Whether a cell of an ignored column spells a failure, or may match an entry of `outcomes`. */

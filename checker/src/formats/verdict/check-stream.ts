@@ -1,17 +1,18 @@
 /** Checks the text of a transaction history without keeping the text or its events in memory. */
 
 import type { IsolationOptions, IsolationResult, TransactionEvent } from '../../index.ts';
+import { ISOLATION_LEVELS } from '../../internal/index.ts';
 import type { IsolationVerdict } from '../../internal/index.ts';
 import { HistoryError, checkTransactions } from '../../index.ts';
-import type { Note, OrderBy, Tally } from '../history-file.ts';
+import type { Note, OrderBy, Reading, ReadOptions, Tally } from '../history-file.ts';
 import { newTally } from '../history-file.ts';
 import { orderEvents } from '../jepsen/order.ts';
-import type {
-  RecordedTransactionEvent,
-  TransactionReadOptions,
-} from '../jepsen/transaction-history.ts';
-import { eventFormatOf, parseTransactions } from '../jepsen/transaction-history.ts';
-import { describeQuestions } from './questions.ts';
+import type { RecordedTransactionEvent } from '../jepsen/transaction-history.ts';
+import { parseTransactions } from '../jepsen/transaction-history.ts';
+import { openTransactions } from '../jepsen/transaction-sources.ts';
+import type { TransactionSource } from '../jepsen/transaction-sources.ts';
+import { NoStrongReading } from '../outcomes/outcomes.ts';
+import { describeQuestions, readingOf } from './questions.ts';
 import type { OpenVerdict } from './review.ts';
 
 class OutOfOrder extends Error {}
@@ -84,52 +85,41 @@ export interface TransactionFileResult extends Omit<IsolationResult, 'cause'> {
 const NO_WRITE_SEEN =
   'No transaction read the write of another one, although some read its key afterward. A database that drops every write would pass too. Check that the clients share their data.';
 
-/** A pass covers only the events that were checked. A skipped event cannot undo an anomaly among them. */
-function check(
-  events: Iterable<TransactionEvent>,
-  options: IsolationOptions,
-  tally: Tally,
-): TransactionFileResult {
-  const lateReads = new LateReads();
-  const result = { ...checkTransactions(lateReads.watch(events), options), notes: tally.notes() };
-  const questions = tally.questions();
-  const open: OpenVerdict =
-    questions.length > 0
-      ? { cause: 'ambiguous', explanation: describeQuestions(questions, false) }
-      : { cause: 'inconclusive', explanation: NO_WRITE_SEEN };
-  if (questions.length === 0 && (result.counts.observedWrites > 0 || !lateReads.hasAny))
-    return result;
-  const withdraw = (verdict: IsolationVerdict): IsolationVerdict =>
-    verdict === 'violation' ? verdict : 'unknown';
-  const levels = Object.fromEntries(
-    Object.entries(result.levels).map(([level, verdict]) => [level, withdraw(verdict)]),
-  ) as IsolationResult['levels'];
-  const verdict = withdraw(result.verdict);
-  return { ...result, verdict, levels, ...(verdict !== result.verdict && open) };
+interface CheckedReading {
+  readonly result: IsolationResult;
+  readonly tally: Tally;
+  readonly hasLateReads: boolean;
 }
 
-/** `open` returns the text in chunks. It is called for each pass. */
-export function checkTransactionText(
-  open: () => Iterable<string>,
-  name: string,
-  {
-    readOptions = {},
-    ...options
-  }: IsolationOptions & { readonly readOptions?: TransactionReadOptions },
-): TransactionFileResult {
-  const format = eventFormatOf(open, name, readOptions);
+function checkReading(
+  source: TransactionSource,
+  reading: Reading,
+  options: IsolationOptions,
+): CheckedReading {
+  const check = (events: Iterable<TransactionEvent>, tally: Tally): CheckedReading => {
+    const lateReads = new LateReads();
+    const result = checkTransactions(lateReads.watch(events), options);
+    return { result, tally, hasLateReads: lateReads.hasAny };
+  };
   const parse = (tally: Tally): Iterable<RecordedTransactionEvent> =>
-    parseTransactions(open, name, { ...readOptions, format }, tally);
+    parseTransactions(source, reading, tally);
   try {
     const tally = newTally();
-    return check(requireLineOrder(parse(tally), readOptions.order), options, tally);
+    return check(
+      requireLineOrder(parse(tally), source.format === 'table' ? 'lines' : reading.order),
+      tally,
+    );
   } catch (error) {
     // Events that do not pair up can be the first sign of another order.
-    if (!(error instanceof OutOfOrder || error instanceof HistoryError)) throw error;
+    if (
+      source.format === 'table' ||
+      !(error instanceof OutOfOrder || error instanceof HistoryError)
+    )
+      throw error;
   }
   const tally = newTally();
   const ranks = orderEvents(
-    { name, text: '' },
+    { name: source.name, text: '' },
     Array.from(parse(tally), ({ process, type, time, index, line }, at) => ({
       process,
       type,
@@ -138,8 +128,48 @@ export function checkTransactionText(
       line,
       at,
     })),
-    readOptions,
+    reading,
     tally,
   ).map(({ at }) => at);
-  return check(rearrange(parse(newTally()), ranks), options, tally);
+  return check(rearrange(parse(newTally()), ranks), tally);
+}
+
+const isPass = (verdict: IsolationVerdict | undefined): boolean =>
+  verdict === 'valid' || verdict === 'no-anomaly-found';
+
+/** Makes each level `unknown` that passes in `result`, but not in `confirmation`. */
+function confirm(
+  result: TransactionFileResult,
+  confirmation: IsolationResult | undefined,
+  open: OpenVerdict,
+): TransactionFileResult {
+  const levels = { ...result.levels };
+  for (const level of ISOLATION_LEVELS)
+    if (isPass(levels[level]) && !isPass(confirmation?.levels[level])) levels[level] = 'unknown';
+  const verdict = levels[result.isolation];
+  return { ...result, verdict, levels, ...(verdict !== result.verdict && open) };
+}
+
+/** Applies the rule of `review.ts` to each level. `open` returns the text in chunks, once for each pass. */
+export function checkTransactionText(
+  open: () => Iterable<string>,
+  name: string,
+  { readOptions = {}, ...options }: IsolationOptions & { readonly readOptions?: ReadOptions },
+): TransactionFileResult {
+  const source = openTransactions(open, name, readOptions.format);
+  const { tally, hasLateReads, ...checked } = checkReading(source, readOptions, options);
+  const result = { ...checked.result, notes: tally.notes() };
+  if (hasLateReads && result.counts.observedWrites === 0)
+    return confirm(result, undefined, { cause: 'inconclusive', explanation: NO_WRITE_SEEN });
+  const questions = tally.questions();
+  if (questions.length === 0) return result;
+  const reading = readingOf(questions);
+  let other: IsolationResult | undefined;
+  try {
+    other = reading && checkReading(source, { ...readOptions, ...reading }, options).result;
+  } catch (error) {
+    if (!(error instanceof NoStrongReading)) throw error;
+  }
+  const explanation = describeQuestions(questions, other?.verdict === 'violation');
+  return confirm(result, other, { cause: 'ambiguous', explanation });
 }

@@ -1,6 +1,6 @@
-/** Words the questions that keep a file from having a verdict. */
+/** Combines and words the questions that keep a file from having a verdict. */
 
-import type { HistoryFile, Question } from '../history-file.ts';
+import type { HistoryFile, Question, Reading } from '../history-file.ts';
 import { quoteForShell } from '../history-file.ts';
 
 /** Thrown in place of one reading of a file whose verdict depends on the reading. */
@@ -13,7 +13,13 @@ export class AmbiguityError extends Error {
   }
 }
 
-const QUESTIONS_MAX = 10;
+/** Returns the reading with the other answer to each question, or undefined if one cannot be tried. */
+export function readingOf(questions: readonly Question[]): Reading | undefined {
+  if (questions.some(({ reading }) => reading === undefined)) return undefined;
+  return Object.assign({}, ...questions.map(({ reading }) => reading)) as Reading;
+}
+
+export const QUESTIONS_MAX = 10;
 
 /** `isCertain` tells whether another reading is known to have the opposite verdict. */
 export function describeQuestions(questions: readonly Question[], isCertain: boolean): string {

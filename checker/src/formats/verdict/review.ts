@@ -19,7 +19,7 @@ import type { ReaderOptions } from '../outcomes/outcomes.ts';
 import { zeroResult } from '../outcomes/placeholders.ts';
 import { readFormat } from '../read.ts';
 import { searchKeys } from './key-search.ts';
-import { describeQuestions, keyQuestion } from './questions.ts';
+import { describeQuestions, keyQuestion, QUESTIONS_MAX, readingOf } from './questions.ts';
 
 /** How to get and check the other readings of a history. */
 export interface ReviewOptions {
@@ -118,9 +118,10 @@ export function findAmbiguity(
   const read = (reading: ReaderOptions): HistoryFile =>
     readFormat(sources, { ...validateOptions(readOptions), ...reading });
   const verdictFor = (answered: readonly Question[]): string => {
-    if (answered.some(({ reading }) => reading === undefined)) return 'unknown';
+    const reading = readingOf(answered);
+    if (reading === undefined) return 'unknown';
     try {
-      return answered.length === 0 ? verdict : check(read(readingOf(answered)));
+      return answered.length === 0 ? verdict : check(read(reading));
     } catch (error) {
       if (error instanceof FormatError || error instanceof NoStrongReading) return 'unknown';
       throw error;
@@ -134,7 +135,10 @@ export function findAmbiguity(
         ? []
         : describeQuestions([question], verdicts[index] !== 'unknown'),
     );
-    return deciding.slice(0, 10).join(' ') || describeQuestions(questions, other !== 'unknown');
+    return (
+      deciding.slice(0, QUESTIONS_MAX).join(' ') ||
+      describeQuestions(questions, other !== 'unknown')
+    );
   }
   if (history.possibleKeys === undefined) return undefined;
   const ignoredByInput: IgnoredByInput = new Map();
@@ -154,6 +158,3 @@ export function findAmbiguity(
   );
   return key && describeQuestions([keyQuestion(history, key.names)], key.isCertain);
 }
-
-const readingOf = (questions: readonly Question[]): ReaderOptions =>
-  Object.assign({}, ...questions.map(({ reading }) => reading)) as ReaderOptions;
