@@ -168,6 +168,8 @@ export interface HistoryOf<M extends ModelName> {
    * span several files.
    */
   readonly places: ArrayLike<number>;
+  /** The kinds of updates whose outputs are checked because of the `returns` option, and how. */
+  readonly checkedResults?: { readonly meaning: 'new' | 'old'; readonly kinds: readonly string[] };
   /** The faults injected by Jepsen's nemesis. Absent if the history records none. */
   readonly faults?: readonly Fault[];
   /** The call times of the operations marked `:final? true`. Absent if there are none. */

@@ -50,7 +50,11 @@ export function readLinlab(source: Source, options: ReaderOptions): HistoryFile 
     format: 'linlab' as const,
     initial: options.initial,
     isKeyed: false,
-    options: { ...(key && { key }), ...(ignoredByInput && { ignoredByInput }) },
+    options: {
+      ...(options.returns && { returns: options.returns }),
+      ...(key && { key }),
+      ...(ignoredByInput && { ignoredByInput }),
+    },
     tally,
   };
   for (const { outcome } of operations) {

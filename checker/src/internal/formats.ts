@@ -13,5 +13,5 @@ export { assertUnambiguous } from '../formats/verdict/settle.ts';
 export { parseKey, parseNames } from '../formats/options.ts';
 export { parseRename } from '../formats/operations/rename.ts';
 export { detectFormat } from '../formats/read.ts';
-export { OUTPUT_FORMATS, streamHistory } from '../formats/write.ts';
+export { OUTPUT_FORMATS, originalProcesses, streamHistory } from '../formats/write.ts';
 export type { OutputFormat } from '../formats/write.ts';

@@ -132,7 +132,6 @@ describe('a history of operations', () => {
     [`${HEADER}[0,"write","x",1,null,0,1]`, 'keys that the model ignores'],
     ['op,value,start,end\nwrite,1,0,1\nread,7,2,', 'reads with an unknown outcome'],
     ['op,value,output,start,end\nwrite,1,,0,1\nread,7,1,2,3', 'value and output differ'],
-    [call('inc', '1', '7'), 'response is another number'],
     [call('txn', '[[:w 1 1]]') + call('txn', '[]'), 'without a step'],
     [call('enqueue', '1') + call('drain', 'nil', '[]'), 'finds the queue empty'],
   ])('has a note for %j', (text, note) => {

@@ -8,7 +8,12 @@ import {
   readSources,
   reviewVerdict,
 } from 'linlab/porcupine/formats';
-import { detectFormat, InitialValueError, streamHistory } from 'linlab/porcupine/internal/formats';
+import {
+  detectFormat,
+  InitialValueError,
+  originalProcesses,
+  streamHistory,
+} from 'linlab/porcupine/internal/formats';
 import type { HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
@@ -82,19 +87,33 @@ function checkGuarantees(
     const message = `${name}: this --guarantee needs a key-value store or a single register, without an initial value. Omit --guarantee to check linearizability.`;
     throw new CliError('input', message, name);
   }
+  if (foreign.checkedResults) {
+    const message = `${name}: this --guarantee cannot check the results of updates. Use --returns ignored, or omit --guarantee to check linearizability.`;
+    throw new CliError('arguments', message, '--returns');
+  }
   const check = (history: HistoryFile, maxStates?: number): CheckedHistory => {
+    // In linlab's format, a client needs another number while one of its calls is open.
+    const clients = originalProcesses(history);
     const statesMax = checkOptions.statesMax ?? maxStates ?? null;
     return checkLinlabText(() => streamHistory(history, 'linlab'), name, spec, {
       ...checkOptions,
+      sessionOf: (process) => checkOptions.sessionOf(clients.get(process) ?? process),
       statesMax,
     });
   };
   const checked = check(foreign);
   const open = reviewVerdict(foreign, checked.output.verdict, {
-    check: (other, maxStates) =>
-      (other.initial ?? null) === null && !other.isKeyed
-        ? check(other, maxStates).output.verdict
-        : 'unknown',
+    check(other, maxStates) {
+      if ((other.initial ?? null) !== null || other.isKeyed) return 'unknown';
+      if (other.model === spec && !other.checkedResults)
+        return check(other, maxStates).output.verdict;
+      // Linearizability implies every weaker guarantee.
+      const limits = { maxStates: checkOptions.statesMax ?? STATES_MAX };
+      const isLinearizable = checkFile(other, { limits }).result.verdict === 'linearizable';
+      return isLinearizable && checked.output.verdict !== 'violation'
+        ? checked.output.verdict
+        : 'unknown';
+    },
   });
   const output = open ? withoutVerdict(checked.output, open.explanation) : checked.output;
   return { ...checked, output, foreign, warnings: foreign.warnings ?? [], notes: foreign.notes };

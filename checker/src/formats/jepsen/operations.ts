@@ -8,7 +8,7 @@ import type { ParsedOperation } from '../operations/build.ts';
 import { PhraseError } from '../operations/payload.ts';
 import type { OperationPayload } from '../operations/payload.ts';
 import { expandDrains } from './drain.ts';
-import { formatEdn, isList, ednToScalar } from '../syntax/edn.ts';
+import { formatEdn, isList, nameOf, ednToScalar } from '../syntax/edn.ts';
 import type { Edn, EdnMap, PlainValue } from '../syntax/edn.ts';
 import type { Source } from '../format-error.ts';
 import {
@@ -24,6 +24,7 @@ import { NIL_MODELS, NAMED_ARGUMENT_MODELS } from '../history-file.ts';
 import type { FormatName, HistoryFile, ModelName, ReadOptions, Tally } from '../history-file.ts';
 import { NilReads } from './nil-reads.ts';
 import { resolveOutcomes } from './outcomes.ts';
+import { meaningOf } from '../outcomes/spellings.ts';
 import { CONDITIONAL_OPERATIONS } from '../outcomes/rule.ts';
 import { missingResult, OutcomeReader } from '../outcomes/outcomes.ts';
 import type { RawEvent, RawOperation } from './pairing.ts';
@@ -240,7 +241,15 @@ function buildPayload(
         ? failureResult(context, invocation.f)
         : extractResult(context, invocation.f, request, response),
     hasResult: outcome === 'ok' || outcome === 'refused',
+    response: completion && responseOfUpdate(context, completion, response),
   };
+}
+
+/** Returns what an update answered. A delete that reports a missing key answered `false`. */
+function responseOfUpdate({ model }: ParseContext, { f, error }: RawEvent, value: Edn): PlainValue {
+  if (READ_OPERATIONS.includes(f)) return null;
+  if (f === 'delete' && meaningOf(nameOf(error) ?? '') === 'missing') return false;
+  return model === 'kv' && typeof value === 'string' ? value : ednToScalar(value);
 }
 
 /**
@@ -312,12 +321,7 @@ function extractResult(context: ParseContext, f: string, request: Edn, response:
     return isList(response) ? ednToScalar(response[1] ?? null) : ednToScalar(response);
   if (model === 'set' || (model === 'counter' && !READ_OPERATIONS.includes(f))) {
     if (isList(response)) return ednToScalar(response[1] ?? null);
-    if (model === 'set') return ednToScalar(response);
-    if (typeof response === 'number' && response !== request)
-      context.tally.count(
-        'updates whose response is another number, which was not checked (record [amount total] to check it)',
-      );
-    return null;
+    return model === 'set' ? ednToScalar(response) : null;
   }
   return convertValue(context, f, response);
 }

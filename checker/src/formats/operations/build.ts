@@ -15,6 +15,8 @@ import type { FormatName, HistoryFile, HistoryOf, ModelName, Tally } from '../hi
 import type { ReaderOptions } from '../outcomes/outcomes.ts';
 import { fieldValue, joinKey, KeySurvey } from './keys.ts';
 import type { IgnoredFields } from './keys.ts';
+import { readResults, replyOf } from './returns.ts';
+import type { Reply } from './returns.ts';
 
 /**
  * A parsed operation with its outcome and timestamps. `return` is used only when the outcome is
@@ -42,7 +44,7 @@ export interface HistoryMetadata {
   readonly format: FormatName;
   readonly initial: PlainValue | undefined;
   readonly isKeyed: boolean;
-  readonly options?: Pick<ReaderOptions, 'independent' | 'key' | 'ignoredByInput'>;
+  readonly options?: Pick<ReaderOptions, 'independent' | 'key' | 'returns' | 'ignoredByInput'>;
   /** Is read after the last operation. */
   readonly tally: Tally;
 }
@@ -53,14 +55,17 @@ export function buildHistory(
   parsedOperations: Iterable<ParsedOperation>,
   metadata: HistoryMetadata,
 ): HistoryFile {
+  const replies: Reply[] = [];
   // Each model name selects the matching decoder, but TypeScript cannot correlate the two union
   // types.
-  return build(
+  const history = build(
     model,
     decoders[model] as OperationDecoder<unknown, unknown>,
     parsedOperations,
     metadata,
+    replies,
   ) as HistoryFile;
+  return readResults(history, replies, metadata.options?.returns);
 }
 
 type AnyHistory = Omit<HistoryOf<ModelName>, 'operations' | 'failed'> & {
@@ -73,6 +78,7 @@ function build(
   decoder: OperationDecoder<unknown, unknown>,
   parsedOperations: Iterable<ParsedOperation>,
   metadata: HistoryMetadata,
+  replies: Reply[],
 ): AnyHistory {
   const operations: Operation<unknown, unknown>[] = [];
   const failed: PendingOperation<unknown>[] = [];
@@ -98,6 +104,8 @@ function build(
     if (outcome === 'pending') operations.push({ process, input, call, return: null });
     else {
       const output = decodeOutput(decoder, operation, input, metadata.source);
+      const reply = replyOf(model, operations.length, input, operation.payload);
+      if (reply !== undefined) replies.push(reply);
       operations.push({ process, input, output, call, return: operation.return });
     }
   }

@@ -16,6 +16,8 @@ export interface OperationPayload {
   /** The returned value. Valid only if `hasResult` is true. */
   readonly result: PlainValue;
   readonly hasResult: boolean;
+  /** The response as recorded, if the format does not say whether it is a result. Default: `result`. */
+  readonly response?: PlainValue;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Operation } from '../../index.ts';
 import type { Scalar } from '../../internal/index.ts';
 import { newTally, quoteForShell } from '../history-file.ts';
 import type { HistoryFile, ModelName, Question, ReadOptions } from '../history-file.ts';
+import { WRITE_OPERATIONS } from '../operations/written-values.ts';
 import { newOutcomeLookup } from './option.ts';
 import type { OutcomeLookup } from './option.ts';
 import { missingResult } from './outcomes.ts';
@@ -44,9 +45,13 @@ function newWrittenTest(history: HistoryFile): (value: Scalar) => boolean {
     written.has(value) || lengths.some((length) => appended.has(String(value).slice(-length)));
 }
 
+const NO_OBSERVATION = ['cas', 'delete', ...WRITE_OPERATIONS];
+
 /** Returns the value that an operation observed, or null if it observed none. */
 const resultOf = (operation: Operations[number]): Scalar | null =>
-  operation.return === null || operation.input.kind === 'cas' ? null : operation.output;
+  operation.return === null || NO_OBSERVATION.includes(operation.input.kind)
+    ? null
+    : operation.output;
 
 /** Replaces the results that nothing wrote and that have an entry in the `outcomes` option. */
 function applyEntries(history: HistoryFile, lookup: OutcomeLookup): HistoryFile {

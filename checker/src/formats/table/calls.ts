@@ -29,6 +29,16 @@ export interface Call extends Omit<OperationPayload, 'hasResult'> {
 const isStatus = ([role, text]: Report): boolean =>
   (role === 'status' || role === 'flag' || role === 'swapped') && !isNull(text);
 
+/** Returns whether a delete found its key, if one of its cells says so. */
+function wasFound(reports: readonly Report[]): boolean | undefined {
+  for (const [role, text] of reports) {
+    const meaning = meaningOf(text);
+    if (meaning === 'missing' && role !== 'remark') return false;
+    if (role === 'found' && (meaning === 'true' || meaning === 'false')) return meaning === 'true';
+  }
+  return undefined;
+}
+
 export class CallReader {
   readonly #outcomes: OutcomeReader;
   readonly #table: TableTraits;
@@ -215,6 +225,7 @@ export class CallReader {
       if (!usage.hasRefusal && !reports.some(isStatus))
         outcome = this.#outcomes.read({ ...response, reports: [['unclear', NO_RESULT]] });
     }
+    if (f === 'delete') result = wasFound(reports) ?? result;
     if (outcome === 'missing') result = null;
     else if (outcome === 'refused') result = false;
     else if (
