@@ -164,22 +164,8 @@ function* parseRows(context: RowContext): Generator<ParsedOperation> {
     if (at > 0) yield parseRow(context, at, row);
 }
 
-function parseRow(
-  {
-    source,
-    isKeyed,
-    ignoresKeys,
-    notesKeys,
-    isSet,
-    clock,
-    tally,
-    rename,
-    outcomes,
-    numberOf,
-  }: RowContext,
-  offset: number,
-  row: unknown,
-): ParsedOperation {
+function parseRow(context: RowContext, offset: number, row: unknown): ParsedOperation {
+  const { source, isKeyed, ignoresKeys, isSet, clock, tally, rename, outcomes, numberOf } = context;
   if (!Array.isArray(row) || row.length !== 7) throw rowError(source, offset, row as PlainValue);
   const [process, f, key, argument, result, from, to] = row as readonly PlainValue[];
   if (typeof process !== 'number' && (typeof process !== 'string' || digitsOf(process))) {
@@ -200,7 +186,7 @@ function parseRow(
   // The key of a set's operation is its element, unless it has an argument.
   const isKeyIgnored =
     ignoresKeys && key !== '' && key !== null && !(isSet && (argument ?? key) === key);
-  if (isKeyIgnored && notesKeys) tally.count('keys that the model ignores');
+  if (isKeyIgnored && context.notesKeys) tally.count('keys that the model ignores');
   const end = hasResult ? clock.toNumber(to) : Infinity;
   if (end === undefined) throw timestampError(source, offset, 'return', to);
   if (end < call)

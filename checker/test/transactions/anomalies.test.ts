@@ -213,7 +213,7 @@ describe('readTransactions', () => {
       '{:type :ok :value [[:append 1 5]]}\n{:type :ok :value [[:r "1" []]]}',
       'line 2: the key "1" is also recorded as 1',
     ],
-    ['op,value,start,end\ntxn,[],0,1', /such as \{"process".* does not read tables/],
+    ['{"format":"lin-hist/1","model":"kv"}', 'the format lin-hist; expected a table, or Jepsen'],
     ['{:type :ok :f :txn :value 5}', 'line 1: the value is not a list of steps'],
   ])('rejects %j', (text, message) => {
     expect(() => check(text)).toThrow(message);
