@@ -276,7 +276,8 @@ export class Services implements Host, RealServices<World> {
     const hasRequest = world.trace.some(
       ({ turn }) => turn.owner !== SETUP_OWNER && this.names.includes(turn.of),
     );
-    throw new UnrecoverableError(!hasRequest);
+    const methods = [...world.requests.values()].map(({ method }) => method);
+    throw new UnrecoverableError(hasRequest ? [] : methods);
   }
 
   /** Ends the network faults of this run. Background work may still crash. */

@@ -3,7 +3,6 @@
  * later work, and no run can be repeated after it, so the blame rests on the order of the runs.
  */
 
-import { operationsOf } from '../../index.ts';
 import { sleepRealTime } from '../engine/event-loop.ts';
 import type { ExecutedStep } from '../engine/pending-event.ts';
 import { createReplaySchedule } from '../engine/plan.ts';
@@ -27,13 +26,15 @@ const errorOf = ({ history }: Run): string | undefined =>
 export const mayHaveLeaked = (run: Run): boolean => (faultOf(run) ?? errorOf(run)) !== undefined;
 
 const hasHang = ({ history }: Run): boolean =>
-  operationsOf(history).length > history.filter(({ type }) => type !== 'invoke').length;
+  2 * history.filter(({ type }) => type === 'invoke').length > history.length;
 
 export class SharedClients {
   readonly #services: Services;
   readonly #subject: Subject;
   /** The kinds of request and fault after which the calls have been tried again. */
   readonly #tried = new Set<string>();
+  /** The methods that have sent a request. */
+  readonly #senders = new Set<string>();
   /** The latest run whose calls have all returned. */
   #latest: Run | null = null;
   #latestWithFault: Run | null = null;
@@ -48,6 +49,10 @@ export class SharedClients {
     const fault = faultOf(run);
     if (hasHang(run)) return;
     this.#latest = run;
+    for (const { turn } of run.trace) {
+      const call = run.requests.get(turn.owner);
+      if (call !== undefined && turn.kind === 'question') this.#senders.add(call.method);
+    }
     if (fault === undefined) return;
     this.#latestWithFault = run;
     const kind = `${fault.turn.label} ${fault.mishap}`;
@@ -67,14 +72,23 @@ export class SharedClients {
   blame(error: unknown): { readonly run: Run; readonly message: string } | null {
     const latest = this.#latest;
     if (latest === null) return null;
-    const isHang = error instanceof UnrecoverableError && error.isSilent && mayHaveLeaked(latest);
-    if (!(isHang || error instanceof ResetError || error instanceof BrokenClientError)) return null;
+    const isHang = this.#hasFallenSilent(error) && mayHaveLeaked(latest);
+    const isReported = error instanceof ResetError || error instanceof BrokenClientError;
+    if (!isHang && !isReported) return null;
     // A leak shows as soon as the pool is empty, but a broken connection only when it has its turn.
     const run = mayHaveLeaked(latest) ? latest : (this.#latestWithFault ?? latest);
     // A real crash would have ended the client too.
     if (faultOf(run)?.mishap === 'crash') return null;
-    const symptom = isHang ? 'the next call sends no request, and never returns' : error.message;
+    const symptom = isReported
+      ? error.message
+      : 'the next call sends no request, and never returns';
     return { run, message: `a shared client is unusable after this run: ${symptom}` };
+  }
+
+  /** A method that has never sent a request may wait for something else. */
+  #hasFallenSilent(error: unknown): boolean {
+    const methods = error instanceof UnrecoverableError ? error.silentMethods : [];
+    return methods.length > 0 && methods.every((method) => this.#senders.has(method));
   }
 
   /** Repeats a run without its fault. Returns why its calls do not reach the service, or null. */

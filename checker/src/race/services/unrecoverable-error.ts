@@ -1,12 +1,12 @@
 /** A call that never returned still holds connections, so that no further run is possible. */
 export class UnrecoverableError extends Error {
-  /** Whether no call of that run has sent a request. */
-  readonly isSilent: boolean;
+  /** The methods of that run, if none of its calls has sent a request. */
+  readonly silentMethods: readonly string[];
 
-  constructor(isSilent = false) {
+  constructor(silentMethods: readonly string[] = []) {
     super(
       'a call never returns, even without concurrency. Check `reset` and the arguments in `calls`.',
     );
-    this.isSilent = isSilent;
+    this.silentMethods = silentMethods;
   }
 }

@@ -93,6 +93,7 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       const options = {
         services: [database?.url],
         reset() {},
+        ignore: ['op'],
         replay: '[["op"]] [["op"]] [["op"]]',
       };
       expect(
