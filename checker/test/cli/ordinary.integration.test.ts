@@ -1,6 +1,9 @@
 /** Tests `--eventual` and the invariants that `check` reports when the search stops. */
 
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseJsonOutput, run } from './run.ts';
 
 /** Converts sequential operations, written as `process outcome f value [final]`, to EDN. */
@@ -61,6 +64,22 @@ describe('check --eventual', () => {
 describe('a search that reaches a limit', () => {
   const transfers = Array<string>(6).fill('0 ok transfer {:from 0 :to 1 :amount 1}');
   const flags = '--max-states 1 --initial {"0":10}';
+
+  it('shows the operation that breaks an invariant, and the same notes on the page', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'porcupine-ts-page-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const page = join(directory, 'page.html');
+    const failed = '0 fail transfer {:from 0 :to 1 :amount 1}';
+    const input = toEdn(...transfers, failed, '1 ok read {0 4 1 7}');
+    const { stdout } = await run(['check', '-', ...flags.split(' '), '--html', page], { input });
+    const html = readFileSync(page, 'utf8');
+    for (const note of ['1 failed operation', 'fails: every read of all accounts']) {
+      expect(stdout).toContain(note);
+      expect(html).toContain(note);
+    }
+    expect(stdout.match(/^process \d +\|/gm)).toEqual(['process 1  |']);
+    expect(html.match(/href="#op=\d+"/g)).toEqual(['href="#op=6"']);
+  });
 
   it('reports the invariants that hold', async () => {
     const input = toEdn(...transfers, '1 ok read {0 4 1 6}');
