@@ -17,6 +17,7 @@ import {
 import type { Balances, Registers } from '../../internal/index.ts';
 import type { Model, Operation } from '../../index.ts';
 import { isScalar } from '../operations/payload.ts';
+import { withCheckedResults } from '../operations/result-model.ts';
 import type { HistoryFile, HistoryOf, ModelName } from '../history-file.ts';
 
 /**
@@ -38,18 +39,10 @@ export class InitialValueError extends Error {
   }
 }
 
-/**
- * Returns the model and operations to pass to `checkOperations`. Throws `InitialValueError` if the
- * history's initial value is not valid for its model.
- *
- * @example
- * ```ts
- * const { model, operations } = checkable(readHistory(text, 'history.edn'));
- * const { verdict } = checkOperations(model, operations);
- * ```
- */
+/** Throws `InitialValueError` if the initial value of the history is not valid for its model. */
 export function checkable(history: HistoryFile): Checkable {
-  const model = baseModel(history) as Model<unknown, unknown, unknown>;
+  const base = baseModel(history) as Model<unknown, unknown, unknown>;
+  const model: typeof base = withCheckedResults(base, history);
   const createKeyedModel = (): Checkable['model'] => ({
     ...keyed(model, keyOf),
     describeOperation: describeWithKey(model),
