@@ -25,5 +25,6 @@ await race({
     };
   },
   calls: { hold: [fc.constantFrom(5, 30)] },
+  mayRefuse: (result) => result === 'busy',
   invariant: (_, calls) => calls.every(({ result }) => result !== 'starved'),
 });

@@ -23,4 +23,5 @@ await race({
     return { increment: process.env.FIXED ? () => (queue = queue.then(run)) : run };
   },
   calls: { increment: [] },
+  inMemory: true,
 });

@@ -288,6 +288,7 @@ describe('the coverage of a pass', () => {
         calls: each([] as const),
         exhaustive: true,
         inMemory: true,
+        constantResults: true,
       });
       await expect(result).resolves.toMatchObject({ complete: false });
     },

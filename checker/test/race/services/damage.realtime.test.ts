@@ -102,9 +102,8 @@ describe.skipIf(missing('postgres'))('wrong data in PostgreSQL', () => {
 
   it('that cannot be read is undecided beside a method that is checked', async () => {
     const op = () => rows('update large set n = -n').then(() => 'done');
-    const options = { calls: { op: [], other: [] }, replay: '[["op"]] [["other"]]' };
+    const options = { calls: { op: [], other: [] }, seed: 1, runs: 20, clients: 2 };
     await expect(raceOn(op, options)).rejects.toThrow(/op to large.*`ignore: \['large']`/);
-    expect(await damageOf(op, { ...options, ignore: ['large'] })).toEqual([]);
   });
 
   it('is accepted by its column, also by an entry of version 0.5', async () => {

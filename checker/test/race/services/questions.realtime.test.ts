@@ -197,7 +197,7 @@ describe.skipIf(missing('redis'))('open questions', () => {
     describe('that is not listed, from a method with constant results', () => {
       const codesOf = async (op: () => Promise<unknown>, more?: Options) => {
         const write = async () => void (await op(), await redis.set('id', 'sent'));
-        return questionsOf(write, withProvider([], more));
+        return questionsOf(write, { services: [server.url, url], ...more });
       };
       const put = () => post('/mail', { method: 'PUT' });
 
@@ -307,7 +307,7 @@ describe.skipIf(missing('redis'))('open questions', () => {
         await redis.multi().incrby('stock', amountOf(n)).incr('updates').exec();
       };
       const restore = async () => (await reset(), redis.del('updates'));
-      expect(await questionsOf(op, { ...options, reset: restore })).toEqual(expected);
+      expect(await questionsOf(op, { reset: restore })).toEqual(expected);
     });
 
     it.each([
