@@ -44,9 +44,9 @@ describe('`close` without services', () => {
   });
 
   it('keeps the report of a hang for which it waits', async () => {
-    expect(await search({ object: counter('hangs'), close: (object) => object.flush() })).toContain(
-      'should return but never does',
-    );
+    const message = await search({ object: counter('hangs'), close: (object) => object.flush() });
+    expect(message).toContain('should return but never does');
+    expect(message).not.toContain('did not settle');
   });
 
   it('ends the test with its error', async () => {

@@ -64,10 +64,15 @@ export async function searchStartup(
   const calls = search.openingCalls;
   const agenda = new Agenda<Overlap>();
   for (const [index, call] of calls.entries()) {
-    const each = { setup: [], clients: [[call]] };
     const rank = calls.findIndex(([method]) => method === call[0]) === index ? 0 : 2;
-    agenda.add(rank, { each, lead: 1, span: Infinity });
-    agenda.add(rank, { each, lead: 0, span: 2 });
+    const withReaders: Case = { setup: [], clients: [[call]] };
+    const cases = [withReaders];
+    // A later call may repair the damage before the final checks see it.
+    if (search.planOf(withReaders).late.size > 0) cases.unshift({ ...withReaders, readers: [] });
+    for (const each of cases) {
+      agenda.add(rank, { each, lead: 1, span: Infinity });
+      agenda.add(rank, { each, lead: 0, span: 2 });
+    }
   }
   while (!agenda.isEmpty && host.allowsRun(count)) {
     const { rank } = agenda;

@@ -76,6 +76,18 @@ describe.skipIf(missing('postgres'))('the startup of an application', () => {
     expect(await search(object, { ...options, invariant })).toMatch(/^the invariant does not hold/);
   });
 
+  it('fails if a load overwrites a cached write, which a second write would repair', async () => {
+    let cached: number;
+    const read = async () => (await sql('select runs from jobs'))[0].runs;
+    const object = (): App => ({
+      started: read().then((runs) => (cached = runs)),
+      op: () => sql('update jobs set runs = 1').then(() => (cached = 1)),
+    });
+    const invariant = async () => cached === (await read());
+    const options = { ...withLeftover, invariant, compareData: false };
+    expect(await search(object, options)).toMatch(/^the invariant does not hold/);
+  });
+
   it('fails without `close` if a call uses a value that is still loading', async () => {
     const counter = (waits: boolean) => (): App => {
       let runs = 0;
