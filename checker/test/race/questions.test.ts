@@ -101,6 +101,12 @@ describe('an invariant', () => {
     expect(await messageOf(search({ ...options, ignore: ['op'] }))).toBe(PASSED);
   });
 
+  it('is not skipped because a call hangs even without concurrency', async () => {
+    const stuck = () => ({ op: () => new Promise(() => undefined) });
+    const options = { object: stuck, invariant: () => true, replay: '[["op"]]' };
+    expect(await messageOf(search(options))).toContain('should return but never does');
+  });
+
   it('receives results with their private fields', async () => {
     class Ticket {
       readonly #number = 1;

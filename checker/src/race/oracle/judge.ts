@@ -61,7 +61,7 @@ const REPETITION_PAUSE_MS = 10;
 
 type AnyOracle = Oracle<unknown, unknown>;
 
-/** The model of a test that ignores all results, and leaves them to its invariant. */
+/** Allows every result, but no hang. */
 const ANY_RESULT: AnyOracle['model'] = { name: 'any result', init: () => null, step: () => null };
 
 const orIfUndecided = <T>(work: Promise<T>, fallback: T): Promise<T> =>
@@ -147,7 +147,13 @@ export class Judge {
       if (isNew('uncaught', nameError(textOfError(error), run))) return { kind: 'uncaught', error };
     if (run.invariantError !== null && isNew('invariant', nameAssertion(run)))
       return { kind: 'invariant', error: run.invariantError };
-    const fault = await checkCalls(this.#oracle, run, (method) => !isNew('hang', method));
+    const mayHang = (method: string): boolean => !isNew('hang', method);
+    const { invariant, reference, model } = this.#test;
+    // The invariant needs a finished run, so only a specification can then allow a call to wait.
+    const mustFinish = invariant !== undefined && (reference ?? model) === undefined;
+    const hang =
+      mustFinish && (await checkCalls({ ...this.#oracle, model: ANY_RESULT }, run, mayHang));
+    const fault = hang || (await checkCalls(this.#oracle, run, mayHang));
     if (fault !== null) {
       if (fault.kind !== 'violation' || acceptance.isEmpty) return fault;
       if ((await this.#findWrongResults(run, acceptance)) !== null) return fault;

@@ -340,7 +340,7 @@ describe.skipIf(missing('redis'))('open questions', () => {
     };
     const DAY_MS = 86_400_000;
     const FIELDS: [string, () => unknown, Step, string][] = [
-      ['list', forgetful([]), (list, n) => [...list, `tag ${n}`], '1 item, expected 2 items.'],
+      ['list', forgetful([]), (list, n) => [...list, `tag ${n}`], '1 item, expected 2 items'],
       ['text', forgetful('log'), (text) => `${text}.ok`, '3 characters, expected 6 characters'],
       [
         'random text',
