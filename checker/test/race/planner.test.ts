@@ -45,6 +45,7 @@ async function plan(
     finalArgs: new Arguments(new Map()),
     clients,
     preemptions: 2,
+    hasInvariant: false,
     needsReaders: () => hasReaders,
     async run(each, createSchedule) {
       const { run, fault } = await runner.attempt(each, createSchedule?.());

@@ -153,6 +153,7 @@ export class Search {
       finalArgs: new Arguments(await cases.sampleArguments('then', runner.seed)),
       clients,
       preemptions: defaults.preemptions,
+      hasInvariant: this.#test.invariant !== undefined,
       needsReaders: (methods) =>
         (runner.sequentialModel !== null || model !== undefined) &&
         !this.#host.failsOnData(methods),

@@ -14,6 +14,7 @@ import type { Runner } from '../../runner.ts';
 import type { CheckedRun, FailedRun } from '../../oracle/check-run.ts';
 import { keyOf } from '../../oracle/sequential-model.ts';
 import type { CallLists } from '../../engine/workflow.ts';
+import { withoutOrphans } from '../../engine/workflow.ts';
 import type { Arguments } from './arguments.ts';
 import { Learner } from './learner.ts';
 import type { Path } from './paths.ts';
@@ -45,6 +46,7 @@ export interface SearchContext {
   readonly finalArgs: Arguments;
   readonly clients: number;
   readonly preemptions: number;
+  readonly hasInvariant: boolean;
   /** Returns whether only later calls can reveal what these methods wrote. */
   needsReaders(methods: readonly string[]): boolean;
   /** Executes, checks and counts a run. */
@@ -258,10 +260,39 @@ export class DirectedSearch {
     this.#charge(plan, isNew);
     let schedule: S | null = null;
     const { run, fault } = await this.#context.run(plan, () => (schedule = create(late)));
+    if (fault?.kind !== 'invariant' && this.#mayHideDamage(plan, late))
+      await this.#runWithout(plan, late, create);
     // A failed run leads to further orders too, because they may do more harm.
     const isUnchecked =
       fault === null ? this.#context.runner.evidence.isUndecided(run) : run.hasLagged;
     return isUnchecked || schedule === null ? null : { schedule, hasFailed: fault !== null };
+  }
+
+  /** A reader that writes too may repair the damage before the invariant sees it. */
+  #mayHideDamage({ calls }: Plan, readers: ReadonlySet<string>): boolean {
+    const methods = calls.filter(({ id }) => readers.has(id)).map(({ call }) => call[0]);
+    const mayWrite = (path: Path): boolean =>
+      methods.includes(path.method) && (path.writes.length > 0 || usesMemory(path));
+    return this.#context.hasInvariant && this.#learner.paths.some(mayWrite);
+  }
+
+  /** The run is not counted, so that an invariant takes no runs from the comparison of results. */
+  async #runWithout(
+    plan: Plan,
+    readers: ReadonlySet<string>,
+    create: (late: ReadonlySet<string>) => Schedule,
+  ): Promise<void> {
+    const { runner } = this.#context;
+    const calls = withoutOrphans([
+      ...plan.calls.filter(({ id }) => !readers.has(id)),
+      ...plan.last,
+    ]);
+    const last = plan.last.filter((call) => calls.includes(call));
+    const { run, fault } = await runner.attemptFully(
+      { calls: calls.filter((call) => !last.includes(call)), last, order: [] },
+      () => runner.limitIdling(create(readers)),
+    );
+    if (fault !== null) await this.#context.record({ run, fault });
   }
 
   /** Returns calls whose results depend on what `calls` write, because a lost update shows only later. */
