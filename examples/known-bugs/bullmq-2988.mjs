@@ -16,6 +16,7 @@ await race({
   }),
   close: ({ worker }) => worker.close(),
   calls: { upsert: [] },
+  ignore: ['bull:*'],
   invariant: async () => (await queue.getDelayedCount()) <= 1,
 });
 connection.disconnect();

@@ -38,6 +38,9 @@ const QUIET_RUNS = 300;
 /** Without `runs`, a search that has outlasted `TEST_MS` gets this long to examine its other failures. */
 const OVERTIME_MS = 3_000;
 
+/** Further runs cannot make up for one that had too many orders. */
+const mayClose = ({ code }: Unchecked): boolean => code !== 'too-many-orders';
+
 export interface Listener extends ExaminerListener, TriageListener {
   /** Is called after each run of the search. */
   onRun(search: Pick<Search, 'progress'>): void;
@@ -209,7 +212,7 @@ export class Investigation {
         (isAccepting || !triage.hasFinding) &&
         ((triage.suspects.size > 0 && counts.scheduled < minRuns) ||
           (test.allowInconclusive !== true &&
-            (unresolved.length > 0 || findGaps(test, runner).length > 0))),
+            (unresolved.length > 0 || findGaps(test, runner).some(mayClose)))),
       isOver: () =>
         this.#isStopped ||
         (counts.concurrent > 0 && unresolved.length > 0) ||

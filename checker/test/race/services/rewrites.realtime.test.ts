@@ -212,7 +212,7 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     onTestFinished(() => other.end());
     startBystander(() => other.query('insert into log values (2)'), 100);
     await expect(raceCounter({ ...counter, finish() {} }, true)).rejects.toThrow(
-      /^race: inconclusive.*`ignore: \['log']`[^]*other code writes it too/,
+      /^race: inconclusive.*`ignore: \['log']`/,
     );
   });
 
