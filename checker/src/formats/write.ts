@@ -36,6 +36,8 @@ export function writeHistory(history: HistoryFile, format: OutputFormat): string
 
 /** Yields the text of `writeHistory` in small pieces. It may throw `FormatError` after some of them. */
 export function streamHistory(history: HistoryFile, format: OutputFormat): Iterable<string> {
+  if (history.checkedResults && format !== 'lin-hist')
+    throw unsupportedError(format, 'results of updates');
   switch (format) {
     case 'lin-hist':
       return streamLinHist(history);
@@ -54,8 +56,7 @@ function* streamLinHist(history: HistoryFile): Generator<string> {
     model: model === 'cas-register' ? 'cas' : model,
     ops: operations.length,
     pending: operations.filter((operation) => operation.return === null).length,
-    ...(initialOf(history) !== undefined && { initial: initialOf(history) }),
-    ...(initial === undefined && model === 'kv' && { initial: null }),
+    ...((initial !== undefined || model === 'kv') && { initial: initial ?? null }),
     ...(isKeyed && { keyed: true }),
   };
   yield `${stringifyExactly(header)}\n`;
@@ -65,14 +66,6 @@ function* streamLinHist(history: HistoryFile): Generator<string> {
     const row = [operation.process, name, key, argument, result, operation.call, operation.return];
     yield `${stringifyExactly(row)}\n`;
   }
-}
-
-/**
- * Returns the header's `initial` field. It is omitted for a kv history that starts with "", the
- * lin-hist default.
- */
-function initialOf({ model, initial }: HistoryFile): unknown {
-  return model === 'kv' && initial === '' ? undefined : initial;
 }
 
 function* streamEdn(history: HistoryFile): Generator<string> {
@@ -163,19 +156,26 @@ function toEvents(history: HistoryFile): OutputEvent[] {
 
 /**
  * Returns a process number for each operation such that no process has two operations pending at
- * once.
+ * once. A client returns to its earlier numbers when they are free.
  */
 function renumberProcesses(operations: readonly AnyOperation[]): number[] {
   let nextProcess = operations.reduce((max, { process }) => Math.max(max, process), -1) + 1;
-  const current = new Map<number, number>();
+  const numbersOf = new Map<number, number[]>();
   const busyUntil = new Map<number, number>();
   return operations.map(({ process, call, return: end }) => {
-    let number = current.get(process) ?? process;
-    if ((busyUntil.get(number) ?? -Infinity) >= call) {
-      number = nextProcess++;
-      current.set(process, number);
-    }
+    const numbers = numbersOf.get(process) ?? [process];
+    const free = numbers.find((number) => (busyUntil.get(number) ?? -Infinity) < call);
+    const number = free ?? nextProcess++;
+    if (free === undefined) numbers.push(number);
+    numbersOf.set(process, end === null ? numbers.filter((other) => other !== number) : numbers);
     busyUntil.set(number, end ?? Infinity);
     return number;
   });
+}
+
+/** Maps the process numbers that the formats with events use for a history to its own numbers. */
+export function originalProcesses(history: HistoryFile): ReadonlyMap<number, number> {
+  const operations = sortByCall(history);
+  const numbers = renumberProcesses(operations);
+  return new Map(operations.map(({ process }, index) => [numbers[index] ?? process, process]));
 }

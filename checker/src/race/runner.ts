@@ -5,30 +5,39 @@ import type { CheckedRun, FailedRun, FailureKind } from './oracle/check-run.ts';
 import type { Assessment, Round } from './oracle/judge.ts';
 import { Judge } from './oracle/judge.ts';
 import { learnGeneratedWords } from './oracle/generated-words.ts';
+import { Ignored } from './oracle/ignored.ts';
 import { UndecidedError } from './oracle/renaming.ts';
 import { findHang, isMismatch } from './oracle/check-run.ts';
 import type { Clock, Conditions } from './engine/conditions.ts';
 import { AcceptedDamage } from './outcome/acceptance.ts';
 import type { AcceptedEntry } from './outcome/accepted.ts';
+import { Closer } from './engine/closer.ts';
 import { snapshot } from './engine/copy.ts';
 import { MethodCoverage } from './search/method-coverage.ts';
 import type { DataCheck } from './oracle/data-check.ts';
 import { EvidenceTracker } from './outcome/evidence.ts';
+import { Variety } from './outcome/variety.ts';
 import type { Limit } from './engine/limits.ts';
 import { Limits } from './engine/limits.ts';
 import type { Observations } from './oracle/observations.ts';
 import type { AnyRaceOptions } from './options.ts';
 import type { Schedule } from './engine/pending-event.ts';
 import type { Plan, PlannedCall } from './engine/plan.ts';
-import { createReplaySchedule, hasMode } from './engine/plan.ts';
+import { createReplaySchedule, hasMode, withMode } from './engine/plan.ts';
 import { toComparable } from './engine/results.ts';
 import type { ObjectFactory, Run, Subject } from './engine/run.ts';
 import { execute } from './engine/run.ts';
-import { createRandomSchedule, withDelayLimit, withIdleLimit } from './engine/schedules.ts';
+import {
+  createRandomSchedule,
+  instanceByInstance,
+  withDelayLimit,
+  withIdleLimit,
+} from './engine/schedules.ts';
 import type { SequentialModel } from './oracle/sequential-model.ts';
 import { NondeterminismError } from './oracle/sequential-model.ts';
 import { parseServices } from './services/options.ts';
 import { Services } from './services/services.ts';
+import { SharedClients } from './services/shared-clients.ts';
 import { requireMethods, validateReferences, validateSetupRun } from './validate.ts';
 import { TimedOutError } from './engine/timed-out-error.ts';
 import { Vocabulary } from './engine/vocabulary.ts';
@@ -63,7 +72,11 @@ export class Runner {
   readonly limits = new Limits();
   readonly coverage = new MethodCoverage();
   readonly services: Services | null;
+  readonly sharedClients: SharedClients | null;
+  /** Null with services, whose deployment closes its instances. */
+  readonly closer: Closer | null;
   readonly evidence: EvidenceTracker;
+  readonly variety: Variety;
   readonly sequentialModel: SequentialModel | null;
   readonly judge: Judge;
   readonly dataCheck: DataCheck | null;
@@ -81,6 +94,8 @@ export class Runner {
   #modelFacts = 0;
   /** The conditions under which the models have cached their results. */
   #modelConditions: readonly unknown[] = [this.limits.steps];
+  /** Whether the models record the writes of the startup, like the run that is being checked. */
+  #modelsOverlapStartup = false;
   /** The limit on message delays. Unset while a saved failure is replayed exactly. */
   #delayLimitMs: number | undefined;
   /** Message delays are injected only after the code under test has read the clock. */
@@ -89,8 +104,7 @@ export class Runner {
   constructor(test: AnyRaceOptions, now: Clock, accepted: readonly AcceptedEntry[] = []) {
     const { reference, invariant, reset } = test;
     const hasSpecification = (reference ?? test.model) !== undefined;
-    const comparesResults =
-      test.model === undefined && (invariant === undefined || hasSpecification);
+    const comparesResults = test.model === undefined;
     const serviceLateMs = test.lateMs ?? SERVICE_MAX_DELAY_MS;
     const settings = test.services === undefined ? null : parseServices(test.services);
     const services = settings && new Services(settings, hasSpecification, serviceLateMs, test);
@@ -106,26 +120,32 @@ export class Runner {
     this.methods = [
       ...new Set([...Object.keys({ ...test.calls, ...test.then }), ...(listedMethods ?? [])]),
     ];
+    const ignored = new Ignored(test.ignore);
+    this.variety = new Variety(ignored);
     this.evidence = new EvidenceTracker({
       methods: listedMethods === null ? this.methods : Object.keys(test.then ?? {}),
       acceptsErrors: hasSpecification || test.replay !== undefined || test.runs === 0,
       comparesResults,
+      ignored,
       isExhaustive: Boolean(test.exhaustive),
       isConcurrent: test.clients !== 1 && listedMethods === null && test.replay === undefined,
       unusedServices: services?.unused ?? new Set(),
     });
     const required = [...this.methods, ...this.setup.map(({ call }) => call[0])];
     const makeOne = requireMethods('object', test.object, required);
+    const closer = services === null && test.close ? new Closer(test.close) : null;
+    this.closer = closer;
     const factory: ObjectFactory = {
       prepare:
         services === null
-          ? reset && (async () => reset())
+          ? (closer?.before(reset) ?? (reset && (async () => reset())))
           : (world, slow, conditions) =>
               services.beginRun(world, slow, () => reset?.(), {
+                overlapsStartup: this.#modelsOverlapStartup,
                 ...conditions,
                 ...this.#conditions,
               }),
-      make: (slow) => services?.deployment?.start(makeOne, slow) ?? makeOne(slow),
+      make: (slow) => (services?.deployment ?? closer)?.start(makeOne, slow) ?? makeOne(slow),
       knownFacts: this.knownFacts,
       limits: this.limits,
     };
@@ -139,8 +159,10 @@ export class Runner {
       capture: comparesResults ? toComparable : (result) => snapshot(result),
       onLateReturn: (method) => (this.evidence.lateMethod ??= method),
     };
+    this.sharedClients = services && new SharedClients(services, this.#subject);
     const make = reference && requireMethods('reference', reference, required);
     this.judge = new Judge(test, {
+      methods: this.methods,
       object: factory,
       reference: make && { ...factory, make },
       services,
@@ -160,6 +182,11 @@ export class Runner {
     validateSetupRun(run);
     const { invariantError } = run;
     if (invariantError === null) return;
+    // The search reports a race between the startups of two instances.
+    if (run.hasStartup && (this.#test.instances ?? 1) > 1) {
+      const serial = await this.#execute(withMode(run.plan, 'startup'), instanceByInstance);
+      if (serial.invariantError === null) return;
+    }
     if (this.services?.clock.hasSkipped === true && !this.isRealTime) {
       this.useRealTime();
       return this.checkInitialState();
@@ -217,13 +244,15 @@ export class Runner {
     return work().finally(() => (this.#conditions = before));
   }
 
-  #prepareModels(): void {
+  #prepareModels({ overlapsStartup }: Run): void {
     const { limits, services } = this;
+    this.#modelsOverlapStartup = overlapsStartup;
     const conditions = [
       limits.steps,
       services?.gate.data.revision,
       services?.gate.rowIds.columnCount,
       services ? this.#waitsForTime : undefined,
+      services ? overlapsStartup : undefined,
     ];
     if (conditions.every((value, index) => value === this.#modelConditions[index])) return;
     this.#modelConditions = conditions;
@@ -263,6 +292,7 @@ export class Runner {
 
   addPassedRun(run: Run): void {
     this.evidence.addRun(run);
+    if (this.services === null) this.variety.addRun(run);
     this.#observe(run);
   }
 
@@ -352,7 +382,7 @@ export class Runner {
   /** Like `attempt`, but a failure at a step limit is provisional. */
   async attemptOnce(plan: Plan, schedule?: Schedule, conditions?: Conditions): Promise<CheckedRun> {
     const { run, fault } = await this.#executeAndCheck(plan, schedule, conditions);
-    if (fault === null && this.judge.exemptionOf(run) === undefined) return { run, fault };
+    if (fault === null && this.judge.ambiguitiesOf(run).size === 0) return { run, fault };
     const hasWaitedLong = this.watchWaiting();
     // A better name is not worth the failure, which an error in a repetition would replace.
     const repeat = (seed: number): Promise<Run | null> =>
@@ -403,7 +433,7 @@ export class Runner {
     const acceptance = this.accepted.in(failure.run);
     const assess = (): Promise<Assessment> => this.judge.assess(failure, acceptance);
     if (this.services === null) return assess();
-    this.#prepareModels();
+    this.#prepareModels(failure.run);
     return this.#withRepetitions(failure.run, 0, assess);
   }
 
@@ -414,7 +444,7 @@ export class Runner {
   }
 
   async #check(run: Run): Promise<CheckedRun['fault']> {
-    this.#prepareModels();
+    this.#prepareModels(run);
     try {
       return await this.judge.check(run, this.accepted.in(run));
     } catch (error) {
@@ -442,6 +472,7 @@ export class Runner {
     const run = await execute(this.#subject, plan, limited, conditions);
     const fault = this.services === null ? null : findHang(run);
     this.lastHang = fault && { run, fault };
+    await this.sharedClients?.check(run);
     if (run.timedOut === null || this.#test.allowInconclusive === true) return run;
     throw new TimedOutError(run, run.timedOut);
   }

@@ -1,6 +1,9 @@
 /** Tests `--eventual` and the invariants that `check` reports when the search stops. */
 
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseJsonOutput, run } from './run.ts';
 
 /** Converts sequential operations, written as `process outcome f value [final]`, to EDN. */
@@ -31,14 +34,14 @@ describe('check --eventual', () => {
     ['no-final-read', 2, ['0 ok add 4', '1 fail read nil final']],
     ['no-final-read', 2, ['0 ok add 4']],
     ['no-acknowledged-add', 2, ['0 info broadcast 1', '1 ok read []']],
-    ['inconclusive', 2, ['0 ok add 1', '1 ok read 1 final', '2 fail read nil final']],
-    ['inconclusive', 2, ['0 ok add 1', '1 info add 2', '2 ok read 1', '3 ok read 3']],
+    ['missing-final-read', 2, ['0 ok add 1', '1 ok read 1 final', '2 fail read nil final']],
+    ['not-converged', 2, ['0 ok add 1', '1 info add 2', '2 ok read 1', '3 ok read 3']],
     ['holds', 0, ['0 ok add 5', '1 info add -2', '2 info add 7', '3 ok read 0', '3 ok read 10']],
     ['wrong-sum', 1, ['0 ok add 5', '1 info add -2', '2 info add 7', '3 ok read 6']],
     ['invented-value', 1, ['0 ok add 5', '1 ok read 6', '1 ok read 5']],
     ['amounts', 2, ['0 ok add 0.5', '1 ok read 0.5']],
   ])('reports %s with exit code %i for %j', async (expected, code, operations) => {
-    const result = await check('--eventual --strict --json', toEdn(...operations));
+    const result = await check('--eventual --json', toEdn(...operations));
     const { anomaly, cause, verdict } = parseJsonOutput(result);
     expect([anomaly ?? cause ?? verdict, result.code]).toEqual([expected, code]);
   });
@@ -61,6 +64,22 @@ describe('check --eventual', () => {
 describe('a search that reaches a limit', () => {
   const transfers = Array<string>(6).fill('0 ok transfer {:from 0 :to 1 :amount 1}');
   const flags = '--max-states 1 --initial {"0":10}';
+
+  it('shows the operation that breaks an invariant, and the same notes on the page', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'porcupine-ts-page-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const page = join(directory, 'page.html');
+    const failed = '0 fail transfer {:from 0 :to 1 :amount 1}';
+    const input = toEdn(...transfers, failed, '1 ok read {0 4 1 7}');
+    const { stdout } = await run(['check', '-', ...flags.split(' '), '--html', page], { input });
+    const html = readFileSync(page, 'utf8');
+    for (const note of ['1 failed operation', 'fails: every read of all accounts']) {
+      expect(stdout).toContain(note);
+      expect(html).toContain(note);
+    }
+    expect(stdout.match(/^process \d +\|/gm)).toEqual(['process 1  |']);
+    expect(html.match(/href="#op=\d+"/g)).toEqual(['href="#op=6"']);
+  });
 
   it('reports the invariants that hold', async () => {
     const input = toEdn(...transfers, '1 ok read {0 4 1 6}');

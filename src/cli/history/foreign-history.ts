@@ -5,12 +5,16 @@ import {
   checkFile,
   explainFile,
   FormatError,
-  nilWarnings,
   readSources,
   reviewVerdict,
 } from 'linlab/porcupine/formats';
-import { detectFormat, InitialValueError, streamHistory } from 'linlab/porcupine/internal/formats';
-import type { FileCheckOptions, HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
+import {
+  detectFormat,
+  InitialValueError,
+  originalProcesses,
+  streamHistory,
+} from 'linlab/porcupine/internal/formats';
+import type { HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
 import { InputError } from '../../base/input-error.ts';
 import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
 import { CliError } from '../../runner/errors.ts';
@@ -21,6 +25,7 @@ import {
   formatConflict,
   linearizabilityOutput,
   STATES_MAX,
+  withoutVerdict,
 } from './history-check.ts';
 
 type Operations = readonly Operation<unknown, unknown>[];
@@ -48,18 +53,15 @@ function invocationIndex(operations: Operations, id: number): number {
 
 function checkLinearizability(
   foreign: HistoryFile,
-  options: FileCheckOptions,
-  { onViolation }: HistoryCheckOptions,
+  { onViolation, statesMax }: HistoryCheckOptions,
 ): CheckedHistory {
-  const { sources, readOptions, limits } = options;
+  const limits = { maxStates: statesMax ?? STATES_MAX };
   const operations: Operations = foreign.operations;
-  const checked = checkFile(foreign, options);
-  if (checked.result.verdict === 'violation' && !checked.doubt) onViolation?.(operations.length);
+  const checked = checkFile(foreign, { limits });
+  if (checked.result.verdict === 'violation') onViolation?.(operations.length);
   const found = explainFile(foreign, checked, limits);
-  const { core, doubt, notes } = found;
+  const { conflict: core, notes, warnings } = found;
   const { verdict } = found.result;
-  const reread = (overrides: ReadOptions): HistoryFile =>
-    readSources(sources, { ...readOptions, ...overrides });
   const conflict = core.map((id) => invocationIndex(operations, id));
   const summary = { spec: foreign.model, verdict, operations: operations.length, conflict };
   return {
@@ -69,9 +71,8 @@ function checkLinearizability(
       .flatMap((id) => operations[id] ?? [])
       .map((operation, index) => formatConflict(operation, conflict[index] ?? 0)),
     foreign,
-    doubt,
     notes,
-    warnings: [...found.warnings, ...(doubt ? [] : nilWarnings(foreign, verdict, reread, limits))],
+    warnings,
   };
 }
 
@@ -79,7 +80,6 @@ function checkLinearizability(
 function checkGuarantees(
   name: string,
   foreign: HistoryFile,
-  { limits: _, ...options }: FileCheckOptions,
   checkOptions: HistoryCheckOptions,
 ): CheckedHistory {
   const spec = SPECS.find((each) => each === foreign.model);
@@ -87,28 +87,36 @@ function checkGuarantees(
     const message = `${name}: this --guarantee needs a key-value store or a single register, without an initial value. Omit --guarantee to check linearizability.`;
     throw new CliError('input', message, name);
   }
+  if (foreign.checkedResults) {
+    const message = `${name}: this --guarantee cannot check the results of updates. Use --returns ignored, or omit --guarantee to check linearizability.`;
+    throw new CliError('arguments', message, '--returns');
+  }
   const check = (history: HistoryFile, maxStates?: number): CheckedHistory => {
+    // In linlab's format, a client needs another number while one of its calls is open.
+    const clients = originalProcesses(history);
     const statesMax = checkOptions.statesMax ?? maxStates ?? null;
     return checkLinlabText(() => streamHistory(history, 'linlab'), name, spec, {
       ...checkOptions,
+      sessionOf: (process) => checkOptions.sessionOf(clients.get(process) ?? process),
       statesMax,
     });
   };
   const checked = check(foreign);
-  const warnings = [...(foreign.warnings ?? []), ...(checked.warnings ?? [])];
-  const doubt = reviewVerdict(foreign, checked.output.verdict, {
-    ...options,
-    check: (other, maxStates) =>
-      other.initial === foreign.initial && !other.isKeyed
-        ? check(other, maxStates).output.verdict
-        : 'unknown',
-    onWarning: (warning) => warnings.push(warning),
+  const open = reviewVerdict(foreign, checked.output.verdict, {
+    check(other, maxStates) {
+      if ((other.initial ?? null) !== null || other.isKeyed) return 'unknown';
+      if (other.model === spec && !other.checkedResults)
+        return check(other, maxStates).output.verdict;
+      // Linearizability implies every weaker guarantee.
+      const limits = { maxStates: checkOptions.statesMax ?? STATES_MAX };
+      const isLinearizable = checkFile(other, { limits }).result.verdict === 'linearizable';
+      return isLinearizable && checked.output.verdict !== 'violation'
+        ? checked.output.verdict
+        : 'unknown';
+    },
   });
-  if (foreign.nil && !doubt)
-    warnings.push(
-      `reads of nil were checked with --nil ${foreign.nil}, which may decide the verdict`,
-    );
-  return { ...checked, foreign, doubt, warnings, notes: foreign.notes };
+  const output = open ? withoutVerdict(checked.output, open.explanation) : checked.output;
+  return { ...checked, output, foreign, warnings: foreign.warnings ?? [], notes: foreign.notes };
 }
 
 /** The checker's messages name the flag `--model`, which this command calls `--spec`. */
@@ -119,18 +127,15 @@ export function checkForeignHistory(
   source: Source,
   readOptions: ReadOptions,
   checkOptions: HistoryCheckOptions,
-  isStrict: boolean,
 ): CheckedHistory {
   const { name } = source;
-  const limits = { maxStates: checkOptions.statesMax ?? STATES_MAX };
-  const options = { sources: [source], readOptions, isStrict, limits };
   try {
     const parsed = readSources([source], readOptions);
     const notes = parsed.notes.map(({ text, count }) => ({ text: withSpecFlag(text), count }));
     const foreign = { ...parsed, notes };
     return isLinearizabilityOnly(checkOptions.guarantees)
-      ? checkLinearizability(foreign, options, checkOptions)
-      : checkGuarantees(name, foreign, options, checkOptions);
+      ? checkLinearizability(foreign, checkOptions)
+      : checkGuarantees(name, foreign, checkOptions);
   } catch (error) {
     if (error instanceof InitialValueError)
       throw new CliError('arguments', error.message, '--initial');

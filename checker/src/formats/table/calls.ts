@@ -29,6 +29,16 @@ export interface Call extends Omit<OperationPayload, 'hasResult'> {
 const isStatus = ([role, text]: Report): boolean =>
   (role === 'status' || role === 'flag' || role === 'swapped') && !isNull(text);
 
+/** Returns whether a delete found its key, if one of its cells says so. */
+function wasFound(reports: readonly Report[]): boolean | undefined {
+  for (const [role, text] of reports) {
+    const meaning = meaningOf(text);
+    if (meaning === 'missing' && role !== 'remark') return false;
+    if (role === 'found' && (meaning === 'true' || meaning === 'false')) return meaning === 'true';
+  }
+  return undefined;
+}
+
 export class CallReader {
   readonly #outcomes: OutcomeReader;
   readonly #table: TableTraits;
@@ -118,23 +128,25 @@ export class CallReader {
     const { f, key } = response;
     const { hasOutcomes, computesResults, isKv } = this.#table;
     if (this.#survey.isWritten(text)) return 'ok';
-    const doubt = (outcome: Outcome): Outcome =>
-      this.#outcomes.readDoubtfulResult(response, text, outcome);
+    const ambiguous = (outcome: Outcome): Outcome =>
+      this.#outcomes.readAmbiguousResult(response, text, outcome);
     // The zero value of a register or a key is a matter for the `initial` option.
-    if (text === '') return TAKE_OPERATIONS.includes(f) ? doubt('missing') : 'ok';
+    if (text === '') return TAKE_OPERATIONS.includes(f) ? ambiguous('missing') : 'ok';
     if (!Number.isNaN(Number(text))) {
       const sentinels = isKv || TAKE_OPERATIONS.includes(f) ? ['-1', '0', '404'] : ['-1'];
-      return !computesResults && sentinels.includes(text) ? doubt('missing') : 'ok';
+      return !computesResults && sentinels.includes(text) ? ambiguous('missing') : 'ok';
     }
     const meaning = meaningOf(text, key);
     const isAbsent = meaning === 'missing' || meaning === 'empty';
-    if (meaning === 'none' || (isAbsent && hasOutcomes)) return doubt('missing');
+    if (meaning === 'none' || (isAbsent && hasOutcomes)) return ambiguous('missing');
     if (hasOutcomes || !(isFailure(meaning) || this.#survey.replies.has(text))) return 'ok';
     const outcome = isAbsent ? 'missing' : 'unknown';
     const isCertain =
       isAbsent ||
       (this.#survey.hasOutcomeOutput && isFailure(meaning) && this.#survey.usage.get(f)?.output);
-    return isCertain && this.#outcomes.entryFor(f, text) === undefined ? outcome : doubt(outcome);
+    return isCertain && this.#outcomes.entryFor(f, text) === undefined
+      ? outcome
+      : ambiguous(outcome);
   }
 
   /** Adapts a report to the other columns of the table. Returns undefined if it does not count. */
@@ -213,6 +225,7 @@ export class CallReader {
       if (!usage.hasRefusal && !reports.some(isStatus))
         outcome = this.#outcomes.read({ ...response, reports: [['unclear', NO_RESULT]] });
     }
+    if (f === 'delete') result = wasFound(reports) ?? result;
     if (outcome === 'missing') result = null;
     else if (outcome === 'refused') result = false;
     else if (

@@ -4,6 +4,7 @@
  * Source: RFC 4180 for CSV, and Porcupine's `Operation` type for the nested `Input` and `Output`.
  */
 
+import { readJson } from '../../text/json-parser.ts';
 import type { Edn } from '../syntax/edn.ts';
 import { errorAt } from '../format-error.ts';
 import type { Source } from '../format-error.ts';
@@ -16,7 +17,7 @@ import type { RoleCache } from '../outcomes/reports.ts';
 import type { Report } from '../outcomes/spellings.ts';
 import { headOf, windowOf } from '../syntax/streamed-source.ts';
 import { addColumns } from './columns.ts';
-import type { Column, ColumnFindings } from './columns.ts';
+import type { Column, ColumnFindings, ColumnOptions } from './columns.ts';
 import type { TextWindow } from '../syntax/text-window.ts';
 import { detach } from '../syntax/text-window.ts';
 
@@ -82,7 +83,7 @@ const ETCD_REQUEST = /"type"\s*:\s*"(?:range|txn|lease\w+|defragment|compact)"/i
 
 /** Whether the start of a file is JSON with a start or end time, and not a list of events. */
 export function looksLikeJsonRows(head: string): boolean {
-  if (!/^\s*(?:\[\s*)?\{\s*"/.test(head) || /"type"\s*:\s*":?invoke"/.test(head)) return false;
+  if (!/^\s*(?:\[\s*)?\{\s*"/.test(head) || /"type"\s*:\s*":?invoke"/i.test(head)) return false;
   if (/^\s*\{/.test(head) && /"clientid"/i.test(head) && ETCD_REQUEST.test(head)) return false;
   const fields = Array.from(head.matchAll(/"([\w -]{1,40})"\s*:/g), ([, name = '']) =>
     fieldOf(name),
@@ -160,6 +161,16 @@ function findTable(text: string): { first: Line; titles: readonly Line[] } | und
 export const looksLikeCsv = (head: string): boolean =>
   !/^\s*[[{(]/.test(head) && findTable(head) !== undefined;
 
+/** A shorter cell cannot be nested too deeply. */
+const NESTED_LENGTH_MIN = 2000;
+
+/** A cell that is not JSON stays text, but deeply nested JSON would overflow the stack. */
+function rejectDeepJson({ part, cursor }: TextWindow, text: string): void {
+  const json = readJson(text, { isCheckOnly: true });
+  if ('expected' in json && json.expected.startsWith('nesting'))
+    throw errorAt(part, cursor, 'a cell that is nested too deeply', json.expected);
+}
+
 function* splitRows(
   window: TextWindow,
   start: number,
@@ -197,6 +208,7 @@ function* splitRows(
         'a malformed quoted field',
         'a closing quote at the end of the field, and "" for a quote inside it',
       );
+    for (const text of cells) if (text.length > NESTED_LENGTH_MIN) rejectDeepJson(window, text);
     yield [window.offset + window.cursor, cells.map(detach)];
     window.cursor = end;
   }
@@ -302,15 +314,12 @@ function* jsonCells(
   }
 }
 
-/**
- * Parses the rows of a table. `isRemark` selects the cells of ignored columns to keep. Throws
- * `FormatError` for invalid syntax or ambiguous columns.
- */
+/** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(
   source: Source,
   isJson: boolean,
   tally: Tally,
-  isRemark: (text: string) => boolean,
+  options: ColumnOptions,
 ): ColumnFindings & { rows: Row[] } {
   const fields = new Map<string, Field | undefined>();
   const others = new Map<string, Column>();
@@ -319,7 +328,11 @@ export function readRows(
     ([at, cells], index) => {
       const row: Row = { at };
       for (const [column, value] of cells) {
-        if (!fields.has(column)) fields.set(column, fieldOf(column));
+        if (!fields.has(column))
+          fields.set(
+            column,
+            column !== 'key' && options.key?.includes(column) ? undefined : fieldOf(column),
+          );
         const field = fields.get(column);
         if (field === undefined) {
           const other = others.get(column) ?? [];
@@ -339,5 +352,5 @@ export function readRows(
     },
   );
   rejectMixedUnits(source, fields.keys());
-  return { rows, ...addColumns(rows, others, isRemark, tally) };
+  return { rows, ...addColumns(rows, others, options, tally) };
 }

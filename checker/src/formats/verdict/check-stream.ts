@@ -1,13 +1,19 @@
 /** Checks the text of a transaction history without keeping the text or its events in memory. */
 
 import type { IsolationOptions, IsolationResult, TransactionEvent } from '../../index.ts';
+import { ISOLATION_LEVELS } from '../../internal/index.ts';
 import type { IsolationVerdict } from '../../internal/index.ts';
 import { HistoryError, checkTransactions } from '../../index.ts';
-import type { Note, OrderBy, Tally } from '../history-file.ts';
+import type { Note, OrderBy, Reading, ReadOptions, Tally } from '../history-file.ts';
 import { newTally } from '../history-file.ts';
 import { orderEvents } from '../jepsen/order.ts';
 import type { RecordedTransactionEvent } from '../jepsen/transaction-history.ts';
 import { parseTransactions } from '../jepsen/transaction-history.ts';
+import { openTransactions } from '../jepsen/transaction-sources.ts';
+import type { TransactionSource } from '../jepsen/transaction-sources.ts';
+import { NoStrongReading } from '../outcomes/outcomes.ts';
+import { describeQuestions, readingOf } from './questions.ts';
+import type { OpenVerdict } from './review.ts';
 
 class OutOfOrder extends Error {}
 
@@ -44,42 +50,126 @@ function* rearrange<T>(events: Iterable<T>, ranks: readonly number[]): Generator
     throw new HistoryError('the file changed during the check; check a copy of it', read);
 }
 
-type NotedResult = IsolationResult & { readonly notes: readonly Note[] };
+/** Finds out whether a committed transaction read a key that had been written before it started. */
+class LateReads {
+  hasAny = false;
+  readonly #written = new Set<unknown>();
+  readonly #isLate = new Map<unknown, boolean>();
 
-/** A proof covers only the events that were checked, so a skipped read withdraws it. */
-function withNotes(result: IsolationResult, tally: Tally): NotedResult {
-  const weaken = (verdict: IsolationVerdict): IsolationVerdict =>
-    verdict === 'valid' && tally.mayHideReads() ? 'no-anomaly-found' : verdict;
-  const levels = Object.fromEntries(
-    Object.entries(result.levels).map(([level, verdict]) => [level, weaken(verdict)]),
-  ) as IsolationResult['levels'];
-  return { ...result, verdict: weaken(result.verdict), levels, notes: tally.notes() };
+  *watch(events: Iterable<TransactionEvent>): Generator<TransactionEvent> {
+    for (const event of events) {
+      if (!this.hasAny) this.#add(event);
+      yield event;
+    }
+  }
+
+  #add({ process, type, value }: TransactionEvent): void {
+    const steps = (value ?? []).filter((step) => Array.isArray(step));
+    const isLate = steps.some(([action, key]) => action === 'r' && this.#written.has(key));
+    if (type === 'invoke') return void this.#isLate.set(process, isLate);
+    if (type === 'ok') {
+      this.hasAny = this.#isLate.get(process) ?? isLate;
+      for (const [action, key] of steps) if (action !== 'r') this.#written.add(key);
+    }
+    this.#isLate.delete(process);
+  }
 }
 
-/** `open` returns the text in chunks. It is called again if the lines may be out of order. */
-export function checkTransactionText(
-  open: () => Iterable<string>,
-  name: string,
-  { order, ...options }: IsolationOptions & { readonly order?: OrderBy },
-): NotedResult {
+/** The result for a file. `explanation` is present if the file does not support a verdict. */
+export interface TransactionFileResult extends Omit<IsolationResult, 'cause'> {
+  readonly cause?: NonNullable<IsolationResult['cause']> | OpenVerdict['cause'];
+  readonly explanation?: string;
+  readonly notes: readonly Note[];
+}
+
+const NO_WRITE_SEEN =
+  'No transaction read the write of another one, although some read its key afterward. A database that drops every write would pass too. Check that the clients share their data.';
+
+interface CheckedReading {
+  readonly result: IsolationResult;
+  readonly tally: Tally;
+  readonly hasLateReads: boolean;
+}
+
+function checkReading(
+  source: TransactionSource,
+  reading: Reading,
+  options: IsolationOptions,
+): CheckedReading {
+  const check = (events: Iterable<TransactionEvent>, tally: Tally): CheckedReading => {
+    const lateReads = new LateReads();
+    const result = checkTransactions(lateReads.watch(events), options);
+    return { result, tally, hasLateReads: lateReads.hasAny };
+  };
+  const parse = (tally: Tally): Iterable<RecordedTransactionEvent> =>
+    parseTransactions(source, reading, tally);
   try {
     const tally = newTally();
-    const events = requireLineOrder(parseTransactions(open(), name, tally), order);
-    return withNotes(checkTransactions(events, options), tally);
+    return check(
+      requireLineOrder(parse(tally), source.format === 'table' ? 'lines' : reading.order),
+      tally,
+    );
   } catch (error) {
     // Events that do not pair up can be the first sign of another order.
-    if (!(error instanceof OutOfOrder || error instanceof HistoryError)) throw error;
+    if (
+      source.format === 'table' ||
+      !(error instanceof OutOfOrder || error instanceof HistoryError)
+    )
+      throw error;
   }
   const tally = newTally();
   const ranks = orderEvents(
-    { name, text: '' },
-    Array.from(
-      parseTransactions(open(), name, tally),
-      ({ process, type, time, index, line }, at) => ({ process, type, time, index, line, at }),
-    ),
-    order === undefined ? {} : { order },
+    { name: source.name, text: '' },
+    Array.from(parse(tally), ({ process, type, time, index, line }, at) => ({
+      process,
+      type,
+      time,
+      index,
+      line,
+      at,
+    })),
+    reading,
     tally,
   ).map(({ at }) => at);
-  const events = rearrange(parseTransactions(open(), name, newTally()), ranks);
-  return withNotes(checkTransactions(events, options), tally);
+  return check(rearrange(parse(newTally()), ranks), tally);
+}
+
+const isPass = (verdict: IsolationVerdict | undefined): boolean =>
+  verdict === 'valid' || verdict === 'no-anomaly-found';
+
+/** Makes each level `unknown` that passes in `result`, but not in `confirmation`. */
+function confirm(
+  result: TransactionFileResult,
+  confirmation: IsolationResult | undefined,
+  open: OpenVerdict,
+): TransactionFileResult {
+  const levels = { ...result.levels };
+  for (const level of ISOLATION_LEVELS)
+    if (isPass(levels[level]) && !isPass(confirmation?.levels[level])) levels[level] = 'unknown';
+  const verdict = levels[result.isolation];
+  return { ...result, verdict, levels, ...(verdict !== result.verdict && open) };
+}
+
+/** Applies the rule of `review.ts` to each level. `open` returns the text in chunks, once for each pass. */
+export function checkTransactionText(
+  open: () => Iterable<string>,
+  name: string,
+  { readOptions = {}, ...options }: IsolationOptions & { readonly readOptions?: ReadOptions },
+): TransactionFileResult {
+  const source = openTransactions(open, name, readOptions.format);
+  const { tally, hasLateReads, ...checked } = checkReading(source, readOptions, options);
+  const result = { ...checked.result, notes: tally.notes() };
+  if (hasLateReads && result.counts.observedWrites === 0)
+    return confirm(result, undefined, { cause: 'inconclusive', explanation: NO_WRITE_SEEN });
+  const questions = tally.questions();
+  if (questions.length === 0) return result;
+  const reading = readingOf(questions);
+  let other: IsolationResult | undefined;
+  try {
+    other = reading && checkReading(source, { ...readOptions, ...reading }, options).result;
+  } catch (error) {
+    if (!(error instanceof NoStrongReading)) throw error;
+  }
+  const explanation = describeQuestions(questions, other?.verdict === 'violation');
+  return confirm(result, other, { cause: 'ambiguous', explanation });
 }

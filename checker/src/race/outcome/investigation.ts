@@ -12,6 +12,7 @@ import { budgetOf } from '../search/budget.ts';
 import { CaseGenerator } from '../search/generate.ts';
 import type { SearchProgress } from '../search/search.ts';
 import { Search } from '../search/search.ts';
+import { ResetError } from '../services/resetter.ts';
 import { UnrecoverableError } from '../services/unrecoverable-error.ts';
 import type { Coverage } from '../types.ts';
 import type { Baseline } from './baseline.ts';
@@ -37,6 +38,9 @@ const QUIET_RUNS = 300;
 /** Without `runs`, a search that has outlasted `TEST_MS` gets this long to examine its other failures. */
 const OVERTIME_MS = 3_000;
 
+/** Further runs cannot make up for one that had too many orders. */
+const mayClose = ({ code }: Unchecked): boolean => code !== 'too-many-orders';
+
 export interface Listener extends ExaminerListener, TriageListener {
   /** Is called after each run of the search. */
   onRun(search: Pick<Search, 'progress'>): void;
@@ -59,7 +63,7 @@ export class Investigation {
   readonly #cases: CaseGenerator;
   readonly #examiner: Examiner;
   readonly #triage: Triage;
-  readonly #warnings: Unchecked[] = [];
+  readonly #outdated: Unchecked[] = [];
   #search: Search | null = null;
 
   constructor(test: AnyRaceOptions, runner: Runner, baseline: Baseline, listener: Listener) {
@@ -82,16 +86,17 @@ export class Investigation {
       await runner.services?.open();
       await runner.checkInitialState();
       await (test.replay === undefined ? this.#findAll() : this.#replay(test.replay));
-      if (!this.#triage.hasFinding && !this.#isStopped) await runner.services?.finishRun();
+      if (!this.#triage.hasFinding && !this.#isStopped)
+        await (runner.services ?? runner.closer)?.finishRun();
     } catch (error) {
       await this.#abort(error);
     }
     const { findings, newlyAccepted, suspects } = this.#triage;
     const progress = this.#search?.progress ?? null;
     const unchecked = [
-      ...this.#examiner.doubts,
-      ...this.#triage.warnings,
-      ...this.#warnings,
+      ...this.#examiner.unresolved,
+      ...this.#triage.questions,
+      ...this.#outdated,
       ...findUnchecked(test, runner, progress),
     ];
     const left = distinct([...suspects.values()]).filter((each) => !this.#triage.isKnown(each));
@@ -122,7 +127,7 @@ export class Investigation {
   }
 
   get #isStopped(): boolean {
-    return this.#examiner.doubts.some((doubt) => hasEffect(doubt, 'fatal'));
+    return this.#examiner.unresolved.some((each) => hasEffect(each, 'fatal'));
   }
 
   /** Records an error after which no further run is possible. */
@@ -130,21 +135,26 @@ export class Investigation {
     const examiner = this.#examiner;
     const { findings } = this.#triage;
     const { lastHang } = this.#runner;
-    if (error instanceof TimedOutError) {
+    const broken = this.#runner.sharedClients?.blame(error);
+    if (broken) {
+      const fault = { kind: 'stuck', error: broken.message } as const;
+      findings.push(await examiner.describe({ run: broken.run, fault }, 'broken-client'));
+    } else if (error instanceof TimedOutError) {
       const fault = { kind: 'stuck', error: error.message } as const;
       findings.push(await examiner.describe({ run: error.run, fault }, 'timed-out'));
     } else if (error instanceof UnrecoverableError && lastHang !== null) {
       const finding = await examiner.describe(lastHang, 'unrecoverable');
       if (this.#runner.isPremature(lastHang))
-        return void examiner.doubts.push({ code: 'unfinished-jobs', finding });
+        return void examiner.unresolved.push({ code: 'unfinished-jobs', finding });
       findings.push(finding);
     } else if (!(
       error instanceof UnrecoverableError ||
       error instanceof StalledError ||
+      error instanceof ResetError ||
       findings.length > 0
     ))
       throw error;
-    examiner.doubts.push({
+    examiner.unresolved.push({
       code: 'aborted',
       detail: error instanceof Error ? error.message : String(error),
     });
@@ -153,7 +163,7 @@ export class Investigation {
   async #replay(replay: string): Promise<void> {
     const plan = loadPlan(this.#runner, 'replay', replay);
     // Refuting a failure changes the conditions of the next attempt, such as its use of real time.
-    while (this.#examiner.doubts.length === 0) {
+    while (this.#examiner.unresolved.length === 0) {
       const { run, fault } = await replayPlan(this.#runner, plan, false);
       if (fault === null) return this.#triage.record({ run, fault }, null);
       const finding = await this.#examiner.examineReplay({ run, fault });
@@ -174,7 +184,7 @@ export class Investigation {
     const test = this.#test;
     const runner = this.#runner;
     const triage = this.#triage;
-    const { doubts } = this.#examiner;
+    const { unresolved } = this.#examiner;
     const { minRuns } = budgetOf(test);
     const isAccepting = this.#isAccepting;
     let startMs = runner.now();
@@ -202,10 +212,10 @@ export class Investigation {
         (isAccepting || !triage.hasFinding) &&
         ((triage.suspects.size > 0 && counts.scheduled < minRuns) ||
           (test.allowInconclusive !== true &&
-            (doubts.length > 0 || findGaps(test, runner).length > 0))),
+            (unresolved.length > 0 || findGaps(test, runner).some(mayClose)))),
       isOver: () =>
         this.#isStopped ||
-        (counts.concurrent > 0 && doubts.length > 0) ||
+        (counts.concurrent > 0 && unresolved.length > 0) ||
         (triage.hasFinding && !isAccepting && this.#hasFoundEnough(search)),
     });
     const { counts } = search.progress;
@@ -244,7 +254,7 @@ export class Investigation {
     const replays = replayedFile === null ? [] : loadReplayStrings(replayedFile);
     const saved = replays.flatMap((replay) => this.#planOf(replay) ?? []);
     if (saved.length < replays.length)
-      this.#warnings.push({ code: 'outdated-failure', names: [String(replayedFile)] });
+      this.#outdated.push({ code: 'outdated-failure', names: [String(replayedFile)] });
     await this.#replayAccepted();
     const passed: Plan[] = [];
     let realMs = Infinity;
