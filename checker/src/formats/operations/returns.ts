@@ -269,7 +269,7 @@ function withResults(
   meaning: ResultMeaning,
 ): HistoryFile {
   const { model } = history;
-  const acknowledged = new Set(
+  const acknowledged = new Set<string>(
     replies.flatMap(({ id, value }) =>
       /^(?:true|:?ok)$/i.test(String(value)) ? (history.operations[id]?.input.kind ?? []) : [],
     ),
