@@ -64,6 +64,10 @@ export interface AttemptConditions extends Conditions {
   readonly isKnownHang?: (run: Run) => boolean;
 }
 
+/** Returns null unless `exhaustive` lists the calls. */
+const exhaustiveMethodsOf = ({ exhaustive }: AnyRaceOptions): string[] | null =>
+  typeof exhaustive === 'object' ? exhaustive.flat().map(([method]) => method) : null;
+
 export class Runner {
   readonly seed: number;
   readonly methods: readonly string[];
@@ -108,8 +112,7 @@ export class Runner {
     const serviceLateMs = test.lateMs ?? SERVICE_MAX_DELAY_MS;
     const settings = test.services === undefined ? null : parseServices(test.services);
     const services = settings && new Services(settings, hasSpecification, serviceLateMs, test);
-    const listedMethods =
-      typeof test.exhaustive === 'object' ? test.exhaustive.flat().map(([method]) => method) : null;
+    const listedMethods = exhaustiveMethodsOf(test);
     this.#test = test;
     this.now = now;
     this.accepted = new AcceptedDamage(accepted);
@@ -117,9 +120,8 @@ export class Runner {
     this.#lateMs = services === null ? test.lateMs : serviceLateMs;
     this.services = services;
     this.seed = test.seed ?? defaultSeed();
-    this.methods = [
-      ...new Set([...Object.keys({ ...test.calls, ...test.then }), ...(listedMethods ?? [])]),
-    ];
+    const declared = Object.keys({ ...test.calls, ...test.then });
+    this.methods = [...new Set([...declared, ...(listedMethods ?? [])])];
     const ignored = new Ignored(test.ignore);
     this.variety = new Variety(ignored);
     this.evidence = new EvidenceTracker({
