@@ -165,7 +165,7 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
 
   describe('with faults', () => {
     const set = () => rows('update tally set n = 1');
-    const inQuestion = (table: string) => new RegExp(`^race: inconclusive.*ignore: \\['${table}`);
+    const inQuestion = (table: string) => new RegExp(`^race: inconclusive.*ignore: \\[.*'${table}`);
     const retry = (work: () => Promise<unknown>) => work().catch(work);
     it.each<[string, () => Promise<unknown>, RegExp | string]>([
       ['finds an increment that a retry applies twice', () => retry(add), WRONG_DATA],
