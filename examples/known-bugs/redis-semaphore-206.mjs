@@ -21,5 +21,6 @@ await race({
   reset: () => Promise.all([redis.flushdb(), redis.script('FLUSH')]),
   object: () => ({ work }),
   calls: { work: [fc.constantFrom(10, 50, 100)] },
+  constantResults: true,
 });
 redis.disconnect();

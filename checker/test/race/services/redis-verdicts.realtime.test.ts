@@ -81,7 +81,11 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
       return n;
     };
     expect(
-      await search(op, { object: () => ({ op, read }), calls: { op: [fc.constant(1)], read: [] } }),
+      await search(op, {
+        object: () => ({ op, read }),
+        calls: { op: [fc.constant(1)], read: [] },
+        runs: 60,
+      }),
     ).toMatch(/^race: inconclusive.*`compareData: true`.*`ignore: \['seen']`/);
   });
 
