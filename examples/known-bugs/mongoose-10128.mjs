@@ -25,7 +25,7 @@ await race({
   },
   object: () => ({ setPrice }),
   calls: { setPrice: [fc.constantFrom(1, 2)] },
-  mayRefuse: (outcome) => /VersionError/.test(outcome),
+  mayRefuse: (outcome) => /VersionError|DocumentNotFoundError/.test(outcome),
   invariant: (_, calls) => calls.every(({ result }) => result !== 'stale'),
 });
 await mongoose.disconnect();
