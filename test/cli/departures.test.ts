@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { parseSeconds } from '../../src/cli/arguments/flags.ts';
 import { formatRun } from '../../src/schemas/run.ts';
 import { simulateRecord, STALE_READ } from '../report/records.ts';
-import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
+import { createCliHarness } from './cli-harness.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);

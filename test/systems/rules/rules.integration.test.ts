@@ -55,9 +55,9 @@ const define = (rule: Rule, options = {}) =>
     rules: {
       paid: wrapping(rule, (system) =>
         rule({
-          ...(system as unknown as SettledSystem),
-          ms: Date.now() - system.context.startMs,
-          nth: system.context.checks++,
+          ...system,
+          ms: Date.now() - Object(system.context).startMs,
+          nth: Object(system.context).checks++,
         }),
       ),
     },

@@ -43,7 +43,7 @@ const define = (rule: Rule, { chargeMs = 0, sweepMs = 0, pollMs = 0, ...options 
         rule(
           system.acknowledged('place').map(({ result }) => result.id),
           (id) => get(`${system.nodes[0].url}/read/${id}`),
-          system as unknown as SettledSystem,
+          system,
         ),
       ),
     },
@@ -85,6 +85,7 @@ const each =
   (check: (order: Order, id: string) => unknown): Rule =>
   async (ids, read) => {
     for (const id of ids) await check(await read(id), id);
+    return true;
   };
 const asserts = each((order) => assert.equal(order?.charges, 1));
 const throws = each((order) => {
@@ -103,6 +104,7 @@ describe('a rule that throws', () => {
       'nothing, but polls forever',
       async ([id = ''], read) => {
         while ((await read(id))?.charges !== 1) await sleep(2000);
+        return true;
       },
     ],
     [
@@ -242,7 +244,7 @@ describe('a forgotten await', () => {
       (...args) => Promise.race([asserts(...args), sleep(200).then(() => assert.fail('timeout'))]),
     ],
     ['leaves a cleanup running', async (...args) => void [await asserts(...args), sleep(10)]],
-    ['builds a query that it never sends', () => void new Promise(() => undefined)],
+    ['builds a query that it never sends', () => Boolean(new Promise(() => undefined))],
     ['ignores the body of a response', async (_, __, { nodes }) => (await fetch(nodes[0].url)).ok],
   ])('is not reported for a rule that %s', async (_, rule) => {
     expect(await verdictOf(rule, CALM)).toMatch(PASS);
