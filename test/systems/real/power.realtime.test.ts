@@ -48,8 +48,8 @@ describe.skipIf(lacksFuse)('power loss on a server', () => {
     ];
     const { outcome } = await executeAndCheck(running, scenario([operations], [POWER_LOSS, full]));
     const completions = outcome.history.filter(({ type }) => type !== 'invoke');
-    expect(completions.map(({ type }) => type)).toEqual(['ok', 'info', 'fail', 'ok']);
-    expect(completions.at(-1)).toMatchObject({ output: '1' });
+    expect(completions.map(({ type }) => type)).toEqual(['ok', 'info', 'fail', 'ok', 'ok']);
+    expect(completions[3]).toMatchObject({ output: '1' });
   });
 });
 
