@@ -236,11 +236,11 @@ async function runExtraCases(context: ExaminerContext, examiner: Examiner): Prom
 }
 
 async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tally> {
-  const { request, hosts, generator, deadline, reporter } = started;
+  const { request, generator, deadline, reporter } = started;
   const before = request.before ?? null;
   if (hasOpened(request, before?.sum.cases ?? 0))
     deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
-  const planner = await plannerFor(request, generator, hosts.running, before?.planStart ?? 0);
+  const planner = plannerFor(request, generator, before?.planStart ?? 0);
   const tally = (reporter.tally = newTally(before, noveltySearchFor(request, generator), planner));
   const context = { ...started, tally };
   const examiner = new Examiner(context);

@@ -5,7 +5,7 @@ import type { Generator } from '../generate/generate.ts';
 import { allowsDenseCases, DEFAULT_LIMITS, generateDraft } from '../generate/generate.ts';
 import { completeScenario } from '../generate/interpret.ts';
 import { stageOf } from '../generate/stage.ts';
-import type { HostName, RunningSystem, SystemUnderTest } from '../run/system.ts';
+import type { HostName, SystemUnderTest } from '../run/system.ts';
 import { hasPlan, waitsToSettle } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { CaseSettings } from './entry.ts';
@@ -63,12 +63,11 @@ interface PlanRequest {
 }
 
 /** Returns null if all cases are random. `start` is the number of the plan's first case. */
-export async function plannerFor(
+export function plannerFor(
   { system, host, seed, guarantees }: PlanRequest,
   generator: Generator,
-  _running: RunningSystem,
   start: number,
-): Promise<Planner | null> {
+): Planner | null {
   const { workload, faults, faultsMax, replicas, guarantees: field } = generator.settings;
   if (workload?.runsServers !== true || system.cases !== undefined || faults.length === 0)
     return null;

@@ -75,10 +75,9 @@ async function plannedCases(name: string, changes = {}, outcome = OUTCOME) {
     ...changes,
   });
   const settings = await generatorSettingsFor(system, 'sim', 3);
-  const running = { execute: async () => EMPTY_OUTCOME, stop: async () => undefined };
   const request = { system, host: 'sim', seed: 1, guarantees: ['linearizable'] } as const;
   const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
-  const planner = await plannerFor(request, generator, running, 0);
+  const planner = plannerFor(request, generator, 0);
   if (planner === null) throw new Error('the campaign has no planner');
   return Array.from({ length: 30 }).flatMap(() => {
     for (let due = planner.due; due; due = planner.due)

@@ -10,7 +10,6 @@ import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
 import { NO_OBSERVATION } from '../../../src/lab/plan/observation.ts';
 import type { PlannedCase } from '../../../src/lab/plan/planner.ts';
 import { plannerFor } from '../../../src/lab/plan/prepare.ts';
-import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
 
 export const node = { entry: 'server.mjs' };
 export const operationsOn = (key: fc.Arbitrary<string>) => ({
@@ -36,9 +35,8 @@ export async function plan(
   });
   const settings = await generatorSettingsFor(system, host, 3);
   const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
-  const running = { execute: async () => EMPTY_OUTCOME, stop: async () => undefined };
   const request = { system, host, seed: 1, guarantees: ['linearizable'] } as const;
-  const planner = await plannerFor(request, generator, running, 0);
+  const planner = plannerFor(request, generator, 0);
   if (planner === null) throw new Error('the campaign has no planner');
   const cases = Array.from({ length: count }, () => {
     while (planner.due) planner.learn(planner.due[0], observe(planner.due[1]));
