@@ -33,7 +33,7 @@ type Returns = ResultMeaning | 'ignored' | undefined;
 type Update = Reply & { readonly input: UpdateInput };
 
 /** The operations whose results can have several meanings. */
-const UPDATE_KINDS: Partial<Record<ModelName, readonly string[]>> = {
+export const UPDATE_KINDS: Partial<Record<ModelName, readonly string[]>> = {
   register: ['write'],
   'cas-register': ['write'],
   'swap-register': ['swap'],

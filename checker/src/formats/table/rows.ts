@@ -60,6 +60,9 @@ function fieldOf(column: string): Field | undefined {
   return FIELDS.get(normalize(column)) ?? (time === null ? undefined : time[1] ? 'start' : 'end');
 }
 
+/** A log may have these beside the real client and end time, so they yield to another column. */
+const YIELDS = /^(?:pid|responsetime.*)$/;
+
 /** Throws `FormatError` if the names of the time columns state different units. */
 function rejectMixedUnits(source: Source, columns: Iterable<string>): void {
   const columnByUnit = new Map<string, string>();
@@ -314,6 +317,10 @@ function* jsonCells(
   }
 }
 
+const yieldsToAnother = (column: string, cells: Cells): boolean =>
+  YIELDS.test(normalize(column)) &&
+  cells.some(([other]) => !YIELDS.test(normalize(other)) && fieldOf(other) === fieldOf(column));
+
 /** Parses the rows of a table. Throws `FormatError` for invalid syntax or ambiguous columns. */
 export function readRows(
   source: Source,
@@ -331,7 +338,9 @@ export function readRows(
         if (!fields.has(column))
           fields.set(
             column,
-            column !== 'key' && options.key?.includes(column) ? undefined : fieldOf(column),
+            (column !== 'key' && options.key?.includes(column)) || yieldsToAnother(column, cells)
+              ? undefined
+              : fieldOf(column),
           );
         const field = fields.get(column);
         if (field === undefined) {
@@ -351,6 +360,9 @@ export function readRows(
       return row;
     },
   );
-  rejectMixedUnits(source, fields.keys());
+  rejectMixedUnits(
+    source,
+    [...fields.keys()].filter((column) => !others.has(column)),
+  );
   return { rows, ...addColumns(rows, others, options, tally) };
 }

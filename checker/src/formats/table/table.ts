@@ -22,7 +22,7 @@ import { renameOperation } from '../operations/rename.ts';
 import { isFailure, meaningOf } from '../outcomes/spellings.ts';
 import { CallReader } from './calls.ts';
 import type { Call } from './calls.ts';
-import { isNull, parseCell, textOf } from './cells.ts';
+import { isDefault, isNull, parseCell, textOf } from './cells.ts';
 import { expandDrainRows } from './drains.ts';
 import { askAboutOverlaps } from './overlaps.ts';
 import { looksLikeJsonRows, readRows } from './rows.ts';
@@ -153,8 +153,14 @@ function skipFaults(rows: readonly Row[], options: ReadOptions, tally: Tally): R
   });
 }
 
-function countUnchecked({ value, output }: Row, { f, outcome, result }: Call, tally: Tally): void {
+function countUnchecked(
+  { value, output, from, to }: Row,
+  { f, outcome, result }: Call,
+  tally: Tally,
+): void {
   if (outcome === 'fail') tally.count('failed operations, which had no effect');
+  if (f !== 'cas' && f !== 'transfer' && !(isDefault(from) && isDefault(to)))
+    tally.count('old or new values beside operations other than cas and transfer, ignored');
   if (!QUERIES.includes(f)) return;
   if (outcome === 'pending' && result !== null)
     tally.count('results of reads with an unknown outcome, not checked');

@@ -4,6 +4,7 @@ import { checkable } from './checkable.ts';
 import type { HistoryFile, HistoryOf, ModelName, Note } from '../history-file.ts';
 import { outcomesFlag } from '../outcomes/outcomes.ts';
 import { findUnwritten } from '../outcomes/placeholders.ts';
+import { keyQuestion } from './questions.ts';
 import { checkOperations } from '../../index.ts';
 
 const STATES_MAX = 20_000;
@@ -61,11 +62,20 @@ function suggestOutcome(history: HistoryFile): Note[] {
   return [{ count: 1, text }];
 }
 
+/** The violation stands with every key, but its explanation treats the possible keys as ignored. */
+function suggestKey(history: HistoryFile): Note[] {
+  if (!history.possibleKeys?.length) return [];
+  const { subject, remedy } = keyQuestion(history, history.possibleKeys.slice(0, 1));
+  const text = `hint: there is a violation in any case, but its explanation depends on ${subject}. ${remedy}`;
+  return [{ count: 1, text }];
+}
+
 export function collectHints(history: HistoryFile, anomaly: string | null): Note[] {
   const { initial } = history;
   if (anomaly === null) return [];
   const example = initial === undefined ? suggestInitialValue(history, anomaly) : undefined;
-  if (example === undefined) return suggestOutcome(history);
+  const others = [...suggestKey(history), ...suggestOutcome(history)];
+  if (example === undefined) return others;
   const text = `hint: if the object had an initial value, specify it, for example with --initial ${example}`;
-  return [{ count: 1, text }, ...suggestOutcome(history)];
+  return [{ count: 1, text }, ...others];
 }
