@@ -32,7 +32,8 @@ const isLinearizable = (wrap: (database: Database) => Database): fc.IAsyncProper
       }
     });
     await scheduler.waitFor(Promise.all(runs));
-    expect(recorder.history).toBeLinearizable(kvModel);
+    // fast-check also generates plans without any operation.
+    expect(recorder.history).toBeLinearizable(kvModel, { strict: false });
   });
 
 async function perform(store: Database, input: KvInput): Promise<string | null> {
