@@ -18,6 +18,7 @@ import type { GuaranteeResult, SessionMapping } from './guarantees.ts';
 import { checkGuarantees, GUARANTEE_STATES_MAX } from './guarantees.ts';
 import { asChecker } from './checker-errors.ts';
 import { describeModelError } from './model-error.ts';
+import { unlessModelLoops } from './model-loop.ts';
 import type { AnyModel } from './operations.ts';
 import { NO_REPLICA } from './observations.ts';
 import { isWriteLost, LOST_WRITE_NOTE } from './lost-write.ts';
@@ -423,7 +424,16 @@ export function checkVerdict(
   sessionOf: SessionMapping = (process) => process,
   statesMax: number | null = null,
 ): RunCheckResult {
-  return asChecker(() => checkOutcome(outcome, guarantees, sessionOf, statesMax, false));
+  const check = (given: CheckableOutcome): RunCheckResult =>
+    checkOutcome(given, guarantees, sessionOf, statesMax, false);
+  const { model } = outcome;
+  const result = asChecker(() =>
+    model ? unlessModelLoops(model, (each) => check({ ...outcome, model: each })) : check(outcome),
+  );
+  if (typeof result !== 'string') return result;
+  // A crash or a stall needs no model.
+  const { model: _model, witness: _witness, ...rest } = outcome;
+  return check({ ...rest, history: [], undecided: result });
 }
 
 const defaultGuarantees = ({ eventual }: CheckableOutcome): readonly Guarantee[] =>

@@ -3,6 +3,7 @@
 
 import type { Operation as Call } from 'linlab/porcupine';
 import type { AnyModel, Operation } from './operations.ts';
+import { HostError } from './system.ts';
 
 const EXAMPLE_LENGTH_MAX = 120;
 
@@ -37,6 +38,7 @@ export function describeModelError(
   calls: readonly Call<Operation, unknown>[],
   error: unknown,
 ): string {
+  if (error instanceof HostError) return error.message;
   return [
     `the operations or results do not seem to fit the model ${name}`,
     `Received: ${exampleCalls(calls).join(', ')}`,

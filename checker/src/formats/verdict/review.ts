@@ -109,9 +109,9 @@ export function findMissingEvidence(
 
 /** A table of updates without any result may keep the results in a column that has an unknown name. */
 function findMissingColumn({ format, model, operations }: HistoryFile): string | undefined {
-  const isBlind = ({ input, output }: Operations[number]): boolean =>
-    (output ?? null) === null &&
-    UPDATE_KINDS[model]?.includes((input as { kind: string }).kind) === true;
+  const isBlind = (each: Operations[number]): boolean =>
+    (each.return === null || (each.output ?? null) === null) &&
+    UPDATE_KINDS[model]?.includes((each.input as { kind: string }).kind) === true;
   return format === 'table' && (operations as Operations).every(isBlind)
     ? 'No result was checked, because the table has only updates. If a column holds their results, rename it to "result". Otherwise record reads too.'
     : undefined;

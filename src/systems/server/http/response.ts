@@ -116,9 +116,10 @@ export async function performHttpOperation(
         : body.slice(0, EXCERPT_LENGTH);
       const expected = Object.keys(answers).join(' or ');
       const received = detail === '' ? String(status) : `${String(status)} (${detail})`;
-      throw new Error(
-        `${label}: expected status ${expected}, received ${received}; add ${String(status)} to \`answers\` if it is a valid result`,
-      );
+      // A server error leaves the outcome unknown, so it is never a result.
+      const remedy =
+        status < 500 ? `; add ${String(status)} to \`answers\` if it is a valid result` : '';
+      throw new Error(`${label}: expected status ${expected}, received ${received}${remedy}`);
     }
     request = next;
   }
