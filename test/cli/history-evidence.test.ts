@@ -18,6 +18,17 @@ describe.each(['check --spec kv', 'recheck'])('%s', (command) => {
   const run = (...flags: string[]) =>
     cli.run(...command.split(' '), cli.write('open.json', text), ...flags);
 
+  it('needs every operation type to complete only with --strict', async () => {
+    const put = { ...invoke({ kind: 'put', key: 'x', value: '1' }), process: 1 };
+    const answered = [put, ...events, { process: 0, type: 'ok', time: 1, output: null }];
+    const file = cli.write(
+      'put.json',
+      JSON.stringify({ events: answered, format: 'linlab/history@1' }),
+    );
+    expect((await cli.run(...command.split(' '), file)).code).toBe(0);
+    expect((await cli.run(...command.split(' '), file, '--strict')).code).toBe(2);
+  });
+
   it('says that no operation completed, and that --clients has no effect', async () => {
     const { code, stdout } = await run('--clients', '2');
     expect(code).toBe(2);

@@ -43,6 +43,7 @@ const FLAGS = {
   'max-memory': { type: 'string' },
   json: { type: 'boolean' },
   html: { type: 'string' },
+  strict: { type: 'boolean' },
   'no-explain': { type: 'boolean' },
   to: { type: 'string' },
   out: { type: 'string' },
@@ -77,6 +78,7 @@ const ISOLATION_FLAGS: readonly Flag[] = [
   'max-states',
   'max-ms',
   'json',
+  'strict',
   'html',
   'no-explain',
 ];
@@ -91,6 +93,7 @@ const COMMANDS = {
     'max-states',
     'max-ms',
     'max-memory',
+    'strict',
     'html',
     'no-explain',
   ],
@@ -114,6 +117,7 @@ export interface Arguments {
   readonly limits: Limits;
   readonly isJson: boolean;
   readonly shouldExplain: boolean;
+  readonly isStrict: boolean;
   readonly isEventual: boolean;
   /** Warnings about arguments that were accepted but have no effect. */
   readonly warnings: readonly string[];
@@ -138,6 +142,7 @@ export function readArguments(argv: readonly string[]): Arguments {
     limits: parseLimits(values),
     isJson: values.has('json'),
     shouldExplain: !values.has('no-explain'),
+    isStrict: values.has('strict'),
     isEventual: values.has('eventual'),
     warnings: collectWarnings(command, files, values),
     html: values.get('html') ?? null,

@@ -23,6 +23,7 @@ export interface CheckRequest {
   readonly readOptions: ReadOptions;
   readonly limits: Limits;
   readonly shouldExplain: boolean;
+  readonly isStrict?: boolean;
   readonly isEventual: boolean;
   readonly wantsPage: boolean;
 }
@@ -140,7 +141,7 @@ export async function checkSources(
   const startTime = performance.now();
   const msSoFar = (): number => Math.round((performance.now() - startTime) * 1000) / 1000;
   if (request.isEventual) return reportEventual(request, history, sources, msSoFar);
-  const decision = checkFile(history, {
+  const checked = checkFile(history, {
     limits: {
       ...searchLimits(request.limits, operations.length),
       signal: observer.signal,
@@ -148,12 +149,13 @@ export async function checkSources(
         observer.onPhase({ kind: 'searching', states, elapsedMs }),
     },
   });
-  const { result } = decision;
   const checkMs = msSoFar();
-  const isPass = result.verdict === 'linearizable';
-  const evidence = isPass
-    ? evidenceOfOperations<unknown, unknown>(operations, history.failed).evidence
-    : null;
+  const { evidence = null, warnings: gaps = [] } =
+    checked.result.verdict === 'linearizable'
+      ? evidenceOfOperations<unknown, unknown>(operations, history.failed)
+      : {};
+  const decision = request.isStrict && gaps.length > 0 ? withoutPass(checked, gaps) : checked;
+  const { result } = decision;
   const context = { request, history, sources, evidence };
   const buildReport = (found: FileCheck, ms: number): CheckReport => ({
     output: buildOutput({ model, operations }, found, { ...context, ms }),
@@ -181,6 +183,12 @@ export async function checkSources(
   const ms = shouldExplain ? msSoFar() : checkMs;
   return withPage(buildReport(diagnosis, ms), diagnosis);
 }
+
+const withoutPass = (check: FileCheck, sentences: readonly string[]): FileCheck => ({
+  ...check,
+  result: { verdict: 'unknown', cause: 'inconclusive', states: check.result.states },
+  sentences,
+});
 
 function reportEventual(
   request: CheckRequest,

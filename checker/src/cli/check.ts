@@ -75,13 +75,14 @@ async function checkEntry(
   onVerdict: (verdict: CheckReport) => void,
 ): Promise<CheckOutcome> {
   if (entry === undefined) throw new RangeError('history index is out of range');
-  const { readOptions, limits, shouldExplain, isEventual, html } = args;
+  const { readOptions, limits, shouldExplain, isStrict, isEventual, html } = args;
   const { name } = entry;
   const request: CheckRequest = {
     name,
     readOptions,
     limits,
     shouldExplain,
+    isStrict,
     isEventual,
     wantsPage: html !== null,
   };

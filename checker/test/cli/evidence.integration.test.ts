@@ -48,3 +48,17 @@ it.each(['models kv', '--version --json', 'convert --independent --no-independen
     expect((await runInProcess(line.split(' '))).stderr).toContain('has no effect');
   },
 );
+
+it('needs overlapping clients only with --strict', async () => {
+  const input = '0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 1\n';
+  expect((await run(['check', '-'], { input })).code).toBe(0);
+  expect((await run(['check', '-', '--strict'], { input })).code).toBe(2);
+  expect((await run(['check', '-', '--strict'], { input: twoWrites('ok') })).code).toBe(0);
+});
+
+it('needs a transaction that reads the write of another one only with --strict', async () => {
+  const input = '{:process 0 :type :ok :f :txn :value [[:r :x []]]}\n';
+  const check = ['check', '-', '--isolation', 'serializable'];
+  expect((await run(check, { input })).code).toBe(0);
+  expect((await run([...check, '--strict'], { input })).code).toBe(2);
+});

@@ -17,6 +17,9 @@ import {
 import { examples } from './help.ts';
 import type { HistoryFlags } from '../history/history-check.ts';
 
+const strictFlag = (): Option =>
+  new Option('--strict', 'for a pass, every operation type must complete and clients must overlap');
+
 /** Repeats the checker's `MODEL_NAMES`, so that other commands do not load its parsers. */
 const MODELS = [
   ...SPECS,
@@ -84,6 +87,7 @@ function addCheck(program: Command, context: Context): void {
     .addOption(describeDefault(guaranteeFlag(), 'linearizable'))
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())
+    .addOption(strictFlag())
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab check history.edn --spec cas-register'))
     .action(async (file: string, flags: CheckFlags) => {
@@ -100,6 +104,7 @@ function addRecheck(program: Command, context: Context): void {
     .addOption(savedGuaranteeFlag())
     .addOption(clientsFlag())
     .addOption(checkBudgetFlag())
+    .addOption(strictFlag())
     .addOption(jsonFlag())
     .addHelpText('after', examples('linlab recheck run.json --guarantee sequential'))
     .action(async (file: string, flags: HistoryFlags) => {

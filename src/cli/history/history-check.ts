@@ -86,6 +86,7 @@ export interface HistoryFlags {
   readonly guarantee?: readonly Guarantee[];
   readonly clients?: number;
   readonly checkBudget?: number;
+  readonly strict?: true;
   readonly json?: true;
 }
 
@@ -284,7 +285,7 @@ function findGap(history: History<unknown, unknown>): string | undefined {
 }
 
 /** Adds notes, warnings and, for a pass, statistics on how much the history exercised the system. */
-function finalOutput(checked: CheckedHistory, { clients }: HistoryFlags): CheckOutput {
+function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags): CheckOutput {
   const { history, foreign, notes = [] } = checked;
   const warnings = [...(checked.warnings ?? [])];
   if (clients !== undefined && checked.output.guarantees === undefined) {
@@ -292,13 +293,12 @@ function finalOutput(checked: CheckedHistory, { clients }: HistoryFlags): CheckO
   }
   const output = { ...checked.output, ...(notes.length > 0 && { notes }), warnings };
   if (!isPass(output)) return output;
+  const { evidence, warnings: gaps } = foreign
+    ? evidenceOfOperations<unknown, unknown>(foreign.operations, foreign.failed)
+    : evidenceOfEvents(history);
+  const pass = { ...output, evidence };
   // The checker has already reviewed the pass of another tool's file.
-  if (foreign) {
-    const { evidence } = evidenceOfOperations<unknown, unknown>(foreign.operations, foreign.failed);
-    return { ...output, evidence };
-  }
-  const pass = { ...output, evidence: evidenceOfEvents(history).evidence };
-  const gap = findGap(history);
+  const gap = (foreign ? undefined : findGap(history)) ?? (strict && gaps[0]);
   return gap === undefined ? pass : withoutVerdict(pass, gap);
 }
 

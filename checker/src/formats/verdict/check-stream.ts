@@ -83,7 +83,7 @@ export interface TransactionFileResult extends Omit<IsolationResult, 'cause'> {
 }
 
 const NO_WRITE_SEEN =
-  'No transaction read the write of another one, although some read its key afterward. A database that drops every write would pass too. Check that the clients share their data.';
+  'No transaction read the write of another one, so a database that drops every write would pass too. Check that the clients share their data.';
 
 interface CheckedReading {
   readonly result: IsolationResult;
@@ -150,6 +150,12 @@ function confirm(
   return { ...result, verdict, levels, ...(verdict !== result.verdict && open) };
 }
 
+/** Withdraws each pass if no transaction has read the write of another one. */
+export const requireObservedWrite = (result: TransactionFileResult): TransactionFileResult =>
+  result.counts.observedWrites === 0
+    ? confirm(result, undefined, { cause: 'inconclusive', explanation: NO_WRITE_SEEN })
+    : result;
+
 /** Applies the rule of `review.ts` to each level. `open` returns the text in chunks, once for each pass. */
 export function checkTransactionText(
   open: () => Iterable<string>,
@@ -159,8 +165,7 @@ export function checkTransactionText(
   const source = openTransactions(open, name, readOptions.format);
   const { tally, hasLateReads, ...checked } = checkReading(source, readOptions, options);
   const result = { ...checked.result, notes: tally.notes() };
-  if (hasLateReads && result.counts.observedWrites === 0)
-    return confirm(result, undefined, { cause: 'inconclusive', explanation: NO_WRITE_SEEN });
+  if (hasLateReads && result.counts.observedWrites === 0) return requireObservedWrite(result);
   const questions = tally.questions();
   if (questions.length === 0) return result;
   const reading = readingOf(questions);
