@@ -28,6 +28,12 @@ describe.each(releasesWith('default'))('a default campaign of %s', (release) => 
     const command = 'run --resume killed-default --workers 1 --json';
     const { code, stdout, stderr } = await cli.runWith({ env: process.env }, ...command.split(' '));
     expect(code, stderr).toBe(0);
-    expect(JSON.parse(stdout)).toMatchObject({ ...PASSED, seed: 1, deployed: STAGES });
+    expect(JSON.parse(stdout)).toMatchObject({
+      ...PASSED,
+      cases: 6,
+      firstStage: PASSED,
+      seed: 1,
+      deployed: STAGES,
+    });
   });
 });

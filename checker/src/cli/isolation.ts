@@ -1,6 +1,5 @@
 /** Implements `porcupine-ts check --isolation`, which checks histories of transactions. */
 
-import { requireObservedWrite } from '../formats/verdict/check-stream.ts';
 import type { IsolationLevel } from '../index.ts';
 import type { IsolationVerdict } from '../internal/index.ts';
 import { ISOLATION_LEVELS } from '../internal/index.ts';
@@ -68,12 +67,11 @@ export async function isolationCommand(
   const codes: ExitCode[] = [];
   for (const entry of entries) {
     try {
-      const checked = await runJob(io, {
+      const result = await runJob(io, {
         job: 'isolation',
         history: await entry.open(),
-        options: { ...limits, readOptions, isolation, initial },
+        options: { ...limits, readOptions, isolation, initial, isStrict: args.isStrict },
       });
-      const result = args.isStrict ? requireObservedWrite(checked) : checked;
       if (args.isJson) print(io, JSON.stringify({ format: FORMAT, file: entry.name, ...result }));
       else printResult(io, entries.length > 1 ? `${entry.name}: ` : '', result, args.shouldExplain);
       const { cause: _cause, explanation, ...shown } = result;

@@ -248,7 +248,7 @@ describe.skipIf(missing('redis'))('cases that crash their process', () => {
     const result = await cli.run(...argv);
     stop.abort();
     expect(result.code).toBe(255);
-    expect(result.stderr).toMatch(/cases 0 to 31 .* 3 worker processes died.* code 7/);
+    expect(result.stderr).toMatch(/cases 0 to 31 .* 3 worker processes died.*SIGKILL/);
     expect((await pendingWorker).code).toBe(130);
   });
 });

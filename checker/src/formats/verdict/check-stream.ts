@@ -150,22 +150,23 @@ function confirm(
   return { ...result, verdict, levels, ...(verdict !== result.verdict && open) };
 }
 
-/** Withdraws each pass if no transaction has read the write of another one. */
-export const requireObservedWrite = (result: TransactionFileResult): TransactionFileResult =>
-  result.counts.observedWrites === 0
-    ? confirm(result, undefined, { cause: 'inconclusive', explanation: NO_WRITE_SEEN })
-    : result;
+interface TextOptions extends IsolationOptions {
+  readonly readOptions?: ReadOptions;
+  /** Requires a read of another transaction's write, even if no key was read after a write. */
+  readonly isStrict?: boolean;
+}
 
 /** Applies the rule of `review.ts` to each level. `open` returns the text in chunks, once for each pass. */
 export function checkTransactionText(
   open: () => Iterable<string>,
   name: string,
-  { readOptions = {}, ...options }: IsolationOptions & { readonly readOptions?: ReadOptions },
+  { readOptions = {}, isStrict, ...options }: TextOptions,
 ): TransactionFileResult {
   const source = openTransactions(open, name, readOptions.format);
   const { tally, hasLateReads, ...checked } = checkReading(source, readOptions, options);
   const result = { ...checked.result, notes: tally.notes() };
-  if (hasLateReads && result.counts.observedWrites === 0) return requireObservedWrite(result);
+  if ((isStrict || hasLateReads) && result.counts.observedWrites === 0)
+    return confirm(result, undefined, { cause: 'inconclusive', explanation: NO_WRITE_SEEN });
   const questions = tally.questions();
   if (questions.length === 0) return result;
   const reading = readingOf(questions);
