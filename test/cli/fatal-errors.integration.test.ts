@@ -40,6 +40,7 @@ describe('a fatal error', () => {
     ['exit-in-invariant', 'sim', '2', 0, /called process.exit\(0\) at .*fatal-system.ts/],
     ['exit-in-reset', 'live', '1', 1, /called process.exit\(0\) at .*reset/],
     ['loop', 'live', '1', 0, /loops forever in perform \(.*fatal-system.ts:\d+\)/],
+    ['loops', 'live', '1', 0, /loops forever in spin/],
     ['leak', 'sim', '1', 0, /ran out of memory.*--max-old-space-size/],
   ])(
     'from %s on %s with %s workers ends the campaign with a named case and a report',

@@ -140,7 +140,9 @@ export function watchForFatalErrors(
  * Terminated callbacks never report their completion, so Node would otherwise abort.
  */
 function forgetCallbacks(): void {
-  process.setUncaughtExceptionCaptureCallback(() => undefined);
+  // A second loop can be stopped before `reportStop` has removed the callback of the first.
+  if (!process.hasUncaughtExceptionCaptureCallback())
+    process.setUncaughtExceptionCaptureCallback(() => undefined);
   Reflect.get(process, '_fatalException')(new Error('an endless loop was stopped'));
 }
 
