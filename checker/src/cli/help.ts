@@ -73,6 +73,7 @@ Output
   --json             Print exactly one JSON object per history, including for errors.
   --strict           For a pass, every operation type must complete and clients must overlap.
                      With --isolation, a transaction must read the write of another one.
+                     With --eventual, it has no effect.
   --html FILE        Write the history to FILE as a standalone HTML page. Replaces only a page.
   --no-explain       Print the verdict without an explanation.
   --to NAME          Output format for convert: ${OUTPUT_FORMATS.join(', ')}

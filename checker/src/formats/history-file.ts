@@ -206,7 +206,7 @@ export interface ReadOptions {
   readonly nil?: 'absent' | 'anything';
   /**
    * Whether values are `[key value]` pairs, as written by `jepsen.independent`. Default: detected
-   * from the file. `false` also states that no ignored column or field is the key.
+   * from the file. Except for `kv`, `false` also states that no ignored column or field is the key.
    */
   readonly independent?: boolean;
   /**

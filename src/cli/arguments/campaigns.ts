@@ -97,7 +97,9 @@ function addRun(program: Command, context: Context): void {
     .addOption(checkBudgetFlag())
     .option('--no-shrink', 'save each failure as generated; `linlab shrink` can shrink it later')
     .optionsGroup('Stop conditions:')
-    .addOption(describeDefault(timeFlag(), '60, unless a case, time, plateau or plan limit is set'))
+    .addOption(
+      describeDefault(timeFlag(), '60 and until every fault has run, unless another limit is set'),
+    )
     .addOption(casesFlag())
     .addOption(describeDefault(findingsFlag(), 'no limit'))
     .addOption(untilFlag())

@@ -203,9 +203,9 @@ export interface Scenario<Op extends Operation = Operation> {
   /** Changes to individual events, such as one dropped message. */
   readonly overrides: readonly Override[];
   /**
-   * The liveness deadline in milliseconds, or null to skip the check. After the last response, all
-   * faults end and every client must be served again within this time, or within the cluster's
-   * recovery time if that is longer.
+   * The liveness deadline in milliseconds, or null for none. After the last response, all faults
+   * end and every client must be served again within this time, or within the cluster's recovery
+   * time if that is longer. In a replay, the `progressWithinMs` of a definition replaces it.
    */
   readonly progressWithinMs: number | null;
   /**
