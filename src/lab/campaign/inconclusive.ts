@@ -136,7 +136,8 @@ function* coverageGaps(sum: CaseStatistics, marks: readonly string[]): Iterable<
   const total = ok + fail + info;
   if (ok === 0 || (!isShort && ok < total * OK_SHARE_MIN)) {
     const share = Math.floor((100 * ok) / Math.max(1, total));
-    const remedy = 'check the errors and timeouts of the clients, or inject fewer faults';
+    const remedy =
+      'check the errors and timeouts of the clients, return an intended rejection as a result, or inject fewer faults';
     yield gap(`only ${String(share)} % of all operations succeeded`, remedy);
   }
   const hasFaults = Object.keys(evidence?.faults ?? mix.planned).length > 0;

@@ -343,7 +343,9 @@ export async function execute(
     ...(isSerialized ? { undecided: SERIALIZED } : {}),
     ...(usesDependency || faultPeriods.length === 0 ? {} : { ineffectiveFaults }),
     ...(hasOnlyErrors
-      ? { undecided: `no operation succeeded; the first error was: ${messageOf(error)}` }
+      ? {
+          undecided: `no operation succeeded; the first error was: ${messageOf(error)}. If the object rejects a call on purpose, return a result such as \`false\` in place of the error`,
+        }
       : {}),
     ...execution.checks.outcome(),
     traceHash: options.hash === false ? null : hashOf(execution),
