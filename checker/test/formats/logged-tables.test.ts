@@ -28,7 +28,7 @@ it.each(['consumedPoints', 'new_value'])(
   'has no verdict if the only results are in %s',
   (column) => {
     const text = rows(...[1, 1].map((total) => ({ op: 'increment', delta: 1, [column]: total })));
-    expect(verdictOf(text)).toBe('inconclusive');
+    expect(verdictOf(text)).toBe('ambiguous');
     expect(reasonOf(text)).toContain('rename it to "result"');
     expect(
       readHistory(text, 'h')

@@ -22,6 +22,7 @@ import { renameOperation } from '../operations/rename.ts';
 import { isFailure, meaningOf } from '../outcomes/spellings.ts';
 import { CallReader } from './calls.ts';
 import type { Call } from './calls.ts';
+import { UPDATE_KINDS } from '../operations/returns.ts';
 import { isDefault, isNull, parseCell, textOf } from './cells.ts';
 import { expandDrainRows } from './drains.ts';
 import { askAboutOverlaps } from './overlaps.ts';
@@ -95,6 +96,7 @@ export function parseTable(source: Source, options: Reading, tally: Tally): Pars
   const reader = new CallReader(rows, names, { ...traits, initial: options.initial }, outcomes);
   const calls = mapRows((row, index) => reader.read(row, names[index] ?? ''));
   const model = chosen ?? inferModel(source, calls.map(toRawOperation), false, tally);
+  if (model in UPDATE_KINDS) askAboutResults(rows, names, tally);
   const initial = model === 'kv' ? kvInitial(calls, options.initial) : options.initial;
   // A key names an independent object, unless it is the argument of the operation.
   const hasObjects = calls.some(
@@ -197,6 +199,19 @@ function requireColumns(source: Source, rows: readonly Row[], names: readonly st
       `a table without the column "${missing}"`,
       'the columns op, start, end, and value or output. Add or rename the column.',
     );
+}
+
+/** A table of updates without an output column may keep their results under an unknown name. */
+function askAboutResults(rows: readonly Row[], names: readonly string[], tally: Tally): void {
+  const hasResults = names.some((f) => QUERIES.includes(f) || f === 'cas' || f === 'swap');
+  if (hasResults || rows.some((row) => 'output' in row)) return;
+  if (rows.some(({ ignored, from, to }) => ignored || !isDefault(from) || !isDefault(to)))
+    tally.ask({
+      subject: 'whether an ignored column holds the results of the updates',
+      remedy:
+        'If so, rename it to "result". Otherwise record reads too, because nothing else can be checked.',
+      affects: 'pass',
+    });
 }
 
 function toRawOperation({ f, argument, result, outcome, at }: Call): RawOperation {

@@ -13,7 +13,6 @@ import type { Source } from '../format-error.ts';
 import type { HistoryFile, Question, ReadOptions } from '../history-file.ts';
 import { READ_OPERATIONS, TAKE_OPERATIONS } from '../jepsen/infer.ts';
 import type { IgnoredByInput } from '../operations/keys.ts';
-import { UPDATE_KINDS } from '../operations/returns.ts';
 import { READ_OPTIONS, validateOptions } from '../options.ts';
 import { NoStrongReading } from '../outcomes/outcomes.ts';
 import type { ReaderOptions } from '../outcomes/outcomes.ts';
@@ -69,9 +68,7 @@ export function reviewVerdict(
   const ambiguity = findAmbiguity(history, verdict, options);
   if (ambiguity !== undefined) return { cause: 'ambiguous', explanation: ambiguity };
   const gap =
-    verdict === 'violation'
-      ? undefined
-      : (findMissingEvidence(history.operations, history.failed) ?? findMissingColumn(history));
+    verdict === 'violation' ? undefined : findMissingEvidence(history.operations, history.failed);
   if (gap === undefined) return undefined;
   // Operations that were left out may be checked once the questions are answered.
   const questions = history.questions?.filter(({ affects }) => affects === 'pass') ?? [];
@@ -105,16 +102,6 @@ export function findMissingEvidence(
   if (operations.some(hasResult) || !(operations.some(isQuery) || failed.some(isQuery)))
     return undefined;
   return "No result was checked, because each read failed or has an unknown outcome. Check the clients' errors and timeouts.";
-}
-
-/** A table of updates without any result may keep the results in a column that has an unknown name. */
-function findMissingColumn({ format, model, operations }: HistoryFile): string | undefined {
-  const isBlind = (each: Operations[number]): boolean =>
-    (each.return === null || (each.output ?? null) === null) &&
-    UPDATE_KINDS[model]?.includes((each.input as { kind: string }).kind) === true;
-  return format === 'table' && (operations as Operations).every(isBlind)
-    ? 'No result was checked, because the table has only updates. If a column holds their results, rename it to "result". Otherwise record reads too.'
-    : undefined;
 }
 
 /** Returns the questions whose answers may change `verdict`, in full sentences, or undefined if there are none. */
