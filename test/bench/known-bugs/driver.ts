@@ -31,12 +31,16 @@ const stop = new AbortController();
 const { signal } = stop;
 let hasFailure = false;
 
+// During a run, linlab lets only a signal's listener call `process.exit`.
+const exit = (): void => void process.kill(process.pid, 'SIGTERM');
+
 // The parent repeats `stop` once the CPU budget is spent, and sends `exit` after the outcome.
 process.on('message', (message) => {
-  if (message === 'exit') process.exit();
+  if (message === 'exit') exit();
   if (!hasFailure) stop.abort();
 });
-for (const event of ['disconnect', 'SIGINT', 'SIGTERM']) process.on(event, () => process.exit(1));
+process.on('disconnect', exit);
+for (const event of ['SIGINT', 'SIGTERM']) process.on(event, () => process.exit(1));
 process.channel?.unref();
 
 function send(message: Message): void {

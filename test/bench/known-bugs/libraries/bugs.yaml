@@ -84,6 +84,16 @@
         - file: antilocker.js
           find: if (!this.txn_locks[lock_rev])
           replace: if (lock_rev === -1) return; if (!this.txn_locks[lock_rev])
+    # A node that learns of a higher term in which it was the candidate sends a vote to itself, and crashes.
+    - name: antietcd-self-vote
+      symptom: connection to self
+      fix:
+        - file: anticluster.js
+          find: this.raft.onReceive(client.raft_node_id, msg.raft);
+          replace: >-
+            const { type, term, leader } = msg.raft;
+            if (type === 'vote' && term > this.raft.term && leader == this.cfg.node_id) this.raft.term = term, this.raft.start();
+            else this.raft.onReceive(client.raft_node_id, msg.raft);
     # A node saves the leader's state before it updates its term, so a restart can undo the new term.
     - name: antietcd-term
       symptom: get [xy] ->
