@@ -152,7 +152,7 @@ describe('the final reads of a server that does not answer', () => {
     ...around([CRASH]),
     clients: [{ operations: keys.map((key) => put('1', key)) }],
   };
-  const system = fragile('deaf', { nodes: 2 });
+  const system = fragile('deaf', { nodes: 2, strict: false });
 
   it('wait together after the first key', async () => {
     const { outcome } = await runOn('sim', system, scenario);
