@@ -3,7 +3,8 @@
  *
  * Usage: npm run bench -- known-bugs [NAME or KIND...] [--blind] [--cpu SECONDS] [--no-shrink] [--write]
  *          [--only linlab|loop|proof] [--check-loop] [--seed N] [--runs N] [--no-build]
- *        npm run bench -- known-bugs [NAME or KIND...] --cases N [--seed N,N...] [--commit REV] [--against REV]
+ *        npm run bench -- known-bugs [NAME or KIND...] --cases N [--cpu SECONDS] [--seed N,N...]
+ *          [--commit REV] [--against REV]
  */
 
 import { mkdirSync } from 'node:fs';
@@ -33,7 +34,7 @@ const { values: flags, positionals: filters } = parseArgs({
     'no-shrink': { type: 'boolean' },
     'check-loop': { type: 'boolean' },
     blind: { type: 'boolean' },
-    cpu: { type: 'string', default: '60' },
+    cpu: { type: 'string' },
     only: { type: 'string' },
     write: { type: 'boolean' },
     cases: { type: 'string' },
@@ -41,11 +42,11 @@ const { values: flags, positionals: filters } = parseArgs({
     against: { type: 'string' },
   },
 });
-const { seed = '1', runs = '300', only } = flags;
+const { seed = '1', runs = '300', cpu = '60', only } = flags;
 if (only !== undefined && !['linlab', 'loop', 'proof'].includes(only))
   throw new Error(`--only must be linlab, loop or proof, but is "${only}".`);
-if (!(Number(flags.cpu) > 0))
-  throw new Error(`--cpu must be a positive number of seconds, but is "${flags.cpu}".`);
+if (!(Number(cpu) > 0))
+  throw new Error(`--cpu must be a positive number of seconds, but is "${cpu}".`);
 if (flags.write && (flags.seed || flags.runs))
   throw new Error('The page shows seed 1 and 300 runs. Remove --seed and --runs, or --write.');
 if ((flags.cases ?? flags.commit ?? flags.against) && (!(Number(flags.cases) > 0) || flags.write))
@@ -60,7 +61,7 @@ let results: Results = {};
 const options: Options = {
   modes,
   logs: join(CACHE, `logs-${seed}`),
-  budget: Number(flags.cpu),
+  budget: Number(cpu),
   env: {
     SEED: seed,
     RUNS: runs,
@@ -119,15 +120,16 @@ async function runScoreboard(cases: number): Promise<void> {
     buildOf(flags.commit),
     flags.against ? buildOf(flags.against) : undefined,
   ];
+  const limits = { cases, budget: flags.cpu === undefined ? null : options.budget };
   const rows: Row[] = [];
   for (const search of selected) {
     for (const each of seed.split(',')) {
-      const before = earlier && (await count(search, earlier, each, cases));
+      const before = earlier && (await count(search, earlier, each, limits));
       rows.push({
         name: search.name,
         seed: each,
         before,
-        after: await count(search, build, each, cases),
+        after: await count(search, build, each, limits),
       });
     }
   }

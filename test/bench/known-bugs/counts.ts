@@ -1,17 +1,15 @@
 // Compares and prints the results of the scoreboard.
 
-import type { Verdict } from './cases.ts';
 import { table } from './page.ts';
+import type { Score } from './results.ts';
 import type { Effort } from './script.ts';
 
-export interface Count extends Effort {
-  readonly verdict: Verdict;
-}
+export type Count = Effort & Score;
 
 /** Cases are numbered from 0, as in a campaign's output. */
-export function cellOf({ verdict, cases, steps }: Count): string {
+export function cellOf({ verdict, cases, steps, seconds = 0 }: Count): string {
   const hasFailed = ['found', 'fails', 'other failure'].includes(verdict);
-  return `${verdict} in ${hasFailed ? `case ${cases - 1}` : `${cases} cases`}, ${steps} steps`;
+  return `${verdict} in ${hasFailed ? `case ${cases - 1}` : `${cases} cases`}, ${steps} steps, ${seconds.toFixed(0)} CPU s`;
 }
 
 export interface Row {

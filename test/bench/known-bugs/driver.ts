@@ -142,6 +142,7 @@ async function countToFirstFailure(
   const keyOf = (run?: linlab.Scenario): string =>
     JSON.stringify([run?.seed, run?.clients, run?.faults]);
   let steps = 0;
+  let hasUnknown = false;
   const start: typeof system.start = async (...args) => {
     const running = await system.start(...args);
     const execute = running.execute.bind(running);
@@ -163,6 +164,7 @@ async function countToFirstFailure(
       host: 'sim',
       guarantees,
       seed,
+      signal,
       casesMax: Number(CASES),
       allowInconclusive: true,
       findingsMax: 1,
@@ -178,11 +180,13 @@ async function countToFirstFailure(
       void finish(new linlab.ViolationError(message, null, null, null), effort);
     },
     onUnknown({ case: index, record }) {
+      hasUnknown ||= !signal.aborted;
       writeFileSync(`${OUT}.unknown.json`, linlab.formatScenario(record.scenario));
       console.log(`Case ${index} has no verdict: ${record.judgement.explanation}`);
     },
   });
-  const isOpen = result.verdicts.unknown > 0 || result.inconclusive.length;
+  // The end of the budget interrupts the case in progress.
+  const isOpen = hasUnknown || (!signal.aborted && result.inconclusive.length > 0);
   return finish(isOpen ? new linlab.InconclusiveError(result) : null, {
     cases: result.cases,
     steps,

@@ -13,6 +13,7 @@ import { publicRunOf, runOf } from './measure.ts';
 import type { Count } from './counts.ts';
 import { cellOf } from './counts.ts';
 import { copyToProject, installDriver } from './projects.ts';
+import { scoreOf } from './results.ts';
 import { runScript } from './script.ts';
 import { PACKAGES, VARIANTS } from './subjects.ts';
 
@@ -70,26 +71,38 @@ function versionOf({ cwd, file, env }: Run): string {
   );
 }
 
+/** A search ends at the first of these limits. */
+export interface Limits {
+  readonly cases: number;
+  /** In CPU seconds. */
+  readonly budget: number | null;
+}
+
 /** Runs one search, unless the build already has its result. */
 export async function count(
   search: Search,
   build: Build,
   seed: string,
-  cases: number,
+  { cases, budget }: Limits,
 ): Promise<Count> {
   const run = search.prepare(`${build.id}-${seed}`);
   const path = join(
     build.directory,
     'scores',
-    [search.name, seed, cases, versionOf(run)].join('.'),
+    [search.name, seed, cases, budget, versionOf(run)].join('.'),
   );
   if (existsSync(`${path}.json`)) return JSON.parse(readFileSync(`${path}.json`, 'utf8')) as Count;
   await installDriver(run.cwd, build.directory);
   const env = { ...run.env, SEED: seed, CASES: String(cases), OUT: path };
-  const { outcome, effort, seconds } = await runScript({ ...run, env, log: `${path}.txt` });
-  const verdict = classify(outcome, run.symptom ?? '', run.symptom === null);
-  const result = { verdict, cases: 0, steps: 0, ...effort };
-  console.log(`${search.name}, seed ${seed}: ${cellOf(result)}, ${seconds.toFixed(0)} CPU s`);
+  const execution = await runScript({ ...run, env, budget, log: `${path}.txt` });
+  const { outcome, effort } = execution;
+  const score = scoreOf(
+    classify(outcome, run.symptom ?? '', run.symptom === null),
+    execution,
+    budget,
+  );
+  const result = { cases: 0, steps: 0, ...effort, ...score };
+  console.log(`${search.name}, seed ${seed}: ${cellOf(result)}`);
   if (effort) writeFileSync(`${path}.json`, JSON.stringify(result));
   else console.log(`See ${path}.txt`);
   return result;
