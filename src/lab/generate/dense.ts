@@ -2,10 +2,10 @@
 // replica. A stale read is visible only between a write and the moment when the replica catches up,
 // and the few reads of an ordinary case usually miss that period.
 
+import fc from 'fast-check';
 import type { Fault } from '../faults/fault.ts';
-import type { Dice } from './dice.ts';
-import { newDice } from './dice.ts';
-import type { Draft } from './draft.ts';
+import type { Arbitrary } from './draw.ts';
+import { chance, fraction } from './draw.ts';
 import type { InterpretContext } from './interpreter-types.ts';
 
 export const DENSE_WRITERS = 12;
@@ -13,15 +13,11 @@ export const DENSE_WRITERS = 12;
 /** The range of the number of operations in a dense case. */
 export const DENSE_OPERATIONS = { min: 40, max: 200 } as const;
 
-/** Selects a share of the cases. Returns the dice for a dense case, or null for any other case. */
-export function selectDenseCase(
-  { seed }: Draft,
+/** Selects a share of the cases, if the campaign allows dense ones. */
+export const isDenseCase = (
   { mayBeDense = false }: InterpretContext,
   share: number,
-): Dice | null {
-  const dice = newDice(seed, 0xde45);
-  return mayBeDense && dice.chance(share) ? dice : null;
-}
+): Arbitrary<boolean> => chance(mayBeDense ? share : 0);
 
 export interface Period {
   readonly fromMs: number;
@@ -38,12 +34,13 @@ export function periodOf(faults: readonly Fault[], triggerMs: number): Period {
   };
 }
 
-/** Divides a period into `count` equal parts, and returns a random time in each. */
-export function spreadOver({ fromMs, toMs }: Period, count: number, { random }: Dice): number[] {
-  return Array.from({ length: count }, (_, nth) =>
-    Math.floor(fromMs + ((nth + random()) * (toMs - fromMs)) / count),
-  );
-}
+/** Divides a period into `count` equal parts, and generates a time in each. */
+export const spreadOver = ({ fromMs, toMs }: Period, count: number): Arbitrary<number[]> =>
+  fc
+    .array(fraction, { minLength: count, maxLength: count })
+    .map((offsets) =>
+      offsets.map((offset, nth) => Math.floor(fromMs + ((nth + offset) * (toMs - fromMs)) / count)),
+    );
 
 /** Converts ascending start times into the pauses before them. */
 export const pausesBefore = (timesMs: readonly number[]): number[] =>

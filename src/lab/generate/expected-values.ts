@@ -1,9 +1,10 @@
 // Makes conditional writes expect values that other operations write. A compare-and-set that is
 // generated in isolation never matches, so its write is never tested.
 
-import { hashToUnitInterval } from '../../base/hash.ts';
 import type { Operations } from '../run/operations.ts';
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
+import type { Draw } from './draw.ts';
+import { chance, composite, sample } from './draw.ts';
 import { withProducers } from './producers.ts';
 
 /**
@@ -27,15 +28,10 @@ export function inPlannedOrder({ clients }: Scenario): PlannedOperation[] {
   return timed.sort((left, right) => left.atMs - right.atMs).map(({ step }) => step);
 }
 
-/**
- * Sets the expected value of each conditional write to one of the last two values that earlier
- * operations write to the same key. Also adds the operations whose results others need.
- */
-export function withExpectedValues(drawn: Scenario, operations: Operations): Scenario {
-  const scenario = withProducers(drawn, operations);
+function linkValues(scenario: Scenario, operations: Operations, draw: Draw): Scenario {
   const valuesByKey = new Map<string | undefined, unknown[]>();
   const replacements = new Map<PlannedOperation, PlannedOperation>();
-  for (const [index, step] of inPlannedOrder(scenario).entries()) {
+  for (const step of inPlannedOrder(scenario)) {
     const operation = step.operation;
     const { written, expected } = operations.valueArguments?.(operation.kind) ?? {};
     if (written === undefined) continue;
@@ -44,7 +40,7 @@ export function withExpectedValues(drawn: Scenario, operations: Operations): Sce
     valuesByKey.set(key, values);
     if (expected !== undefined) {
       if (values.length === 0) continue;
-      const isStale = values.length > 1 && hashToUnitInterval(scenario.seed, index) < STALE_SHARE;
+      const isStale = values.length > 1 && draw(chance(STALE_SHARE));
       const linked = { ...operation, [expected]: values.at(isStale ? -2 : -1) };
       replacements.set(step, { ...step, operation: linked });
       if (isStale) continue;
@@ -56,4 +52,14 @@ export function withExpectedValues(drawn: Scenario, operations: Operations): Sce
     operations: client.operations.map((step) => replacements.get(step) ?? step),
   }));
   return { ...scenario, clients };
+}
+
+/**
+ * Sets the expected value of each conditional write to one of the last two values that earlier
+ * operations write to the same key. Also adds the operations whose results others need.
+ */
+export function withExpectedValues(drawn: Scenario, operations: Operations): Scenario {
+  const scenario = withProducers(drawn, operations);
+  const linked = composite((draw) => linkValues(scenario, operations, draw));
+  return sample(linked, scenario.seed, 0xca5);
 }

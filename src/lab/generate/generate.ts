@@ -4,16 +4,16 @@
 import fc from 'fast-check';
 import { assert } from '../../base/assert.ts';
 import { hashNumber, mix, mixWide, newHash } from '../../base/hash.ts';
-import type { FaultKind } from '../faults/fault.ts';
+import type { ConnectionMode, Fault, FaultKind } from '../faults/fault.ts';
 import type { Provenance, Scenario } from '../scenario/scenario.ts';
 import { DENSE_OPERATIONS } from './dense.ts';
 import type { Draft, DraftLimits } from './draft.ts';
 import { draftArbitrary } from './draft-arbitrary.ts';
+import { composite, oneOf, sample } from './draw.ts';
 import { interpretWorkload } from './interpret.ts';
 import type { Interpret, GenerationHooks, WorkloadSettings } from './interpreter-types.ts';
 import type { CampaignStrategy, Strategy } from './strategies.ts';
 import { NOVELTY, PORTFOLIO, STRATEGIES, hasTriggers } from './strategies.ts';
-import { defaultConnectionMode } from '../faults/partition-filter.ts';
 
 /** Controls the size of generated cases and the strategies and faults that they use. */
 export interface SearchLimits extends DraftLimits {
@@ -167,13 +167,15 @@ export function allowsDenseCases({ operationsMin, operationsMax }: DraftLimits):
   return hasRoom && operationsMin < DENSE_OPERATIONS.min;
 }
 
+const CONNECTION_MODE = oneOf<ConnectionMode>('reset', 'hold');
+
 function withConnectionModes(scenario: Scenario): Scenario {
-  const faults = scenario.faults.map((fault, index) =>
-    fault.kind === 'partition'
-      ? { connections: defaultConnectionMode(scenario.seed, index), ...fault }
-      : fault,
+  const faults = composite((draw) =>
+    scenario.faults.map((fault): Fault =>
+      fault.kind === 'partition' ? { connections: draw(CONNECTION_MODE), ...fault } : fault,
+    ),
   );
-  return { ...scenario, faults };
+  return { ...scenario, faults: sample(faults, scenario.seed, 0xc044) };
 }
 
 /**

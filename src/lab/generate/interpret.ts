@@ -10,9 +10,10 @@ import { readKindsOf } from '../run/operations.ts';
 import type { ClientPlan, Noise, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
-import { DENSE_OPERATIONS, selectDenseCase } from './dense.ts';
+import { DENSE_OPERATIONS, isDenseCase } from './dense.ts';
 import { newDice } from './dice.ts';
 import type { Draft, Knobs, OperationDraft, FaultDraft } from './draft.ts';
+import { chance, composite, sample } from './draw.ts';
 import { generateFault, faultContextOf } from './faults.ts';
 import { generateNoise, noiseOrNull } from './noise.ts';
 import { withExpectedValues } from './expected-values.ts';
@@ -214,16 +215,18 @@ export function denseScenario(
   context: InterpretContext,
   scenario: Scenario,
 ): Scenario | null {
-  const dice = selectDenseCase(draft, context, DENSE_SHARE);
-  if (dice === null || [0, operations.kinds.length].includes(readKindsOf(operations).length))
-    return null;
-  const { read, write, overwrite } = operationGenerators(operations, draft, true);
-  // The remaining dense cases cover the other kinds of writes.
-  const overwrites = (operations.overwritingKinds ?? []).length > 0 && dice.chance(0.75);
-  const generators = { read, write: overwrites ? overwrite : write };
-  const options = { failoverMs, runsServers, overwrites };
-  const dense = { ...scenario, clients: denseClients(generators, scenario, options, dice) };
-  return countPlannedOperations(dense) <= DENSE_OPERATIONS.max ? dense : null;
+  if ([0, operations.kinds.length].includes(readKindsOf(operations).length)) return null;
+  const cases = composite((draw): Scenario | null => {
+    if (!draw(isDenseCase(context, DENSE_SHARE))) return null;
+    const { read, write, overwrite } = operationGenerators(operations, draft, true);
+    // The remaining dense cases cover the other kinds of writes.
+    const overwrites = (operations.overwritingKinds ?? []).length > 0 && draw(chance(0.75));
+    const generators = { read, write: overwrites ? overwrite : write };
+    const options = { failoverMs, runsServers, overwrites };
+    const dense = { ...scenario, clients: draw(denseClients(generators, scenario, options)) };
+    return countPlannedOperations(dense) <= DENSE_OPERATIONS.max ? dense : null;
+  });
+  return sample(cases, draft.seed, 0xde45);
 }
 
 /** Gives the disk faults of a generated case the form that they have on servers. */

@@ -4,9 +4,10 @@ import type { Fault, Trigger, TriggerKind } from '../faults/fault.ts';
 import { CRASH_KINDS, targetOf } from '../faults/fault.ts';
 import type { ClientPlan, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { DENSE_WRITERS, pausesBefore, periodOf, spreadOver } from './dense.ts';
-import type { Dice } from './dice.ts';
 import type { FaultDraft } from './draft.ts';
 import { FAULT_MAX } from './draft.ts';
+import type { Arbitrary } from './draw.ts';
+import { composite, oneOf } from './draw.ts';
 import { aimFault } from './forms.ts';
 import { pick } from './pick.ts';
 
@@ -234,9 +235,9 @@ const FEW_WRITERS = { clients: 3, writes: 4 } as const;
 const MANY_WRITERS = { clients: DENSE_WRITERS, writes: 2 } as const;
 
 /** The possible times for which a dense load continues after the faults. */
-const DENSE_TAILS_MS = [50, 150, 400];
+const DENSE_TAIL_MS = oneOf(50, 150, 400);
 
-/** Returns the readers and writers of a dense case. */
+/** Generates the readers and writers of a dense case. Each value advances `write` and `read`. */
 export function denseClients(
   { write, read }: { readonly write: NextOperation; readonly read: NextOperation },
   { faults, replicas }: Pick<Scenario, 'faults' | 'replicas'>,
@@ -245,33 +246,34 @@ export function denseClients(
     readonly runsServers: boolean;
     readonly overwrites: boolean;
   },
-  dice: Dice,
-): ClientPlan[] {
+): Arbitrary<ClientPlan[]> {
   const { toMs } = periodOf(faults, FAULT_START_MS + options.failoverMs);
-  const period = { fromMs: 0, toMs: toMs + dice.oneOf(...DENSE_TAILS_MS) };
-  const plans = (
-    clients: number,
-    count: number,
-    next: NextOperation,
-    extraMs: number[] = [],
-  ): ClientPlan[] =>
-    Array.from({ length: clients }, (_, nth) => {
-      const firstReplica = nth % replicas;
-      const timesMs = spreadOver(period, count, dice);
-      return options.runsServers
-        ? timedClient(
-            firstReplica,
-            [...timesMs, ...extraMs].map((ms) => [ms, next]),
-          )
-        : { firstReplica, operations: pausesBefore(timesMs).map((ms) => next(ms)) };
-    });
-  const { clients, writes } = options.overwrites ? MANY_WRITERS : FEW_WRITERS;
-  const writing = plans(clients, writes, write);
-  // Generating an operation with a given key can take many attempts, so the readers share a few.
-  const reads = Array.from({ length: DENSE_READS.distinct }, () => read(0));
-  const poll: NextOperation = (afterMs) => ({ ...dice.oneOf(...reads), afterMs });
+  const { clients: writerCount, writes } = options.overwrites ? MANY_WRITERS : FEW_WRITERS;
   const polling = Math.max(DENSE_READS.clientsMin, replicas);
   // Servers are also read just after each change, as in their other cases.
   const changes = changeTimes(faults, options.failoverMs);
-  return [...plans(polling, Math.ceil(DENSE_READS.total / polling), poll, changes), ...writing];
+  return composite((draw) => {
+    const period = { fromMs: 0, toMs: toMs + draw(DENSE_TAIL_MS) };
+    const plans = (
+      clients: number,
+      count: number,
+      next: NextOperation,
+      extraMs: number[] = [],
+    ): ClientPlan[] =>
+      Array.from({ length: clients }, (_, nth) => {
+        const firstReplica = nth % replicas;
+        const timesMs = draw(spreadOver(period, count));
+        return options.runsServers
+          ? timedClient(
+              firstReplica,
+              [...timesMs, ...extraMs].map((ms) => [ms, next]),
+            )
+          : { firstReplica, operations: pausesBefore(timesMs).map((ms) => next(ms)) };
+      });
+    const writing = plans(writerCount, writes, write);
+    // Generating an operation with a given key can take many attempts, so the readers share a few.
+    const reads = oneOf(...Array.from({ length: DENSE_READS.distinct }, () => read(0)));
+    const poll: NextOperation = (afterMs) => ({ ...draw(reads), afterMs });
+    return [...plans(polling, Math.ceil(DENSE_READS.total / polling), poll, changes), ...writing];
+  });
 }

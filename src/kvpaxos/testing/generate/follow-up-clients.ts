@@ -2,7 +2,8 @@
 
 import type { Trigger } from '../../../lab/faults/fault.ts';
 import { pausesBefore, spreadOver } from '../../../lab/generate/dense.ts';
-import type { Dice } from '../../../lab/generate/dice.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
+import { chance, composite, oneOf } from '../../../lab/generate/draw.ts';
 import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenario.ts';
 
 const KEY = 'x';
@@ -51,35 +52,38 @@ export function followUpClients(
   replicas: readonly number[],
   { eventMs, splitMs, endMs }: FollowUpTimes,
   hasTriggers: boolean,
-  dice: Dice,
-): ClientPlan[] {
-  let writes = 0;
-  const put: Call = () => ({ operation: { kind: 'put', key: KEY, value: `${String(writes++)}.` } });
-  const get: Call = () => ({ operation: { kind: 'get', key: KEY }, read: 'here' });
-  const pauses = (fromMs: number, toMs: number, count: number): number[] =>
-    pausesBefore(spreadOver({ fromMs, toMs }, Math.ceil(count), dice)).map((ms, nth) =>
-      nth === 0 ? ms : Math.max(0, ms - OPERATION_MS),
-    );
-  const term = { event: 'leads', nth: 1, fromMs: dice.chance(0.2) ? eventMs : splitMs } as const;
-  const afterTerm = (replica: number): ClientPlan[] => [
-    clientAt(replica, put, [0, 20], term),
-    clientAt(replica, get, [dice.oneOf(0, 3), 0], term),
-    clientAt(replica, get, [FIRST_WRITE_MS + dice.oneOf(0, 15), 15, 30], term),
-  ];
-  return [
-    ...Array.from({ length: WRITERS }, (_, nth) =>
-      clientAt(
-        0,
-        put,
-        nth === 0
-          ? pauses(0, endMs, WRITES)
-          : pauses(Math.max(0, eventMs - 150), splitMs + 100, WRITES),
+): Arbitrary<ClientPlan[]> {
+  return composite((draw) => {
+    let writes = 0;
+    const put: Call = () => ({
+      operation: { kind: 'put', key: KEY, value: `${String(writes++)}.` },
+    });
+    const get: Call = () => ({ operation: { kind: 'get', key: KEY }, read: 'here' });
+    const pauses = (fromMs: number, toMs: number, count: number): number[] =>
+      pausesBefore(draw(spreadOver({ fromMs, toMs }, Math.ceil(count)))).map((ms, nth) =>
+        nth === 0 ? ms : Math.max(0, ms - OPERATION_MS),
+      );
+    const term = { event: 'leads', nth: 1, fromMs: draw(chance(0.2)) ? eventMs : splitMs } as const;
+    const afterTerm = (replica: number): ClientPlan[] => [
+      clientAt(replica, put, [0, 20], term),
+      clientAt(replica, get, [draw(oneOf(0, 3)), 0], term),
+      clientAt(replica, get, [FIRST_WRITE_MS + draw(oneOf(0, 15)), 15, 30], term),
+    ];
+    return [
+      ...Array.from({ length: WRITERS }, (_, nth) =>
+        clientAt(
+          0,
+          put,
+          nth === 0
+            ? pauses(0, endMs, WRITES)
+            : pauses(Math.max(0, eventMs - 150), splitMs + 100, WRITES),
+        ),
       ),
-    ),
-    ...replicas.flatMap((replica) => [
-      clientAt(replica, get, pauses(60, splitMs + 30, EARLY_READS / replicas.length)),
-      clientAt(replica, get, pauses(splitMs, endMs, LATE_READS / replicas.length)),
-      ...(hasTriggers ? afterTerm(replica) : [clientAt(replica, put, pauses(splitMs, endMs, 4))]),
-    ]),
-  ];
+      ...replicas.flatMap((replica) => [
+        clientAt(replica, get, pauses(60, splitMs + 30, EARLY_READS / replicas.length)),
+        clientAt(replica, get, pauses(splitMs, endMs, LATE_READS / replicas.length)),
+        ...(hasTriggers ? afterTerm(replica) : [clientAt(replica, put, pauses(splitMs, endMs, 4))]),
+      ]),
+    ];
+  });
 }

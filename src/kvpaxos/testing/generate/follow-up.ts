@@ -5,6 +5,7 @@ import type { Fault, FaultTiming, PartitionShape, Target } from '../../../lab/fa
 import type { Dice } from '../../../lab/generate/dice.ts';
 import { newDice } from '../../../lab/generate/dice.ts';
 import type { Draft } from '../../../lab/generate/draft.ts';
+import { sample } from '../../../lab/generate/draw.ts';
 import type { InterpretContext } from '../../../lab/generate/interpreter-types.ts';
 import type { ClusterPlan, Scenario } from '../../../lab/scenario/scenario.ts';
 import { generateCluster } from './cluster.ts';
@@ -227,7 +228,7 @@ export function followUpCase(draft: Draft, context: InterpretContext): Scenario 
     format: 'linlab/scenario@1',
     replicas,
     cluster,
-    clients: followUpClients(replicasOf(last), times, hasTriggers, dice),
+    clients: sample(followUpClients(replicasOf(last), times, hasTriggers), draft.seed, index),
     faults: faults
       .filter(({ kind }) => kinds.includes(kind))
       .sort((left, right) => left.atMs - right.atMs),

@@ -4,10 +4,11 @@
 
 import type { Fault } from '../../../lab/faults/fault.ts';
 import type { ClientPlan, ClusterPlan, Scenario } from '../../../lab/scenario/scenario.ts';
-import { selectDenseCase } from '../../../lab/generate/dense.ts';
+import { isDenseCase } from '../../../lab/generate/dense.ts';
 import { newDice } from '../../../lab/generate/dice.ts';
 import type { Draft, Knobs } from '../../../lab/generate/draft.ts';
 import { KNOBS_MAX } from '../../../lab/generate/draft.ts';
+import { chance, composite, sample } from '../../../lab/generate/draw.ts';
 import { faultContextOf } from '../../../lab/generate/faults.ts';
 import { generateNoise, noiseOrNull } from '../../../lab/generate/noise.ts';
 import type { Interpret, InterpretContext } from '../../../lab/generate/interpreter-types.ts';
@@ -202,13 +203,16 @@ function swarmCase(
   specialCase: SpecialCase | null,
 ): Scenario {
   const swarm = drawSwarm(draft.seed, context.replicas);
-  const dice = selectDenseCase(draft, context, DENSE_SHARE);
-  // The extra faults and cluster sizes of a swarm disturb compound faults, so many dense cases omit them.
-  const scenario =
-    dice?.chance(0.5) === true
-      ? scenarioFor(draft, context, specialCase)
-      : scenarioFor(draft, { ...context, replicas: swarm.voters }, specialCase, swarm);
-  return dice === null ? scenario : withDenseClients(scenario, isSimulated(context), dice);
+  const cases = composite((draw) => {
+    const isDense = draw(isDenseCase(context, DENSE_SHARE));
+    // The extra faults and cluster sizes of a swarm disturb compound faults, so many dense cases omit them.
+    const scenario =
+      isDense && draw(chance(0.5))
+        ? scenarioFor(draft, context, specialCase)
+        : scenarioFor(draft, { ...context, replicas: swarm.voters }, specialCase, swarm);
+    return isDense ? draw(withDenseClients(scenario, isSimulated(context))) : scenario;
+  });
+  return sample(cases, draft.seed, 0xde45);
 }
 
 /**
