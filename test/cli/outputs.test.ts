@@ -36,7 +36,7 @@ beforeAll(async () => {
   const argv = ['run', '--host', 'sim', '--workers', '1'];
   await cli.run(...argv, '--seed', '1', '--cases', '4', '--out', 'sound');
   // The first case of this seed fails.
-  const mutant = ['--system', 'kvpaxos:no-dedup', '--seed', '17', '--cases', '1', '--no-shrink'];
+  const mutant = ['--system', 'kvpaxos:no-dedup', '--seed', '44', '--cases', '1', '--no-shrink'];
   const onGithub = { env: { GITHUB_ACTIONS: 'true' } };
   githubResult = await cli.runWith(onGithub, ...argv, ...mutant, '--out', 'mutant');
   cli.write('risky.yaml', FORMULA_SCENARIO);

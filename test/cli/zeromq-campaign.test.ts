@@ -17,7 +17,7 @@ describe('a campaign over ZeroMQ', () => {
 
   beforeAll(async () => {
     // The first case of this seed fails. The other cases allow for changes to the generator.
-    const flags = '--system kvpaxos:no-dedup --seed 17 --cases 3 --findings 1 --workers 1';
+    const flags = '--system kvpaxos:no-dedup --seed 44 --cases 3 --findings 1 --workers 1';
     result = await cli.run('run', ...flags.split(' '), '--out', 'bug', '--json');
     campaign = parseCampaign(result.stdout, 'stdout');
     scenarioPath = campaign.findings[0]?.scenario ?? 'no finding';

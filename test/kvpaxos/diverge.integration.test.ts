@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { parseScenario } from '../../src/builtin/formats.ts';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
@@ -29,13 +30,14 @@ it('the store passes divergence cases with three and five voters', () => {
 });
 
 it.each([
-  ['a voter catches up from the wrong replica before a comparison', 7001, 20],
-  ['both other voters catch up from the wrong replica', 7001, 135],
-  ['the deciding voter lags behind a dispute', 7001, 195],
-  ['only the wrong replica has the latest commands', 7001, 802],
-  ['the wrong replica becomes the only voter', 7001, 953],
-])('the store passes a case in which %s', (_, seed, index) => {
-  const scenario = divergenceCase(3, seed, index);
+  ['a voter catches up from the wrong replica before a comparison', 'one-catches-up'],
+  ['both other voters catch up from the wrong replica', 'both-catch-up'],
+  ['the deciding voter lags behind a dispute', 'deciding-voter-lags'],
+  ['only the wrong replica has the latest commands', 'latest-commands'],
+  ['the wrong replica becomes the only voter', 'only-voter'],
+])('the store passes a case in which %s', (_, name) => {
+  const file = new URL(`fixtures/divergence/${name}.json`, import.meta.url);
+  const scenario = parseScenario(readFileSync(file, 'utf8'), `${name}.json`);
   expect(simulate(scenario, CORRECT_STORE.code, { hash: false }).failures).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parseScenario } from '../../../src/builtin/formats.ts';
-import { newDice } from '../../../src/lab/generate/dice.ts';
+import { sample } from '../../../src/lab/generate/draw.ts';
 import { settingsChange } from '../../../src/kvpaxos/testing/generate/settings-change.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
@@ -17,7 +17,7 @@ it('a restart with other settings makes replicas diverge only before format 4', 
 
 it('generated settings changes are rolling, simultaneous, incomplete or taken back', () => {
   const shapes = Array.from({ length: 40 }, (_, seed) => {
-    const faults = settingsChange({ ...scenario, replicas: 3 }, newDice(seed, 1), true);
+    const faults = sample(settingsChange({ ...scenario, replicas: 3 }, true), seed);
     if (faults.length > 3) return 'taken back';
     if (faults.length < 3) return 'incomplete';
     return faults[0]?.atMs === faults[2]?.atMs ? 'simultaneous' : 'rolling';

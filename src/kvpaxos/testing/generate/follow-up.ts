@@ -1,13 +1,14 @@
 // Follow-up cases cause a few rare events, partition the cluster after the last one, and read at
 // every replica. The damage from a rare event often stays invisible while all replicas are connected.
 
+import fc from 'fast-check';
 import type { Fault, FaultTiming, PartitionShape, Target } from '../../../lab/faults/fault.ts';
-import type { Dice } from '../../../lab/generate/dice.ts';
-import { newDice } from '../../../lab/generate/dice.ts';
 import type { Draft } from '../../../lab/generate/draft.ts';
-import { sample } from '../../../lab/generate/draw.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
+import { chance, composite, oneOf } from '../../../lab/generate/draw.ts';
 import type { InterpretContext } from '../../../lab/generate/interpreter-types.ts';
 import type { ClusterPlan, Scenario } from '../../../lab/scenario/scenario.ts';
+import { below, either, listOf, sometimes, subsetOf } from './choices.ts';
 import { generateCluster } from './cluster.ts';
 import { everyLink } from './faults.ts';
 import { followUpClients } from './follow-up-clients.ts';
@@ -15,7 +16,7 @@ import { holdCopies, holdMessages, holdOne } from './held-messages.ts';
 import { isSimulated, PROGRESS_WITHIN_MS } from './interpret.ts';
 import { withOperatorProgress } from './operator-actions.ts';
 import type { Cause, EventContext, RareEvent } from './rare-events.ts';
-import { drawMembership, LONG_LEASE_MS, RARE_EVENTS, replicasOf } from './rare-events.ts';
+import { LONG_LEASE_MS, membershipChanges, RARE_EVENTS, replicasOf } from './rare-events.ts';
 import { selectSpecialCase } from './special-cases.ts';
 
 const FOLLOW_UP_SHARE = 0.35;
@@ -49,113 +50,122 @@ const LIGHT_NOISE = { delayMsMax: 6, dropPerMille: 0, duplicatePerMille: 0, disk
 /** An action at this time is still unfinished when the cluster is healed. */
 const AFTER_WORKLOAD_MS = 60_000;
 
-function drawEvents({ faults }: InterpretContext, { oneOf, chance }: Dice): RareEvent[] {
+function eventsFor({ faults }: InterpretContext): Arbitrary<RareEvent[]> {
   const supported = EVENTS.filter(({ kinds }) => kinds.every((kind) => faults.includes(kind)));
-  const events = Array.from({ length: oneOf(1, 1, 1, 2, 2, 3) }, () => oneOf(...supported));
-  // The upgrade guide ends with a change of settings.
-  if (events.at(-1) === upgrade && supported.includes(settings) && chance(0.7))
-    events.push(settings);
-  return events;
+  return listOf(oneOf(...supported), oneOf(1, 1, 1, 2, 2, 3)).chain((events) =>
+    // The upgrade guide ends with a change of settings.
+    events.at(-1) === upgrade && supported.includes(settings)
+      ? chance(0.7).map((isComplete) => (isComplete ? [...events, settings] : events))
+      : fc.constant(events),
+  );
 }
 
-function clusterFor(
+const STACK = sometimes(
+  0.25,
+  oneOf<ClusterPlan>({ fullStack: true }, { fullStack: true, disconnects: true }),
+);
+
+const clusterFor = (
   { knobs }: Draft,
   replicas: number,
   events: readonly RareEvent[],
-  { oneOf, chance }: Dice,
-): ClusterPlan {
-  // Small limits would reject the reads and writes.
-  const plain = { ...knobs.cluster, elections: 0, sessions: 0, limits: 0, software: 0, reads: 0 };
-  const plan = generateCluster(
-    { ...plain, spares: oneOf(0, 2, 3, 3) },
-    replicas,
-    events.includes(members),
-  );
-  return {
-    ...plan,
-    settings: {
-      ...plan?.settings,
-      // Quick elections leave more time in which two replicas consider themselves the leader.
-      electionJitterMs: chance(0.8) ? STAGGER_MS * (replicas + (plan?.spares ?? 0)) : 150,
-      reads: chance(0.6) ? 'lease' : 'index',
-      // A leader in a minority steps down before a long lease ends, which hides a wrong lease quorum.
-      leaseMs: chance(replicas < LARGE_CLUSTER ? 0.85 : 0.3) ? LONG_LEASE_MS : 120,
-      snapshotEverySlots: oneOf(3, 6, 24),
-      ...(events.includes(snapshot) && {
-        snapshotEverySlots: 3,
-        keepSlots: 0,
-        chunkEntries: oneOf(2, 16),
-      }),
-    },
-    ...(events.includes(upgrade) && { software: oneOf(1, 2, 3, 3) }),
-    ...(chance(0.25) && { fullStack: true, ...(chance(0.5) && { disconnects: true }) }),
-  };
-}
+): Arbitrary<ClusterPlan> =>
+  composite((draw): ClusterPlan => {
+    // Small limits would reject the reads and writes.
+    const plain = { ...knobs.cluster, elections: 0, sessions: 0, limits: 0, software: 0, reads: 0 };
+    const plan = generateCluster(
+      { ...plain, spares: draw(oneOf(0, 2, 3, 3)) },
+      replicas,
+      events.includes(members),
+    );
+    return {
+      ...plan,
+      settings: {
+        ...plan?.settings,
+        // Quick elections leave more time in which two replicas consider themselves the leader.
+        electionJitterMs: draw(chance(0.8)) ? STAGGER_MS * (replicas + (plan?.spares ?? 0)) : 150,
+        reads: draw(chance(0.6)) ? 'lease' : 'index',
+        // A leader in a minority steps down before a long lease ends, which hides a wrong lease quorum.
+        leaseMs: draw(chance(replicas < LARGE_CLUSTER ? 0.85 : 0.3)) ? LONG_LEASE_MS : 120,
+        snapshotEverySlots: draw(oneOf(3, 6, 24)),
+        ...(events.includes(snapshot) && {
+          snapshotEverySlots: 3,
+          keepSlots: 0,
+          chunkEntries: draw(oneOf(2, 16)),
+        }),
+      },
+      ...(events.includes(upgrade) && { software: draw(oneOf(1, 2, 3, 3)) }),
+      ...draw(STACK),
+    };
+  });
 
 interface TimedEvent extends EventContext, Cause {
   readonly event: RareEvent;
 }
 
 /** Places each event after the previous one, or sometimes in the middle of it. */
-function scheduleEvents(
+const scheduleEvents = (
   events: readonly RareEvent[],
   setup: Pick<EventContext, 'replicas' | 'cluster' | 'isSimulated'>,
-  dice: Dice,
-): TimedEvent[] {
-  const { replicas } = setup;
-  const { random, oneOf, chance } = dice;
-  let atMs = 150 + Math.floor(random() * 150);
-  let leader = 0;
-  // Events that concern the same two replicas interact the most.
-  const partner = 1 + Math.floor(random() * (replicas - 1));
-  return events.map((event) => {
-    const others = replicasOf({ replicas }).filter((id) => id !== leader);
-    const subject = chance(0.3) ? oneOf(...others) : leader === 0 ? partner : 0;
-    const context = { ...setup, atMs, leader, subject };
-    const cause = event.cause(context, dice);
-    atMs += chance(0.2)
-      ? Math.floor(random() * cause.lengthMs)
-      : cause.lengthMs + oneOf(0, 60, 100);
-    leader = cause.successor ?? leader;
-    return { ...context, ...cause, event };
+): Arbitrary<TimedEvent[]> =>
+  composite((draw) => {
+    const { replicas } = setup;
+    let atMs = 150 + draw(below(150));
+    let leader = 0;
+    // Events that concern the same two replicas interact the most.
+    const partner = 1 + draw(below(replicas - 1));
+    return events.map((event) => {
+      const others = replicasOf({ replicas }).filter((id) => id !== leader);
+      const subject = draw(sometimes(0.3, oneOf(...others))) ?? (leader === 0 ? partner : 0);
+      const context = { ...setup, atMs, leader, subject };
+      const cause = draw(event.cause(context));
+      const afterEnd = oneOf(0, 60, 100).map((gapMs) => cause.lengthMs + gapMs);
+      atMs += draw(either(0.2, below(cause.lengthMs), afterEnd));
+      leader = cause.successor ?? leader;
+      return { ...context, ...cause, event };
+    });
   });
-}
 
-function drawShape(context: TimedEvent, { oneOf, chance }: Dice): PartitionShape {
-  const { replicas, leader, subject } = context;
+function shapeAfter(context: TimedEvent): Arbitrary<PartitionShape> {
+  const { replicas, leader, subject, successor = leader } = context;
   const ids = replicasOf(context);
-  if (replicas >= LARGE_CLUSTER && chance(0.7)) {
-    // The leader keeps as many followers as it can without having a majority.
-    const { successor = leader } = context;
-    const followers = replicasOf({ replicas }).filter((id) => id !== successor);
-    const minority = [successor, ...followers.slice((replicas >> 1) + 1)];
-    return { kind: 'groups', groups: [minority, ids.filter((id) => !minority.includes(id))] };
-  }
-  if (chance(0.55)) return { kind: 'isolate', target: 'leader' };
-  const target = oneOf<Target>('leader', leader, subject);
-  const side = ids.filter((id) => id === leader || (id !== subject && chance(0.5)));
-  return oneOf<PartitionShape>(
-    { kind: 'isolate', target: oneOf(leader, subject) },
-    { kind: 'groups', groups: [side, ids.filter((id) => !side.includes(id))] },
-    { kind: 'one-way', target, direction: oneOf('in', 'out') },
+  const splitOff = (side: number[]): PartitionShape => ({
+    kind: 'groups',
+    groups: [side, ids.filter((id) => !side.includes(id))],
+  });
+  const isolate = (target: Target): PartitionShape => ({ kind: 'isolate', target });
+  const varied = fc.oneof(
+    oneOf(leader, subject).map(isolate),
+    subsetOf(ids, 0.5).map((kept) =>
+      splitOff(ids.filter((id) => id === leader || (id !== subject && kept.includes(id)))),
+    ),
+    fc
+      .tuple(oneOf<Target>('leader', leader, subject), oneOf('in', 'out'))
+      .map(([target, direction]): PartitionShape => ({ kind: 'one-way', target, direction })),
   );
+  const usual = either(0.55, fc.constant(isolate('leader')), varied);
+  if (replicas < LARGE_CLUSTER) return usual;
+  // The leader keeps as many followers as it can without having a majority.
+  const followers = replicasOf({ replicas }).filter((id) => id !== successor);
+  const minority = [successor, ...followers.slice((replicas >> 1) + 1)];
+  return either(0.7, fc.constant(splitOff(minority)), usual);
 }
 
 /** Starts the partition shortly after the event's expected end, or after one of its steps. */
-function drawStart(
+const startAfter = (
   { event, atMs, lengthMs }: TimedEvent,
   hasTriggers: boolean,
-  { oneOf, chance }: Dice,
-): Omit<FaultTiming, 'forMs'> {
-  const delayMs = oneOf(0, 0, 6, 13, 25, 70);
-  if (!hasTriggers || event.marks.length === 0 || chance(0.55))
-    return { atMs: atMs + lengthMs + delayMs };
-  const mark = oneOf(...event.marks);
-  // The leader applies a configuration first, and the others follow.
-  const nth = mark === 'configuration-applied' ? oneOf(1, 2) : 1;
-  const after = { event: 'marks', mark, nth, fromMs: atMs } as const;
-  return { after, atMs: delayMs };
-}
+): Arbitrary<Omit<FaultTiming, 'forMs'>> =>
+  composite((draw) => {
+    const delayMs = draw(oneOf(0, 0, 6, 13, 25, 70));
+    if (!hasTriggers || event.marks.length === 0 || draw(chance(0.55)))
+      return { atMs: atMs + lengthMs + delayMs };
+    const mark = draw(oneOf(...event.marks));
+    // The leader applies a configuration first, and the others follow.
+    const nth = mark === 'configuration-applied' ? draw(oneOf(1, 2)) : 1;
+    const after = { event: 'marks', mark, nth, fromMs: atMs } as const;
+    return { after, atMs: delayMs };
+  });
 
 /**
  * Cuts the links between the leader and a minority, early enough for their leases to end. The
@@ -176,66 +186,66 @@ function bareQuorum(
     : [{ kind: 'drop', links, perMille: 1000, atMs, forMs: endMs - atMs }];
 }
 
-function drawHolds(timed: readonly TimedEvent[], splitMs: number, dice: Dice): Fault[] {
+function holdsFor(timed: readonly TimedEvent[], splitMs: number): Arbitrary<Fault[]> {
   const last = timed.at(-1) as TimedEvent;
   const lateOnes = timed.flatMap(({ late, atMs }) =>
     late === undefined ? [] : holdOne(late, atMs, splitMs),
   );
-  if (lateOnes.length > 0) return lateOnes;
-  const releaseMs = (): number => (dice.chance(0.2) ? last.atMs + 6 : splitMs);
-  if (dice.chance(0.4))
-    return [last.leader, last.subject].map((to) =>
-      holdCopies(to, to === (last.successor ?? last.leader), replicasOf(last), releaseMs(), dice),
-    );
-  return Array.from({ length: dice.oneOf(0, 1, 1, 2, 2) }, () => {
-    const { event, atMs } = dice.oneOf(...timed);
-    return holdMessages(event, atMs, releaseMs(), dice);
-  });
+  if (lateOnes.length > 0) return fc.constant(lateOnes);
+  const release = chance(0.2).map((isEarly) => (isEarly ? last.atMs + 6 : splitMs));
+  const copies = [last.leader, last.subject].map((to) =>
+    release.chain((releaseMs) =>
+      holdCopies(to, to === (last.successor ?? last.leader), replicasOf(last), releaseMs),
+    ),
+  );
+  const hold = fc
+    .tuple(oneOf(...timed), release)
+    .chain(([{ event, atMs }, releaseMs]) => holdMessages(event, atMs, releaseMs));
+  return either(0.4, fc.tuple(...copies), listOf(hold, oneOf(0, 1, 1, 2, 2)));
 }
 
-/** Returns a follow-up case for a share of the drafts, and null for the others. */
-export function followUpCase(draft: Draft, context: InterpretContext): Scenario | null {
-  const { faults: kinds, mayBeDense = false, index } = context;
-  // The case ignores most of its draft, so the index keeps variations of one draft apart.
-  const dice = newDice(draft.seed, 0xf011 + (index ?? 0));
-  const { chance, oneOf } = dice;
-  if (!mayBeDense || context.replicas < 2 || !kinds.includes('partition')) return null;
-  if (selectSpecialCase(index) !== null || !chance(FOLLOW_UP_SHARE)) return null;
-  const isLarge = isSimulated(context) && newDice(draft.seed, 0x1a26).chance(LARGE_CLUSTER_SHARE);
-  const replicas = Math.max(context.replicas, isLarge ? LARGE_CLUSTER : 0);
-  const events = drawEvents(context, dice);
-  const cluster = clusterFor(draft, replicas, events, dice);
-  const hasTriggers = isSimulated(context);
-  const timed = scheduleEvents(events, { replicas, cluster, isSimulated: hasTriggers }, dice);
-  const last = timed.at(-1) as TimedEvent;
-  const start = drawStart(last, hasTriggers, dice);
-  const splitMs = start.atMs + (start.after === undefined ? 0 : last.atMs + last.lengthMs);
-  const forMs = oneOf(450, 650);
-  const faults = timed.flatMap((each) => each.faults);
-  if (chance(0.9))
-    faults.push({ kind: 'partition', shape: drawShape(last, dice), ...start, forMs });
-  if (chance(0.3)) faults.push(...bareQuorum(last, splitMs + forMs));
-  if (hasTriggers) faults.push(...drawHolds(timed, splitMs, dice));
-  if (events.includes(members) && chance(0.3))
-    faults.push({
-      kind: 'reconfigure',
-      change: drawMembership(last, dice),
-      atMs: AFTER_WORKLOAD_MS,
-      forMs,
-    });
-  const times = { eventMs: last.atMs, splitMs, endMs: splitMs + forMs };
-  const scenario: Scenario = {
-    format: 'linlab/scenario@1',
-    replicas,
-    cluster,
-    clients: sample(followUpClients(replicasOf(last), times, hasTriggers), draft.seed, index),
-    faults: faults
-      .filter(({ kind }) => kinds.includes(kind))
-      .sort((left, right) => left.atMs - right.atMs),
-    noise: chance(0.1) ? LIGHT_NOISE : null,
-    seed: draft.seed,
-    overrides: [],
-    progressWithinMs: PROGRESS_WITHIN_MS,
-  };
-  return withOperatorProgress(scenario, dice);
+const followUp = (draft: Draft, context: InterpretContext): Arbitrary<Scenario> =>
+  composite((draw) => {
+    const hasTriggers = isSimulated(context);
+    const isLarge = hasTriggers && draw(chance(LARGE_CLUSTER_SHARE));
+    const replicas = Math.max(context.replicas, isLarge ? LARGE_CLUSTER : 0);
+    const events = draw(eventsFor(context));
+    const cluster = draw(clusterFor(draft, replicas, events));
+    const timed = draw(scheduleEvents(events, { replicas, cluster, isSimulated: hasTriggers }));
+    const last = timed.at(-1) as TimedEvent;
+    const start = draw(startAfter(last, hasTriggers));
+    const splitMs = start.atMs + (start.after === undefined ? 0 : last.atMs + last.lengthMs);
+    const forMs = draw(oneOf(450, 650));
+    const faults = timed.flatMap((each) => each.faults);
+    if (draw(chance(0.9)))
+      faults.push({ kind: 'partition', shape: draw(shapeAfter(last)), ...start, forMs });
+    if (draw(chance(0.3))) faults.push(...bareQuorum(last, splitMs + forMs));
+    if (hasTriggers) faults.push(...draw(holdsFor(timed, splitMs)));
+    if (events.includes(members) && draw(chance(0.3))) {
+      const change = draw(membershipChanges(last));
+      faults.push({ kind: 'reconfigure', change, atMs: AFTER_WORKLOAD_MS, forMs });
+    }
+    const times = { eventMs: last.atMs, splitMs, endMs: splitMs + forMs };
+    const scenario: Scenario = {
+      format: 'linlab/scenario@1',
+      replicas,
+      cluster,
+      clients: draw(followUpClients(replicasOf(last), times, hasTriggers)),
+      faults: faults
+        .filter(({ kind }) => context.faults.includes(kind))
+        .sort((left, right) => left.atMs - right.atMs),
+      noise: draw(chance(0.1)) ? LIGHT_NOISE : null,
+      seed: draft.seed,
+      overrides: [],
+      progressWithinMs: PROGRESS_WITHIN_MS,
+    };
+    return draw(withOperatorProgress(scenario));
+  });
+
+/** Generates a follow-up case for a share of the seeds, and null for the others. */
+export function followUpCases(draft: Draft, context: InterpretContext): Arbitrary<Scenario | null> {
+  const { replicas, faults, mayBeDense = false, index } = context;
+  const isPossible =
+    mayBeDense && replicas > 1 && faults.includes('partition') && selectSpecialCase(index) === null;
+  return sometimes(isPossible ? FOLLOW_UP_SHARE : 0, followUp(draft, context));
 }

@@ -2,12 +2,13 @@
 // Out-of-range values wrap around, so every draft is valid, even after shrinking removes parts of
 // it.
 
+import fc from 'fast-check';
 import type { Fault } from '../../../lab/faults/fault.ts';
 import type { ClientPlan, ClusterPlan, Scenario } from '../../../lab/scenario/scenario.ts';
 import { isDenseCase } from '../../../lab/generate/dense.ts';
-import { newDice } from '../../../lab/generate/dice.ts';
 import type { Draft, Knobs } from '../../../lab/generate/draft.ts';
 import { KNOBS_MAX } from '../../../lab/generate/draft.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
 import { chance, composite, sample } from '../../../lab/generate/draw.ts';
 import { faultContextOf } from '../../../lab/generate/faults.ts';
 import { generateNoise, noiseOrNull } from '../../../lab/generate/noise.ts';
@@ -30,7 +31,7 @@ import type { SpecialCase } from './special-cases.ts';
 import { selectSpecialCase } from './special-cases.ts';
 import { knobsForCompoundFault } from './compound-faults.ts';
 import type { Swarm } from './swarm.ts';
-import { drawSwarm } from './swarm.ts';
+import { swarms } from './swarm.ts';
 import { observerPlan, withBursts, withIdlePeriod } from './swarm-operations.ts';
 
 /** The time within which kvpaxos must respond after all faults have healed. */
@@ -82,8 +83,8 @@ function generateFaults(
   context: InterpretContext,
   replicas: number,
   specialCase: SpecialCase | null,
-): Fault[] {
-  if (ordinaryFaultKinds(context).length === 0) return [];
+): Arbitrary<Fault[]> {
+  if (ordinaryFaultKinds(context).length === 0) return fc.constant([]);
   if (specialCase === 'folders') {
     return generateDirectoryFaults(draft, faultContextOf(draft, context, replicas, STORE_FAULTS));
   }
@@ -129,12 +130,13 @@ function clientsFor(draft: Draft, strategy: Strategy, swarm: Swarm | null): Clie
   return firstReplica === null ? plans : plans.map((plan) => ({ firstReplica, ...plan }));
 }
 
-function scenarioFor(
+/** Generates the cases whose operations and faults come from the draft. */
+export function ordinaryCases(
   originalDraft: Draft,
   context: InterpretContext,
-  specialCase: SpecialCase | null,
+  specialCase: SpecialCase | null = null,
   swarm: Swarm | null = null,
-): Scenario {
+): Arbitrary<Scenario> {
   const { replicas, faults: supportedKinds, strategy } = context;
   const operations = originalDraft.operations.slice(
     0,
@@ -144,19 +146,19 @@ function scenarioFor(
   const draft = { ...originalDraft, operations, knobs };
   const cluster = clusterFor(draft, context, swarm);
   const totalReplicas = replicas + (cluster?.spares ?? 0);
-  const faults = generateFaults(draft, context, totalReplicas, specialCase);
-  if (swarm !== null && supportedKinds.includes('crash')) faults.push(...quickRestarts(swarm));
+  const added: Fault[] = [];
+  if (swarm !== null && supportedKinds.includes('crash')) added.push(...quickRestarts(swarm));
   if (swarm !== null && isSimulated(context))
-    faults.push(...swarm.messageFaults.filter(({ kind }) => supportedKinds.includes(kind)));
+    added.push(...swarm.messageFaults.filter(({ kind }) => supportedKinds.includes(kind)));
   if (cluster?.software !== undefined && supportedKinds.includes('upgrade')) {
-    faults.push(...rollingUpgrade(totalReplicas, UPGRADE_EVERY_MS));
+    added.push(...rollingUpgrade(totalReplicas, UPGRADE_EVERY_MS));
   }
-  return {
+  return generateFaults(draft, context, totalReplicas, specialCase).map((faults) => ({
     format: 'linlab/scenario@1',
     replicas,
     ...(cluster === null ? {} : { cluster }),
     clients: clientsFor(draft, strategy, swarm),
-    faults: faults.sort((left, right) => left.atMs - right.atMs),
+    faults: [...faults, ...added].sort((left, right) => left.atMs - right.atMs),
     // Noise would keep the cluster from ever counting as healthy.
     noise:
       swarm?.idles === true
@@ -166,24 +168,25 @@ function scenarioFor(
     overrides: [],
     progressWithinMs: PROGRESS_WITHIN_MS,
     ...(draft.knobs.cluster.core === 1 ? { progressBy: 'quorum' } : {}),
-  };
+  }));
 }
 
 /**
  * Converts a draft into a kvpaxos scenario, given the number of replicas, the fault kinds and the
  * strategy.
  */
-export const interpret: Interpret = (draft, context) => scenarioFor(draft, context, null);
+export const interpret: Interpret = (draft, context) =>
+  sample(ordinaryCases(draft, context), draft.seed);
 
 /**
  * Builds a case around the client that `withLoad` adds. The case has few other operations and
  * uses default timeouts and limits, so that the cluster can recover in time.
  */
-function stressCase(
+function stressCases(
   originalDraft: Draft,
   context: InterpretContext,
-  withLoad: typeof withSteadyClient,
-): Scenario {
+  withLoad: (scenario: Scenario) => Arbitrary<Scenario>,
+): Arbitrary<Scenario> {
   const cluster = { ...originalDraft.knobs.cluster, elections: 0, sessions: 0, limits: 0 };
   const draft = {
     ...originalDraft,
@@ -192,63 +195,60 @@ function stressCase(
     faults: originalDraft.faults.slice(0, 2),
     knobs: { ...originalDraft.knobs, cluster },
   };
-  return withLoad(interpret(draft, { ...context, strategy: 'random-walk' }), draft);
+  return ordinaryCases(draft, { ...context, strategy: 'random-walk' }).chain(withLoad);
 }
 
 const DENSE_SHARE = 1 / 5;
 
-function swarmCase(
+const swarmCases = (
   draft: Draft,
   context: InterpretContext,
-  specialCase: SpecialCase | null,
-): Scenario {
-  const swarm = drawSwarm(draft.seed, context.replicas);
-  const cases = composite((draw) => {
+  specialCase: SpecialCase | null = null,
+): Arbitrary<Scenario> =>
+  composite((draw) => {
+    const swarm = draw(swarms(context.replicas));
     const isDense = draw(isDenseCase(context, DENSE_SHARE));
     // The extra faults and cluster sizes of a swarm disturb compound faults, so many dense cases omit them.
-    const scenario =
+    const scenario = draw(
       isDense && draw(chance(0.5))
-        ? scenarioFor(draft, context, specialCase)
-        : scenarioFor(draft, { ...context, replicas: swarm.voters }, specialCase, swarm);
+        ? ordinaryCases(draft, context, specialCase)
+        : ordinaryCases(draft, { ...context, replicas: swarm.voters }, specialCase, swarm),
+    );
     return isDense ? draw(withDenseClients(scenario, isSimulated(context))) : scenario;
   });
-  return sample(cases, draft.seed, 0xde45);
-}
 
 /**
- * Like `interpret`, but enables a random subset of the store's features. Some cases have one of the
+ * Like `ordinaryCases`, but enables a random subset of the store's features. Some cases have one of the
  * workloads or fault schedules listed in `SpecialCase` instead. The case index determines which.
  */
-export const interpretWithSpecialCases: Interpret = (draft, context) => {
+export function swarmOrSpecialCases(draft: Draft, context: InterpretContext): Arbitrary<Scenario> {
   const specialCase = selectSpecialCase(context.index);
-  const dice = newDice(draft.seed, 0x57e5);
   switch (specialCase) {
     case 'faults':
-      if (!isSimulated(context)) return swarmCase(draft, context, null);
-      return swarmCase(draft, { ...context, strategy: 'scenes' }, specialCase);
+      if (!isSimulated(context)) return swarmCases(draft, context);
+      return swarmCases(draft, { ...context, strategy: 'scenes' }, specialCase);
     case 'steady':
-      return isSimulated(context)
-        ? stressCase(draft, context, withSteadyClient)
-        : interpret(draft, context);
+      if (!isSimulated(context)) return ordinaryCases(draft, context);
+      return stressCases(draft, context, withSteadyClient);
     case 'backlog':
       if (!isSimulated(context) || !context.faults.includes('drop'))
-        return interpret(draft, context);
-      return stressCase(draft, context, withBacklog);
+        return ordinaryCases(draft, context);
+      return stressCases(draft, context, (scenario) => fc.constant(withBacklog(scenario)));
     case 'growth':
-      if (!isSimulated(context)) return swarmCase(draft, context, null);
-      return stressCase(draft, context, (scenario) => withGrowingValue(scenario, dice));
+      if (!isSimulated(context)) return swarmCases(draft, context);
+      return stressCases(draft, context, withGrowingValue);
     case 'retries':
-      if (!isSimulated(context)) return swarmCase(draft, context, null);
-      return stressCase({ ...draft, faults: [] }, context, (scenario) =>
-        withRetriesAcrossTerms(scenario, context.faults, dice),
+      if (!isSimulated(context)) return swarmCases(draft, context);
+      return stressCases({ ...draft, faults: [] }, context, (scenario) =>
+        withRetriesAcrossTerms(scenario, context.faults),
       );
     case 'folders':
       if (!FOLDER_FAULTS.every((kind) => context.faults.includes(kind)))
-        return interpret(draft, context);
-      return scenarioFor(draft, context, specialCase);
+        return ordinaryCases(draft, context);
+      return ordinaryCases(draft, context, specialCase);
     case 'plain':
-      return interpret(draft, context);
+      return ordinaryCases(draft, context);
     case null:
-      return swarmCase(draft, context, specialCase);
+      return swarmCases(draft, context);
   }
-};
+}

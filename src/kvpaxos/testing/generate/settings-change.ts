@@ -1,30 +1,31 @@
 // Generates the restarts with which an operator changes the settings of a cluster.
 
+import fc from 'fast-check';
 import type { Fault } from '../../../lab/faults/fault.ts';
-import type { Dice } from '../../../lab/generate/dice.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
+import { chance, composite, oneOf } from '../../../lab/generate/draw.ts';
 import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import type { ChangedSettings } from '../faults.ts';
 import { clusterSize } from '../../../lab/scenario/size.ts';
+import { below, recordOf, subsetOf } from './choices.ts';
+
+const SETTING_GROUPS = fc.tuple<ChangedSettings[]>(
+  recordOf({ reads: oneOf('log', 'index') }),
+  recordOf({ reads: fc.constant('lease'), leaseMs: oneOf(120, 450, 1450) }),
+  recordOf({ leaseMs: oneOf(30, 1450) }),
+  recordOf({ sessionTtlMs: oneOf(150, 400, 60_000) }),
+  recordOf({ sessionsMax: oneOf(1, 3, 10_000) }),
+  recordOf({ pipelineMax: oneOf(1, 3, 64), pendingMax: oneOf(3, 4096) }),
+  recordOf({ valueUnitsMax: oneOf(2, 6, 1 << 20) }),
+  recordOf({ snapshotEverySlots: oneOf(3, 40), keepSlots: oneOf(0, 8), chunkEntries: oneOf(1, 5) }),
+);
 
 /** Changes one group of settings, and a share of the others. */
-function drawChange({ oneOf, chance }: Dice, share: number): ChangedSettings {
-  const groups: ChangedSettings[] = [
-    { reads: oneOf('log', 'index') },
-    { reads: 'lease', leaseMs: oneOf(120, 450, 1450) },
-    { leaseMs: oneOf(30, 1450) },
-    { sessionTtlMs: oneOf(150, 400, 60_000) },
-    { sessionsMax: oneOf(1, 3, 10_000) },
-    { pipelineMax: oneOf(1, 3, 64), pendingMax: oneOf(3, 4096) },
-    { valueUnitsMax: oneOf(2, 6, 1 << 20) },
-    { snapshotEverySlots: oneOf(3, 40), keepSlots: oneOf(0, 8), chunkEntries: oneOf(1, 5) },
-  ];
-  return Object.assign(
-    {},
-    ...groups.filter(() => chance(share)),
-    oneOf(...groups),
-  ) as ChangedSettings;
-}
+const changedSettings = (share: number): Arbitrary<ChangedSettings> =>
+  SETTING_GROUPS.chain((groups) => fc.tuple(subsetOf(groups, share), oneOf(...groups))).map(
+    ([others, group]) => Object.assign({}, ...others, group) as ChangedSettings,
+  );
 
 /** A lease that outlasts the time allowed for recovery. */
 const MISTYPED_LEASE: ChangedSettings = { reads: 'lease', leaseMs: 30_000 };
@@ -47,31 +48,31 @@ function originalValues({ cluster }: Cluster, changed: ChangedSettings): Changed
  */
 export function settingsChange(
   scenario: Cluster,
-  dice: Dice,
   isSimulated: boolean,
-  fromMs = Math.floor(dice.random() * 600),
-): Fault[] {
-  const { random, chance, oneOf } = dice;
+  fromMs?: number,
+): Arbitrary<Fault[]> {
   const size = clusterSize(scenario);
   const condition = upgradeCondition(scenario);
-  const startMs = condition === null ? fromMs : oneOf(0, 0, 0, 20);
-  // If the workload ends before the correction, the run must wait for the lease.
-  const isMistake = isSimulated && chance(0.08);
-  const changed = isMistake
-    ? MISTYPED_LEASE
-    : drawChange(dice, condition === null ? oneOf(0, 0.3) : 0.8);
-  const first = Math.floor(random() * size);
-  const gapMs = oneOf(0, 0, 70, isMistake ? 0 : 250);
-  const forMs = oneOf(10, 60);
-  const length = chance(0.75) ? size : 1 + Math.floor(random() * size);
-  const restarts = (settings: ChangedSettings, firstMs: number): Fault[] =>
-    Array.from({ length }, (_, turn): Fault => {
-      const target = (first + turn) % size;
-      const atMs = firstMs + turn * gapMs;
-      return { kind: 'change-settings', target, settings, ...condition, atMs, forMs };
-    });
-  const backMs = startMs + length * gapMs + oneOf(300, 600);
-  const reversal =
-    isMistake || chance(0.15) ? restarts(originalValues(scenario, changed), backMs) : [];
-  return [...restarts(changed, startMs), ...reversal];
+  return composite((draw) => {
+    const startMs = condition === null ? (fromMs ?? draw(below(600))) : draw(oneOf(0, 0, 0, 20));
+    // If the workload ends before the correction, the run must wait for the lease.
+    const isMistake = isSimulated && draw(chance(0.08));
+    const changed = isMistake
+      ? MISTYPED_LEASE
+      : draw(changedSettings(condition === null ? draw(oneOf(0, 0.3)) : 0.8));
+    const first = draw(below(size));
+    const gapMs = draw(oneOf(0, 0, 70, isMistake ? 0 : 250));
+    const forMs = draw(oneOf(10, 60));
+    const length = draw(chance(0.75)) ? size : 1 + draw(below(size));
+    const restarts = (settings: ChangedSettings, firstMs: number): Fault[] =>
+      Array.from({ length }, (_, turn): Fault => {
+        const target = (first + turn) % size;
+        const atMs = firstMs + turn * gapMs;
+        return { kind: 'change-settings', target, settings, ...condition, atMs, forMs };
+      });
+    const backMs = startMs + length * gapMs + draw(oneOf(300, 600));
+    const reversal =
+      isMistake || draw(chance(0.15)) ? restarts(originalValues(scenario, changed), backMs) : [];
+    return [...restarts(changed, startMs), ...reversal];
+  });
 }

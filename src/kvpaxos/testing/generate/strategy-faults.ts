@@ -1,12 +1,16 @@
 // Implements the exploration strategies for kvpaxos. Each strategy derives a fault schedule and
 // network noise from a draft.
 
+import fc from 'fast-check';
 import type { Fault, Link, LinkFault } from '../../../lab/faults/fault.ts';
 import type { Noise } from '../../../lab/scenario/scenario.ts';
 import type { Draft, FaultDraft, Knobs } from '../../../lab/generate/draft.ts';
 import type { FaultLimits } from '../../../lab/faults/descriptor.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
+import { chance, composite, oneOf } from '../../../lab/generate/draw.ts';
 import { generateFault } from '../../../lab/generate/faults.ts';
 import { FOLDER_FAULTS } from '../faults.ts';
+import { below } from './choices.ts';
 import { everyLink, expandFaultDraft } from './faults.ts';
 import { stateLossFaults } from './state-loss.ts';
 import { generateFaultTrigger } from './triggers.ts';
@@ -107,58 +111,63 @@ function delayLink(link: Link, delayMs: number, atMs: number, forMs: number): Fa
  * modeled as a constant delay. About half of the generated faults demote a link to the lowest
  * priority at a random time, and the rest are ordinary faults.
  */
-function pctFaults({ faults, seed }: Draft, context: FaultLimits): Fault[] {
+function pctFaults({ faults }: Draft, context: FaultLimits): Arbitrary<Fault[]> {
   const links = everyLink(context.replicas);
   const { horizonMs } = context;
-  const ranks = links.map((link, index) => {
-    const rank = (seed >> (2 * (index % 15))) % links.length;
-    return delayLink(link, rank * PRIORITY_STEP_MS, 0, horizonMs * 2);
-  });
   const rest = faults.flatMap((draft) => {
     const link = links[draft.target % links.length];
     if (draft.level % 2 === 0 || link === undefined) return expandFaultDraft(draft, context);
     const atMs = Math.floor((draft.at * horizonMs) / 100);
     return [delayLink(link, LOWEST_PRIORITY_DELAY_MS, atMs, horizonMs)];
   });
-  return [...ranks.filter((rank) => 'maxMs' in rank && rank.maxMs > 0), ...rest];
+  return composite((draw) => {
+    const ranks = links.flatMap((link) => {
+      const rank = draw(below(links.length));
+      return rank === 0 ? [] : [delayLink(link, rank * PRIORITY_STEP_MS, 0, horizonMs * 2)];
+    });
+    return [...ranks, ...rest];
+  });
 }
-
-const POS_DELAYS_MS = [10, 30, 60, 120, 250];
 
 /**
  * Approximates partial order sampling (POS) with one fault that gives every message an independent
  * random delay.
  */
-function posFault({ seed }: Draft, { horizonMs }: FaultLimits): Fault {
-  const maxMs = POS_DELAYS_MS[seed % POS_DELAYS_MS.length] ?? 10;
-  return { kind: 'delay', perMille: 1000, maxMs, atMs: 0, forMs: horizonMs * 2 };
-}
+const posFault = ({ horizonMs }: FaultLimits): Arbitrary<Fault> =>
+  oneOf(10, 30, 60, 120, 250).map((maxMs) => ({
+    kind: 'delay',
+    perMille: 1000,
+    maxMs,
+    atMs: 0,
+    forMs: horizonMs * 2,
+  }));
 
 function generateFaults(
   strategy: Strategy,
   draft: Draft,
   context: FaultLimits,
   usesSpecialFaults: boolean,
-): Fault[] {
+): Arbitrary<Fault[]> {
+  const randomWalk = (): Fault[] =>
+    draft.faults.flatMap((fault) => expandFaultDraft(fault, context));
   switch (strategy) {
     case 'random-walk':
     case 'everything':
-      return draft.faults.flatMap((fault) => expandFaultDraft(fault, context));
+      return fc.constant(randomWalk());
     case 'triggers':
-      return draft.faults.flatMap((fault) => triggeredFaults(fault, context));
+      return fc.constant(draft.faults.flatMap((fault) => triggeredFaults(fault, context)));
     case 'delay-bounded':
-      return delayBoundedFaults(draft, context);
+      return fc.constant(delayBoundedFaults(draft, context));
     case 'pct':
       return pctFaults(draft, context);
     case 'pos':
-      return [
-        posFault(draft, context),
-        ...draft.faults.flatMap((fault) => expandFaultDraft(fault, context)),
-      ];
+      return posFault(context).map((delay) => [delay, ...randomWalk()]);
     case 'scenes':
-      return draft.faults
-        .slice(0, 1 + (draft.seed % 2))
-        .flatMap((fault) => generateCompoundFault(fault, context, usesSpecialFaults));
+      return oneOf(1, 2).map((count) =>
+        draft.faults
+          .slice(0, count)
+          .flatMap((fault) => generateCompoundFault(fault, context, usesSpecialFaults)),
+      );
   }
 }
 
@@ -175,10 +184,11 @@ export function faultsForStrategy(
   draft: Draft,
   context: FaultLimits,
   usesSpecialFaults: boolean,
-): Fault[] {
-  const generatedFaults = generateFaults(strategy, draft, context, usesSpecialFaults);
-  const faults = usesSpecialFaults ? generatedFaults.map(withStaleDisk) : generatedFaults;
-  return faults.filter(({ kind }) => context.suffered.includes(kind));
+): Arbitrary<Fault[]> {
+  return generateFaults(strategy, draft, context, usesSpecialFaults).map((generatedFaults) => {
+    const faults = usesSpecialFaults ? generatedFaults.map(withStaleDisk) : generatedFaults;
+    return faults.filter(({ kind }) => context.suffered.includes(kind));
+  });
 }
 
 /**
@@ -186,16 +196,21 @@ export function faultsForStrategy(
  * to make a replica forget its votes. The rest mix directory faults with other faults at random
  * times.
  */
-export function generateDirectoryFaults({ faults, seed }: Draft, context: FaultLimits): Fault[] {
+export function generateDirectoryFaults(
+  { faults }: Draft,
+  context: FaultLimits,
+): Arbitrary<Fault[]> {
   const [first] = faults;
   const directoryContext = { ...context, kinds: FOLDER_FAULTS };
-  const generatedFaults =
-    first !== undefined && seed % 4 > 0
-      ? stateLossFaults(first, context)
-      : faults.flatMap((draft, index) =>
-          expandFaultDraft(draft, index % 2 === 0 ? directoryContext : context),
-        );
-  return generatedFaults.filter(({ kind }) => context.suffered.includes(kind));
+  return chance(0.75).map((isScripted) => {
+    const generatedFaults =
+      first !== undefined && isScripted
+        ? stateLossFaults(first, context)
+        : faults.flatMap((draft, index) =>
+            expandFaultDraft(draft, index % 2 === 0 ? directoryContext : context),
+          );
+    return generatedFaults.filter(({ kind }) => context.suffered.includes(kind));
+  });
 }
 
 /**

@@ -1,9 +1,8 @@
 // Adds stress workloads to a generated scenario.
 
 import type { Fault, FaultKind } from '../../../lab/faults/fault.ts';
-import type { Dice } from '../../../lab/generate/dice.ts';
-import type { Draft } from '../../../lab/generate/draft.ts';
-import { pick } from '../../../lab/generate/pick.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
+import { chance, composite, oneOf } from '../../../lab/generate/draw.ts';
 import type { ClientPlan, PlannedOperation, Scenario } from '../../../lab/scenario/scenario.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
 import { replicasOf } from './rare-events.ts';
@@ -13,7 +12,7 @@ import { BATCH_UNITS } from './swarm.ts';
  * The request intervals. They are shorter than the client's retry timeout, so a new request arrives
  * while a lost one is still pending.
  */
-const REQUEST_INTERVALS_MS = [80, 100, 120];
+const REQUEST_INTERVAL_MS = oneOf(80, 100, 120);
 
 /**
  * The maximum number of concurrent requests of the fixed-rate client. The oldest request times out
@@ -31,15 +30,15 @@ const STEADY_MS = 8000;
  * Adds an open-loop client that writes at a fixed rate, and removes noise so that the cluster can
  * stabilize.
  */
-export function withSteadyClient(scenario: Scenario, { seed }: Draft): Scenario {
-  const afterMs = pick(REQUEST_INTERVALS_MS, seed, 100);
-  const steadyClient: ClientPlan = {
-    pipeline: OPEN_LOOP_LANES,
-    rounds: Math.ceil(STEADY_MS / afterMs),
-    operations: [{ afterMs, operation: { kind: 'put', key: 'w', value: 'w' } }],
-  };
-  return { ...scenario, clients: [steadyClient, ...scenario.clients], noise: null };
-}
+export const withSteadyClient = (scenario: Scenario): Arbitrary<Scenario> =>
+  REQUEST_INTERVAL_MS.map((afterMs) => {
+    const steadyClient: ClientPlan = {
+      pipeline: OPEN_LOOP_LANES,
+      rounds: Math.ceil(STEADY_MS / afterMs),
+      operations: [{ afterMs, operation: { kind: 'put', key: 'w', value: 'w' } }],
+    };
+    return { ...scenario, clients: [steadyClient, ...scenario.clients], noise: null };
+  });
 
 /**
  * Timing for `withBacklog`. The client writes more often than the leader sends heartbeats, so
@@ -87,59 +86,72 @@ export function withBacklog(scenario: Scenario): Scenario {
  * Adds a client that almost fills a value, appends to it and reads it. No setting lowers the limit
  * on appends, so the value must be large.
  */
-export function withGrowingValue(scenario: Scenario, { oneOf, chance }: Dice): Scenario {
-  const key = 'w';
-  const operations = [
-    { kind: 'put', key, value: '-'.repeat(DEFAULT_SETTINGS.valueUnitsMax - oneOf(1, 2)) } as const,
-    ...['a', 'b', 'c'].map(
-      (unit) => ({ kind: 'append', key, value: unit.repeat(oneOf(1, 1, 2)) }) as const,
-    ),
-    { kind: 'get', key } as const,
-    // Every later snapshot and restart would hash the value again.
-    { kind: 'delete', key } as const,
-  ].map((operation) => ({ afterMs: 0, operation }));
-  return {
-    ...scenario,
-    cluster: { ...scenario.cluster, ...(chance(0.3) && { fullStack: true }) },
-    clients: [{ operations }, ...scenario.clients],
-  };
-}
+export const withGrowingValue = (scenario: Scenario): Arbitrary<Scenario> =>
+  composite((draw) => {
+    const key = 'w';
+    const operations = [
+      {
+        kind: 'put',
+        key,
+        value: '-'.repeat(DEFAULT_SETTINGS.valueUnitsMax - draw(oneOf(1, 2))),
+      } as const,
+      ...['a', 'b', 'c'].map(
+        (unit) => ({ kind: 'append', key, value: unit.repeat(draw(oneOf(1, 1, 2))) }) as const,
+      ),
+      { kind: 'get', key } as const,
+      // Every later snapshot and restart would hash the value again.
+      { kind: 'delete', key } as const,
+    ].map((operation) => ({ afterMs: 0, operation }));
+    return {
+      ...scenario,
+      cluster: { ...scenario.cluster, ...(draw(chance(0.3)) && { fullStack: true }) },
+      clients: [{ operations }, ...scenario.clients],
+    };
+  });
 
 /**
  * Drops all results while the leader changes, so that clients retry executed writes in the next
  * term. The clocks disagree, and a leader whose clock is far ahead starts by renewing all sessions.
  */
-export function withRetriesAcrossTerms(
+export const withRetriesAcrossTerms = (
   scenario: Scenario,
   kinds: readonly FaultKind[],
-  { oneOf, chance }: Dice,
-): Scenario {
-  const lossMs = oneOf(200, 300, 400);
-  const outage = { atMs: lossMs + oneOf(100, 200), forMs: 300 };
-  const added: Fault[] = [
-    { kind: 'drop', message: 'reply', perMille: 1000, atMs: lossMs, forMs: oneOf(600, 750) },
-    oneOf<Fault>(
-      { kind: 'crash', target: 'leader', ...outage },
-      { kind: 'partition', shape: { kind: 'isolate', target: 'leader' }, ...outage },
-      { kind: 'transfer', to: scenario.replicas - 1, ...outage },
-    ),
-  ];
-  // A read shows how often each append took effect.
-  const operations = ['a', 'b', 'c', 'd', null].map((value, nth): PlannedOperation => ({
-    afterMs: nth === 0 ? lossMs - oneOf(0, 0, 50) : oneOf(0, 20),
-    operation: value === null ? { kind: 'get', key: 'w' } : { kind: 'append', key: 'w', value },
-  }));
-  const stepMs = oneOf(10_000, 86_400_000);
-  return {
-    ...scenario,
-    cluster: {
-      ...scenario.cluster,
-      clockOffsetsMs: replicasOf(scenario).map((id) => id * stepMs),
-      ...(chance(0.3) && { fullStack: true }),
-    },
-    clients: [{ pipeline: oneOf(1, 2, 4), operations }, ...scenario.clients],
-    faults: [...scenario.faults, ...added.filter(({ kind }) => kinds.includes(kind))],
-    // Without noise, replica 0 wins the first election, so its successor's clock is ahead.
-    noise: null,
-  };
-}
+): Arbitrary<Scenario> =>
+  composite((draw) => {
+    const lossMs = draw(oneOf(200, 300, 400));
+    const outage = { atMs: lossMs + draw(oneOf(100, 200)), forMs: 300 };
+    const added: Fault[] = [
+      {
+        kind: 'drop',
+        message: 'reply',
+        perMille: 1000,
+        atMs: lossMs,
+        forMs: draw(oneOf(600, 750)),
+      },
+      draw(
+        oneOf<Fault>(
+          { kind: 'crash', target: 'leader', ...outage },
+          { kind: 'partition', shape: { kind: 'isolate', target: 'leader' }, ...outage },
+          { kind: 'transfer', to: scenario.replicas - 1, ...outage },
+        ),
+      ),
+    ];
+    // A read shows how often each append took effect.
+    const operations = ['a', 'b', 'c', 'd', null].map((value, nth): PlannedOperation => ({
+      afterMs: nth === 0 ? lossMs - draw(oneOf(0, 0, 50)) : draw(oneOf(0, 20)),
+      operation: value === null ? { kind: 'get', key: 'w' } : { kind: 'append', key: 'w', value },
+    }));
+    const stepMs = draw(oneOf(10_000, 86_400_000));
+    return {
+      ...scenario,
+      cluster: {
+        ...scenario.cluster,
+        clockOffsetsMs: replicasOf(scenario).map((id) => id * stepMs),
+        ...(draw(chance(0.3)) && { fullStack: true }),
+      },
+      clients: [{ pipeline: draw(oneOf(1, 2, 4)), operations }, ...scenario.clients],
+      faults: [...scenario.faults, ...added.filter(({ kind }) => kinds.includes(kind))],
+      // Without noise, replica 0 wins the first election, so its successor's clock is ahead.
+      noise: null,
+    };
+  });

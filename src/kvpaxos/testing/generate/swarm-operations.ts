@@ -1,7 +1,8 @@
 // Turns a case's single-key operations into the workload that its swarm features describe.
 
-import { hashToUnitInterval } from '../../../base/hash.ts';
 import type { OperationDraft } from '../../../lab/generate/draft.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
+import { composite, oneOf, sample } from '../../../lab/generate/draw.ts';
 import { pick } from '../../../lab/generate/pick.ts';
 import type { ClientPlan, PlannedOperation } from '../../../lab/scenario/scenario.ts';
 import type { Commit, SingleKeyOperation } from '../../kv/operation.ts';
@@ -9,6 +10,7 @@ import { argumentsOf, buildOperation } from '../../kv/operation-arguments.ts';
 import type { StreamOperation, StoreOperation } from '../../kv/stream-operations.ts';
 import { isStream } from '../../kv/stream-operations.ts';
 import { DEFAULT_SETTINGS } from '../../protocol/settings.ts';
+import { sometimes } from './choices.ts';
 import type { Swarm } from './swarm.ts';
 import { BATCH_UNITS, BOUNDARY_LIMITS } from './swarm.ts';
 
@@ -85,14 +87,15 @@ function buildCommit(
 
 const TTLS_MS = [1, 20, 50, 100, 200, 400, 1000, 3_600_000];
 
-/** Returns one of many ranges. Each bound is absent or one of the case's keys. */
-function buildRange(shape: number, keys: readonly string[]): Record<string, string> {
-  const bounds = ['prefix', 'from', 'to'].flatMap((name, index) => {
-    const key = keys[Math.floor(hashToUnitInterval(shape, index) * keys.length * 3)];
-    return key === undefined ? [] : [[name, key] as const];
+/** Generates the bounds of a listing. Each is absent or one of the case's keys. */
+const rangesOver = (keys: readonly string[]): Arbitrary<Record<string, string>> =>
+  composite((draw) => {
+    const bounds = ['prefix', 'from', 'to'].flatMap((name) => {
+      const key = draw(sometimes(1 / 3, oneOf(...keys)));
+      return key === null ? [] : [[name, key] as const];
+    });
+    return Object.fromEntries(bounds);
   });
-  return shape === 0 ? {} : Object.fromEntries(bounds);
-}
 
 function buildStream(
   swarm: Swarm,
@@ -105,7 +108,8 @@ function buildStream(
     const pauseMs = pick([0, 0, 0, 20, 150, 400], moment, 0);
     return {
       kind: 'list-entries',
-      ...buildRange(shape % swarm.ranges, keys),
+      // The operation's own draft selects the range, which thus survives changes to other operations.
+      ...(swarm.ranges && shape > 0 && sample(rangesOver(keys), shape)),
       ...(pauseMs > 0 ? { pauseMs } : {}),
     };
   }

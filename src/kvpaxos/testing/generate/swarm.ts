@@ -1,12 +1,14 @@
 // Swarm testing (Groce et al., ISSTA 2012) of the store's features. Each case enables a random subset
 // of features and draws a random subset of the size limits small, so that a short run reaches them.
 
+import fc from 'fast-check';
 import type { LinkFault } from '../../../lab/faults/fault.ts';
-import type { Dice } from '../../../lab/generate/dice.ts';
-import { newDice } from '../../../lab/generate/dice.ts';
+import type { Arbitrary } from '../../../lab/generate/draw.ts';
+import { chance, composite, oneOf } from '../../../lab/generate/draw.ts';
 import { REPLICAS_MAX } from '../../../lab/scenario/cluster-size.ts';
 import type { ClusterPlan } from '../../../lab/scenario/scenario.ts';
 import type { Settings } from '../../protocol/settings.ts';
+import { below, either, listOf, recordOf, sometimes, subsetOf } from './choices.ts';
 
 /** The features of a case's workload. */
 export interface Swarm {
@@ -14,8 +16,8 @@ export interface Swarm {
   readonly ttls: boolean;
   /** The share of the operations that are listings, in quarters. */
   readonly listings: number;
-  /** The number of different key ranges that listings use. */
-  readonly ranges: number;
+  /** Listings have bounds, instead of covering all keys. */
+  readonly ranges: boolean;
   readonly watches: boolean;
   /** The length of each watch of an extra client that observes all keys, or null for none. */
   readonly observerMs: number | null;
@@ -66,7 +68,10 @@ const SMALL_LIMITS = {
 } satisfies Partial<Record<keyof Settings, number[]>>;
 
 /** Each case draws one of these shares of the limits small. */
-const SMALL_LIMIT_SHARES = [0, 0.15, 0.25, 0.5];
+const SOME_SMALL_LIMITS: Arbitrary<Partial<Settings>> = composite((draw) => {
+  const small = draw(subsetOf(Object.entries(SMALL_LIMITS), draw(oneOf(0, 0.15, 0.25, 0.5))));
+  return Object.fromEntries(small.map(([name, choices]) => [name, draw(oneOf(...choices))]));
+});
 
 /** Responses are listed several times, because a lost response makes a client retry a write. */
 const FAULTY_MESSAGES = [
@@ -74,84 +79,105 @@ const FAULTY_MESSAGES = [
   ...['accept', 'accepted', 'heartbeat', 'heard', 'decided', 'snapshot', 'promise', 'read-at'],
 ];
 
-const CLOCK_OFFSETS_MS = [30, 1000, 86_400_000, 86_400_000];
+const CLOCK_OFFSET_MS = oneOf(30, 1000, 86_400_000, 86_400_000);
 
-function drawMessageFault({ random, chance, oneOf }: Dice): LinkFault {
-  const atMs = Math.floor(random() * 300);
-  const perMille = oneOf(250, 500);
-  const selection = { message: oneOf(...FAULTY_MESSAGES), perMille, atMs, forMs: 1500 };
-  if (chance(0.6)) return { kind: 'drop', ...selection };
-  return { kind: oneOf('delay', 'duplicate'), maxMs: oneOf(30, 300), ...selection };
-}
+const MESSAGE_FAULT: Arbitrary<LinkFault> = fc
+  .tuple(
+    sometimes(0.4, recordOf({ kind: oneOf('delay', 'duplicate'), maxMs: oneOf(30, 300) })),
+    recordOf({ message: oneOf(...FAULTY_MESSAGES), perMille: oneOf(250, 500), atMs: below(300) }),
+  )
+  .map(([effect, selection]) => ({ ...(effect ?? { kind: 'drop' }), ...selection, forMs: 1500 }));
 
-/** Returns the features of the case with this seed. `size` is the number of replicas. */
-export function drawSwarm(seed: number, size: number): Swarm {
-  const dice = newDice(seed, 0x5a17);
-  const { random, chance, oneOf } = dice;
-  const evenSizes = [size - 1, size + 1].filter((even) => even % 2 === 0 && even <= REPLICAS_MAX);
-  const voters = size > 1 && chance(0.25) ? oneOf(1, ...evenSizes, ...evenSizes) : size;
-  const fullStack = chance(0.7);
-  const listings = fullStack ? oneOf(0, 0, 0, 1, 2) : 0;
-  const watches = fullStack && chance(0.4);
-  const commits = chance(0.4);
-  const ttls = chance(0.35);
-  const bursts = chance(0.4);
-  const idles = chance(0.06);
-  const values = chance(0.01)
-    ? 'maximal'
-    : oneOf<Swarm['values']>(
-        'boundary',
-        'large',
-        chance(0.3) ? 'long' : 'short',
-        'few',
-        'short',
-        'short',
-      );
-  const smallShare = oneOf(...SMALL_LIMIT_SHARES);
-  const small = Object.entries(SMALL_LIMITS).filter(() => chance(smallShare));
-  const wrongClock = ttls && chance(0.4) ? Math.floor(random() * voters) : -1;
-  const settings: Partial<Settings> = {
-    ...Object.fromEntries(small.map(([name, choices]) => [name, oneOf(...choices)])),
-    ...(chance(listings > 0 || watches ? 0.75 : 0.25) ? { messageEntries: oneOf(1, 1, 2, 3) } : {}),
-    ...(!fullStack && chance(0.5) ? { gathersReads: true } : {}),
-    ...(values === 'boundary' ? BOUNDARY_LIMITS : {}),
-    ...(values === 'large' ? { batchUnits: BATCH_UNITS } : {}),
-    ...(idles ? { sessionTtlMs: oneOf(1000, 3000) } : {}),
-    ...(wrongClock >= 0 || (ttls && chance(0.2)) ? { clockSkewMs: oneOf(50, 400) } : {}),
-  };
-  const offsetOf = (_: unknown, replica: number): number =>
-    replica === wrongClock ? oneOf(...CLOCK_OFFSETS_MS) : 0;
-  const cluster: ClusterPlan = {
-    settings,
-    ...(wrongClock < 0 ? {} : { clockOffsetsMs: Array.from({ length: wrongClock + 1 }, offsetOf) }),
-    ...(fullStack ? { fullStack } : {}),
-    ...(fullStack && chance(0.5) ? { disconnects: true } : {}),
-  };
-  const firstReplica = chance(0.5) ? Math.floor(random() * voters) : null;
-  const restartsMs = chance(fullStack ? 0.3 : 0.1)
-    ? [0, 1, 2].map(() => Math.floor(random() * 1200))
-    : [];
-  const ranges = oneOf(1, Infinity, Infinity);
-  const aborts = fullStack && chance(0.2);
-  const observerMs = fullStack && values !== 'maximal' && chance(0.5) ? oneOf(150, 250, 400) : null;
-  const messageFaults = Array.from({ length: idles ? 0 : oneOf(0, 0, 1, 2) }, () =>
-    drawMessageFault(dice),
-  );
-  return {
-    commits,
-    ttls,
+const VALUES: Arbitrary<Swarm['values']> = either(
+  0.01,
+  fc.constant('maximal'),
+  fc.oneof(
+    { weight: 27, arbitrary: fc.constant('short') },
+    { weight: 30, arbitrary: oneOf('boundary', 'large', 'few') },
+    { weight: 3, arbitrary: fc.constant('long') },
+  ),
+);
+
+/** The features that any stack supports, and that do not depend on each other. */
+const COMMON_FEATURES = recordOf({
+  commits: chance(0.4),
+  ttls: chance(0.35),
+  bursts: chance(0.4),
+  idles: chance(0.06),
+  ranges: chance(2 / 3),
+  values: VALUES,
+});
+
+type LibraryFeatures = Pick<Swarm, 'listings' | 'watches' | 'aborts' | 'observerMs'>;
+
+/** The features that need the server and the client library. */
+const LIBRARY_FEATURES: Arbitrary<LibraryFeatures> = recordOf({
+  listings: oneOf(0, 0, 0, 1, 2),
+  watches: chance(0.4),
+  aborts: chance(0.2),
+  observerMs: sometimes(0.5, oneOf(150, 250, 400)),
+});
+const NO_LIBRARY: LibraryFeatures = {
+  listings: 0,
+  watches: false,
+  aborts: false,
+  observerMs: null,
+};
+
+const RESTARTS_MS = fc.array(below(1200), { minLength: 3, maxLength: 3 });
+
+const clusterFor = (
+  {
     listings,
-    ranges,
     watches,
-    observerMs,
-    bursts,
-    aborts,
-    idles,
     values,
-    voters,
-    firstReplica,
-    restartsMs,
-    messageFaults,
-    cluster,
-  };
-}
+    idles,
+    ttls,
+  }: Pick<Swarm, 'listings' | 'watches' | 'values' | 'idles' | 'ttls'>,
+  voters: number,
+  fullStack: boolean,
+): Arbitrary<ClusterPlan> =>
+  composite((draw) => {
+    const wrongClock = ttls ? draw(sometimes(0.4, below(voters))) : null;
+    const hasPages = draw(chance(listings > 0 || watches ? 0.75 : 0.25));
+    const hasSkew = wrongClock !== null || (ttls && draw(chance(0.2)));
+    const settings: Partial<Settings> = {
+      ...draw(SOME_SMALL_LIMITS),
+      ...(hasPages && { messageEntries: draw(oneOf(1, 1, 2, 3)) }),
+      ...(!fullStack && draw(chance(0.5)) && { gathersReads: true }),
+      ...(values === 'boundary' && BOUNDARY_LIMITS),
+      ...(values === 'large' && { batchUnits: BATCH_UNITS }),
+      ...(idles && { sessionTtlMs: draw(oneOf(1000, 3000)) }),
+      ...(hasSkew && { clockSkewMs: draw(oneOf(50, 400)) }),
+    };
+    return {
+      settings,
+      ...(wrongClock !== null && {
+        clockOffsetsMs: [...Array.from({ length: wrongClock }, () => 0), draw(CLOCK_OFFSET_MS)],
+      }),
+      ...(fullStack && { fullStack }),
+      ...(fullStack && draw(chance(0.5)) && { disconnects: true }),
+    };
+  });
+
+/** Generates the features of a case. `size` is the number of replicas. */
+export const swarms = (size: number): Arbitrary<Swarm> =>
+  composite((draw) => {
+    const evenSizes = [size - 1, size + 1].filter((even) => even % 2 === 0 && even <= REPLICAS_MAX);
+    const voters =
+      size > 1 && draw(chance(0.25)) ? draw(oneOf(1, ...evenSizes, ...evenSizes)) : size;
+    const fullStack = draw(chance(0.7));
+    const features = {
+      ...draw(COMMON_FEATURES),
+      ...(fullStack ? draw(LIBRARY_FEATURES) : NO_LIBRARY),
+    };
+    return {
+      ...features,
+      observerMs: features.values === 'maximal' ? null : features.observerMs,
+      voters,
+      firstReplica: draw(sometimes(0.5, below(voters))),
+      restartsMs: draw(sometimes(fullStack ? 0.3 : 0.1, RESTARTS_MS)) ?? [],
+      messageFaults: features.idles ? [] : draw(listOf(MESSAGE_FAULT, oneOf(0, 0, 1, 2))),
+      cluster: draw(clusterFor(features, voters, fullStack)),
+    };
+  });
