@@ -1,6 +1,7 @@
 // Validates, generates and shrinks the `resultOf` arguments of a definition.
 
-import { hashToUnitInterval } from '../base/hash.ts';
+import type { Arbitrary } from '../lab/generate/draw.ts';
+import { composite, oneOf, sample } from '../lab/generate/draw.ts';
 import type { Operation, Operations } from '../lab/run/operations.ts';
 import {
   formatReference,
@@ -13,21 +14,22 @@ import {
 const SAMPLES = 32;
 
 /** Most steps use the latest result, whose background work is probably still in progress. */
-const POSITIONS = [-1, -1, -1, -1, -2, -2, -3, 0] as const;
+const POSITION = oneOf(-1, -1, -1, -1, -2, -2, -3, 0);
 
 /**
  * Different fields come from one result, such as an ID and its token. A repeated field gets a position
  * of its own, as the two accounts of a transfer do.
  */
-function choosePositions(operation: Operation, seed: number): Operation {
-  const counts = new Map<string, number>();
-  return mapReferences(operation, (reference) => {
-    const count = (counts.get(formatReference(reference)) ?? 0) + 1;
-    counts.set(formatReference(reference), count);
-    const index = Math.floor(hashToUnitInterval(seed, count) * POSITIONS.length);
-    return { ...reference, nth: POSITIONS[index] };
+const withPositions = (operation: Operation): Arbitrary<Operation> =>
+  composite((draw) => {
+    const counts = new Map<string, number>();
+    const positions: number[] = [];
+    return mapReferences(operation, (reference) => {
+      const count = counts.get(formatReference(reference)) ?? 0;
+      counts.set(formatReference(reference), count + 1);
+      return { ...reference, nth: (positions[count] ??= draw(POSITION)) };
+    });
   });
-}
 
 /** A saved step with an outdated reference would never be sent, and its failure would look fixed. */
 function findOutdatedReference(saved: Operation, operations: Operations): string | null {
@@ -44,7 +46,7 @@ function findOutdatedReference(saved: Operation, operations: Operations): string
 function findUnreachableKinds(samples: readonly Operation[], kinds: readonly string[]): string[] {
   const rest = kinds.filter((kind) =>
     samples.every(
-      (sample) => sample.kind !== kind || producersOf(sample).some((name) => kinds.includes(name)),
+      (each) => each.kind !== kind || producersOf(each).some((name) => kinds.includes(name)),
     ),
   );
   return rest.length === kinds.length ? rest : findUnreachableKinds(samples, rest);
@@ -57,11 +59,11 @@ export function withWorkflows(operations: Operations, fail: (text: string) => ne
     Array.from({ length: SAMPLES }, (_, seed) => operations.draw(kind, seed, 0)),
   );
   if (referencesIn(samples).length === 0) return operations;
-  for (const sample of samples) {
-    const unknown = producersOf(sample).find((kind) => !kinds.includes(kind));
+  for (const operation of samples) {
+    const unknown = producersOf(operation).find((kind) => !kinds.includes(kind));
     if (unknown !== undefined)
       fail(
-        `${sample.kind} uses resultOf('${unknown}'), but the operations are: ${kinds.join(', ')}`,
+        `${operation.kind} uses resultOf('${unknown}'), but the operations are: ${kinds.join(', ')}`,
       );
   }
   const unreachable = findUnreachableKinds(samples, kinds);
@@ -72,7 +74,7 @@ export function withWorkflows(operations: Operations, fail: (text: string) => ne
   return {
     ...operations,
     hasWorkflows: true,
-    draw: (kind, seed, nth) => choosePositions(operations.draw(kind, seed, nth), seed),
+    draw: (kind, seed, nth) => sample(withPositions(operations.draw(kind, seed, nth)), seed),
     *simpler(operation) {
       if (referencesIn(operation).some(({ nth = -1 }) => nth !== -1))
         yield mapReferences(operation, (reference) => ({ ...reference, nth: -1 }));

@@ -1,6 +1,7 @@
 // The g-counter and pn-counter workloads. Every node must eventually report the sum of all
 // additions.
 
+import fc from 'fast-check';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import type { CompletedOperation } from './history.ts';
@@ -47,7 +48,10 @@ export function counterWorkload(minDelta: number): Workload {
     model: acceptAllModel,
     property: 'eventual consistency',
     operations: createWorkloadOperations(
-      { add: (seed) => ({ delta: minDelta + (seed % 10) }), read: () => ({}) },
+      {
+        add: () => fc.record({ delta: fc.integer({ min: minDelta, max: minDelta + 9 }) }),
+        read: () => fc.constant({}),
+      },
       ['read'],
     ),
     request: ({ kind, ...args }: Operation) => ({ type: kind, ...args }),

@@ -2,6 +2,8 @@
 // polls only from offset 0 or from just after a message that it has received, and commits only such
 // messages. Scenarios therefore name only the keys, and the client adds the offsets.
 
+import fc from 'fast-check';
+import { chance, oneOf } from '../../lab/generate/draw.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { JsonInteger } from './json.ts';
 import { fromBigInt, isInteger, isObject, toBigInt } from './json.ts';
@@ -61,14 +63,17 @@ function newConsumer(): ClientState {
 
 export function kafka({ keyCount, writesPerKeyMax }: Settings): Workload {
   const slots = Array.from({ length: keyCount ?? 2 }, (_, slot) => String(slot));
-  const someKeys = (seed: number): readonly unknown[] =>
-    seed % 3 === 0 ? [slots[(seed >>> 2) % slots.length]] : slots;
+  const oneKey = oneOf(...slots);
+  const someKeys = fc.tuple(chance(1 / 3), oneKey).map(([isOne, key]) => (isOne ? [key] : slots));
   const operations = createWorkloadOperations(
     {
-      send: (seed, nth) => ({ key: slots[seed % slots.length], msg: nth }),
-      poll: (seed) => ({ keys: someKeys(seed), ...(seed % 5 === 0 ? { rewind: true } : {}) }),
-      commit_offsets: (seed) => ({ keys: someKeys(seed) }),
-      list_committed_offsets: () => ({ keys: slots }),
+      send: (nth) => oneKey.map((key) => ({ key, msg: nth })),
+      poll: () =>
+        fc
+          .tuple(someKeys, chance(1 / 5))
+          .map(([keys, rewind]) => ({ keys, ...(rewind && { rewind }) })),
+      commit_offsets: () => someKeys.map((keys) => ({ keys })),
+      list_committed_offsets: () => fc.constant({ keys: slots }),
     },
     ['poll', 'list_committed_offsets'],
   );

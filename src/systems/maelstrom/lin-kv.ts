@@ -2,6 +2,8 @@
 // messages and strings in the model.
 
 import { kvModel } from 'linlab/porcupine';
+import fc from 'fast-check';
+import type { Arbitrary } from '../../lab/generate/draw.ts';
 import type { AnyModel, Operation, ValueArguments } from '../../lab/run/operations.ts';
 import { formatJson } from './json.ts';
 import { KeyPool } from './keys.ts';
@@ -31,18 +33,18 @@ const textOf = (value: unknown): string | null => {
 
 const numberOf = (text: unknown): number => Number(text);
 
+const keysBelow = (count: Settings['keyCount']): Arbitrary<string> =>
+  fc.nat((count ?? 2) - 1).map(String);
+
 export const linKv = ({ keyCount, latencyMs }: Settings): Workload => ({
   model: kvModel as unknown as AnyModel,
   operations: {
     ...createWorkloadOperations({
-      get: (seed) => ({ key: String(seed % (keyCount ?? 2)) }),
+      get: () => keysBelow(keyCount).map((key) => ({ key })),
       // Each value is written only once, so that each value read can be traced to one write.
-      put: (seed, nth) => ({ key: String(seed % (keyCount ?? 2)), value: String(nth) }),
-      cas: (seed, nth) => ({
-        key: String(seed % (keyCount ?? 2)),
-        from: NEVER_WRITTEN,
-        to: String(nth),
-      }),
+      put: (nth) => keysBelow(keyCount).map((key) => ({ key, value: String(nth) })),
+      cas: (nth) =>
+        keysBelow(keyCount).map((key) => ({ key, from: NEVER_WRITTEN, to: String(nth) })),
     }),
     overwritingKinds: ['put'],
     valueArguments: (kind) => VALUE_ARGUMENTS[kind] ?? {},

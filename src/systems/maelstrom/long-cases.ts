@@ -1,10 +1,12 @@
 // Builds the cases with a steady load: the full test that Maelstrom's flags describe, and the long
 // cases that reach bugs such as a counter that overflows.
 
-import { hashToUnitInterval } from '../../base/hash.ts';
+import fc from 'fast-check';
 import type { Fault, FaultKind, PartitionShape } from '../../lab/faults/fault.ts';
+import type { Arbitrary } from '../../lab/generate/draw.ts';
+import { composite, fraction, oneOf, sample, seeds } from '../../lab/generate/draw.ts';
 import { withExpectedValues } from '../../lab/generate/expected-values.ts';
-import type { PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
+import type { ClientPlan, PlannedOperation, Scenario } from '../../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
 import type { MaelstromDefinition } from './definition.ts';
 
@@ -26,42 +28,86 @@ export function loadDurationMs({ name }: Scenario, { settings }: MaelstromDefini
   return name === LONG_CASE ? LONG_CASE_MS : Infinity;
 }
 
-/** Returns an integer in [0, limit). */
-type Random = (limit: number) => number;
+/** Generates an integer from 0 up to, but not including, `limit`, which may be 0 or a fraction. */
+const below = (limit: number): Arbitrary<number> =>
+  fraction.map((drawn) => Math.floor(drawn * limit));
 
-/** Picks one of Jepsen's partitions: a single node, a random minority, or a ring of majorities. */
-function randomPartition(nodes: number, random: Random): PartitionShape {
-  const shape = nodes < 3 ? 0 : random(3);
-  if (shape === 0) return { kind: 'isolate', target: random(nodes) };
-  if (shape === 1) return { kind: 'ring' };
-  const majority = [...Array(nodes).keys()];
-  const minority = Array.from({ length: nodes >> 1 }).flatMap(() =>
-    majority.splice(random(majority.length), 1),
-  );
-  return { kind: 'groups', groups: [minority.sort((a, b) => a - b), majority] };
+/** Generates one of Jepsen's partitions: a single node, a random minority, or a ring of majorities. */
+function partitions(nodes: number): Arbitrary<PartitionShape> {
+  const isolated = below(nodes).map((target): PartitionShape => ({ kind: 'isolate', target }));
+  if (nodes < 3) return isolated;
+  const ids = [...Array(nodes).keys()];
+  const split = fc
+    .subarray(ids, { minLength: nodes >> 1, maxLength: nodes >> 1 })
+    .map((minority): PartitionShape => ({
+      kind: 'groups',
+      groups: [minority, ids.filter((id) => !minority.includes(id))],
+    }));
+  return fc.oneof(isolated, fc.constant<PartitionShape>({ kind: 'ring' }), split);
+}
+
+interface Load {
+  readonly durationMs: number;
+  /** The number of requests per second, of all clients together. */
+  readonly rate: number;
+  readonly clientCount: number;
+  /** The average length of a fault, and of the healthy period after it. */
+  readonly intervalMs: number;
 }
 
 /** Alternates between a fault and a healthy period. The first fault always falls within the load. */
-function alternatingFaults(
+const alternatingFaults = (
   kinds: readonly FaultKind[],
   nodes: number,
-  [intervalMs, durationMs]: readonly [number, number],
-  random: Random,
-): Fault[] {
-  const faults: Fault[] = [];
-  let atMs = random(Math.min(2 * intervalMs, durationMs / 4));
-  while (kinds.length > 0 && atMs < durationMs) {
-    const kind = kinds[faults.length % kinds.length];
-    const forMs = Math.ceil(intervalMs / 2) + random(intervalMs);
-    faults.push(
-      kind === 'crash' || kind === 'pause'
-        ? { kind, target: random(nodes), atMs, forMs }
-        : { kind: 'partition', shape: randomPartition(nodes, random), atMs, forMs },
-    );
-    atMs += forMs + random(2 * intervalMs);
-  }
-  return faults;
-}
+  { intervalMs, durationMs }: Load,
+): Arbitrary<Fault[]> =>
+  composite((draw) => {
+    const faults: Fault[] = [];
+    let atMs = draw(below(Math.min(2 * intervalMs, durationMs / 4)));
+    while (kinds.length > 0 && atMs < durationMs) {
+      const kind = kinds[faults.length % kinds.length];
+      const forMs = Math.ceil(intervalMs / 2) + draw(below(intervalMs));
+      faults.push(
+        kind === 'crash' || kind === 'pause'
+          ? { kind, target: draw(below(nodes)), atMs, forMs }
+          : { kind: 'partition', shape: draw(partitions(nodes)), atMs, forMs },
+      );
+      atMs += forMs + draw(below(2 * intervalMs));
+    }
+    return faults;
+  });
+
+const steadyClients = (
+  { workload }: MaelstromDefinition,
+  { durationMs, rate, clientCount }: Load,
+): Arbitrary<ClientPlan[]> =>
+  composite((draw) => {
+    const { operations } = workload;
+    const { kinds } = operations;
+    const anyKind = oneOf(...kinds);
+    const plans = Array.from({ length: clientCount }, () => ({
+      freeAtMs: 0,
+      planned: [] as PlannedOperation[],
+    }));
+    const assignKeys = workload.assignKeys?.();
+    // The test opens with concurrent requests of every kind, so that even a low rate gives evidence.
+    const openingCount = 2 * kinds.length;
+    for (let nth = 0, atMs = 0; rate > 0 && atMs < durationMs; nth++) {
+      const kind = nth < openingCount ? (kinds[nth % kinds.length] ?? '') : draw(anyKind);
+      const drawn = operations.draw(kind, draw(seeds), nth);
+      const free = plans.filter(({ freeAtMs }) => freeAtMs <= atMs);
+      const plan =
+        free[draw(below(free.length))] ?? (plans[nth % clientCount] as (typeof plans)[number]);
+      const afterMs = Math.max(0, Math.floor(atMs) - plan.freeAtMs);
+      plan.planned.push({
+        afterMs,
+        operation: assignKeys?.(drawn) ?? drawn,
+      });
+      plan.freeAtMs += afterMs + ROUND_TRIP_MS;
+      if (nth + 1 >= openingCount) atMs += draw(below(2e6 / rate + 1)) / 1000;
+    }
+    return plans.map(({ planned }) => ({ operations: planned }));
+  });
 
 export function steadyScenario(
   name: typeof FULL_TEST | typeof LONG_CASE,
@@ -70,54 +116,35 @@ export function steadyScenario(
   seed: number,
 ): Scenario {
   const { names, nemeses, settings, workload } = definition;
-  const { operations } = workload;
   const { perNode, max } = LONG_CASE_OPERATIONS;
-  const [durationMs, rate, clientCount, intervalMs] =
+  const load: Load =
     name === FULL_TEST
-      ? [settings.fullTestMs, settings.rate, settings.concurrency, settings.nemesisIntervalMs]
-      : [
-          LONG_CASE_MS,
-          (1000 * Math.min(perNode * names.length, max)) / LONG_CASE_MS,
-          2 * names.length,
-          1000,
-        ];
-  let draws = 0;
-  const random: Random = (limit) => Math.floor(hashToUnitInterval(seed, ++draws) * limit);
-  const plans = Array.from({ length: clientCount }, () => ({
-    freeAtMs: 0,
-    planned: [] as PlannedOperation[],
-  }));
-  const assignKeys = workload.assignKeys?.();
-  // The test opens with concurrent requests of every kind, so that even a low rate gives evidence.
-  const openingCount = 2 * operations.kinds.length;
-  for (let nth = 0, atMs = 0; rate > 0 && atMs < durationMs; nth++) {
-    const { kinds } = operations;
-    const kind = kinds[nth < openingCount ? nth % kinds.length : random(kinds.length)] ?? '';
-    const drawn = operations.draw(kind, random(2 ** 31), nth);
-    const free = plans.filter(({ freeAtMs }) => freeAtMs <= atMs);
-    const plan = free[random(free.length)] ?? (plans[nth % clientCount] as (typeof plans)[number]);
-    const afterMs = Math.max(0, Math.floor(atMs) - plan.freeAtMs);
-    plan.planned.push({
-      afterMs,
-      operation: assignKeys?.(drawn) ?? drawn,
-    });
-    plan.freeAtMs += afterMs + ROUND_TRIP_MS;
-    if (nth + 1 >= openingCount) atMs += random(2e6 / rate + 1) / 1000;
-  }
+      ? {
+          durationMs: settings.fullTestMs,
+          rate: settings.rate,
+          clientCount: settings.concurrency,
+          intervalMs: settings.nemesisIntervalMs,
+        }
+      : {
+          durationMs: LONG_CASE_MS,
+          rate: (1000 * Math.min(perNode * names.length, max)) / LONG_CASE_MS,
+          clientCount: 2 * names.length,
+          intervalMs: 1000,
+        };
   const [dropPerMille = 0, duplicatePerMille = 0] = (['drop', 'duplicate'] as const).map(
     (nemesis) => (nemeses.includes(nemesis) ? NOISE_PER_MILLE : 0),
   );
   const noise = { delayMsMax: 0, diskMsMax: 0, dropPerMille, duplicatePerMille };
-  const scenario: Scenario = {
+  const cases = composite((draw): Scenario => ({
     format: SYSTEM_SCENARIO_FORMAT,
     name,
     replicas: names.length,
-    clients: plans.map(({ planned }) => ({ operations: planned })),
-    faults: alternatingFaults(faultKinds, names.length, [intervalMs, durationMs], random),
+    clients: draw(steadyClients(definition, load)),
+    faults: draw(alternatingFaults(faultKinds, names.length, load)),
     noise: dropPerMille + duplicatePerMille > 0 ? noise : null,
     seed,
     overrides: [],
     progressWithinMs: null,
-  };
-  return withExpectedValues(scenario, operations);
+  }));
+  return withExpectedValues(sample(cases, seed), workload.operations);
 }

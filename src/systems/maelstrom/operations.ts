@@ -1,20 +1,24 @@
 // Builds the operation generator of a Maelstrom workload. The operations have only the arguments
 // that Maelstrom defines, so they are not shrunk.
 
+import type { Arbitrary } from '../../lab/generate/draw.ts';
+import { sample } from '../../lab/generate/draw.ts';
 import type { Operation, Operations } from '../../lab/run/operations.ts';
 
-/** Generates an operation's arguments from a seed and the operation's index in the scenario. */
-type ArgumentGenerator = (seed: number, nth: number) => Readonly<Record<string, unknown>>;
+type Arguments = Readonly<Record<string, unknown>>;
+
+/** Generates an operation's arguments, given the operation's index in the scenario. */
+type ArgumentGenerator = (nth: number) => Arbitrary<Arguments>;
 
 export function createWorkloadOperations(
   generators: Readonly<Record<string, ArgumentGenerator>>,
   readOnlyKinds: readonly string[] = ['get'],
 ): Operations {
   const kinds = Object.keys(generators);
-  const draw = (kind: string, seed: number, nth: number): Operation => ({
-    kind,
-    ...generators[kind]?.(Math.abs(seed), nth),
-  });
+  const draw = (kind: string, seed: number, nth: number): Operation => {
+    const args = generators[kind]?.(nth);
+    return { kind, ...(args && sample(args, seed)) };
+  };
   return {
     kinds,
     draw,

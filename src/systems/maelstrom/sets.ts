@@ -1,5 +1,6 @@
 // The broadcast and g-set workloads. Every acknowledged value must eventually reach every node.
 
+import fc from 'fast-check';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import type { CompletedOperation } from './history.ts';
 import { completedOperations, possiblyAppliedOperations } from './history.ts';
@@ -95,7 +96,7 @@ function setWorkload(protocol: SetProtocol): Workload {
     model: acceptAllModel,
     property: 'eventual consistency',
     operations: createWorkloadOperations(
-      { [addKind]: (_, nth) => ({ [element]: nth }), read: () => ({}) },
+      { [addKind]: (nth) => fc.constant({ [element]: nth }), read: () => fc.constant({}) },
       ['read'],
     ),
     request: ({ kind, ...args }) => ({ type: kind, ...args }),

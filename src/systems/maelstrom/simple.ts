@@ -2,6 +2,7 @@
 // order.
 
 import { ILLEGAL, UNKNOWN } from 'linlab/porcupine';
+import fc from 'fast-check';
 import type { AnyModel } from '../../lab/run/operations.ts';
 import type { CustomViolation } from '../../lab/run/custom-violation.ts';
 import { completedOperations } from './history.ts';
@@ -21,7 +22,7 @@ export const echo: Workload = {
   model: echoModel,
   property: 'correct echoes',
   operations: createWorkloadOperations({
-    echo: (_, nth) => ({ echo: `Please echo ${String(nth)}` }),
+    echo: (nth) => fc.constant({ echo: `Please echo ${String(nth)}` }),
   }),
   request: ({ echo: text }) => ({ type: 'echo', echo: text }),
   parseReply: (_, reply) => reply.echo,
@@ -59,7 +60,7 @@ function findDuplicateId(run: RunHistory): CustomViolation | null {
 export const uniqueIds: Workload = {
   model: acceptAllModel,
   property: 'unique IDs',
-  operations: createWorkloadOperations({ generate: () => ({}) }),
+  operations: createWorkloadOperations({ generate: () => fc.constant({}) }),
   request: () => ({ type: 'generate' }),
   parseReply: (_, reply) => reply.id,
   toJepsen: (_, output) => ['generate', output],

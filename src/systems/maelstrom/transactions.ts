@@ -1,8 +1,10 @@
 // The txn-list-append and txn-rw-register workloads, which run multi-key transactions.
 
+import fc from 'fast-check';
 import type { MicroOperation } from 'linlab/porcupine/internal';
 import { UNKNOWN } from 'linlab/porcupine';
-import { hashToUnitInterval } from '../../base/hash.ts';
+import type { Arbitrary } from '../../lab/generate/draw.ts';
+import { chance, composite } from '../../lab/generate/draw.ts';
 import type { AnyModel, Operation } from '../../lab/run/operations.ts';
 import { findAnomalies, toViolation } from '../transactions/check.ts';
 import { formatJson } from './json.ts';
@@ -82,32 +84,33 @@ function isolationChecks(
 export function transactionWorkload(writeAction: string, settings: Settings): Workload {
   const { isolation: levels, transactionStepsMax: stepsMax, writesPerKeyMax } = settings;
   const keyCount = settings.keyCount ?? 3;
+  const anyKey = fc.nat(keyCount - 1);
+  const lengths = fc.integer({ min: 1, max: stepsMax });
   /** Generates any sequence of steps. A transaction that `writes` has at least one write. */
-  const generate = (seed: number, nth: number, writes: boolean): { txn: Step[] } => {
-    let draws = 0;
-    const below = (limit: number): number => Math.floor(hashToUnitInterval(seed, ++draws) * limit);
-    // Most anomalies need several steps, so longer transactions are more likely.
-    const length = 1 + Math.max(below(stepsMax), below(stepsMax));
-    const certainWrite = below(length);
-    const txn = Array.from({ length }, (_, index): Step => {
-      const isWrite = writes && (index === certainWrite || below(3) === 0);
-      // Each value is written only once, so that every read identifies its writer.
-      return [
-        isWrite ? writeAction : 'r',
-        below(keyCount),
-        isWrite ? nth * stepsMax + index + 1 : null,
-      ];
+  const transactions = (nth: number, writes: boolean): Arbitrary<{ txn: Step[] }> =>
+    composite((draw) => {
+      // Most anomalies need several steps, so longer transactions are more likely.
+      const length = Math.max(draw(lengths), draw(lengths));
+      const certainWrite = draw(fc.nat(length - 1));
+      const txn = Array.from({ length }, (_, index): Step => {
+        const isWrite = writes && (index === certainWrite || draw(chance(1 / 3)));
+        // Each value is written only once, so that every read identifies its writer.
+        return [
+          isWrite ? writeAction : 'r',
+          draw(anyKey),
+          isWrite ? nth * stepsMax + index + 1 : null,
+        ];
+      });
+      return { txn };
     });
-    return { txn };
-  };
   return {
     model,
     property: levels.join(' and '),
     operations: {
       ...createWorkloadOperations(
         {
-          read: (seed, nth) => generate(seed, nth, false),
-          txn: (seed, nth) => generate(seed, nth, true),
+          read: (nth) => transactions(nth, false),
+          txn: (nth) => transactions(nth, true),
         },
         ['read'],
       ),

@@ -1,7 +1,8 @@
 // Stores the order of statements in a scenario, as the `turns` of each operation, and runs a scenario
 // in that order.
 
-import { hashToUnitInterval } from '../../base/hash.ts';
+import fc from 'fast-check';
+import { oneOf, sample } from '../../lab/generate/draw.ts';
 import type { Operation, Operations } from '../../lab/run/operations.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import type { RunningSystem } from '../../lab/run/system.ts';
@@ -16,7 +17,7 @@ const NO_CONFLICT_FACTOR = 4;
 
 /** With these distances between turns, a whole transaction often fits between two steps of another. */
 const START_INTERVAL = 6;
-const GAPS = [1, 1, 2, 6, 20];
+const GAP = oneOf(1, 1, 2, 6, 20);
 
 export const turnsOf = (operation: Operation): readonly number[] | undefined =>
   operation['turns'] as readonly number[] | undefined;
@@ -50,12 +51,10 @@ export const withTurns = (operations: Operations): Operations => ({
   ...operations,
   draw(kind, seed, nth) {
     const operation = operations.draw(kind, seed, nth);
+    const count = stepsOf(operation).length + 2;
+    const gaps = sample(fc.array(GAP, { minLength: count, maxLength: count }), seed, nth);
     let turn = nth * START_INTERVAL;
-    const turns = Array.from({ length: stepsOf(operation).length + 2 }, (_, index) => {
-      const gap = GAPS[Math.floor(GAPS.length * hashToUnitInterval(seed + nth, index))] ?? 1;
-      return (turn += gap);
-    });
-    return { ...operation, turns };
+    return { ...operation, turns: gaps.map((gap) => (turn += gap)) };
   },
   problemWith({ turns, ...operation }) {
     const problem = operations.problemWith(operation);
