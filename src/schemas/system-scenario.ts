@@ -34,6 +34,13 @@ const untilFailover = z
     'For servers: end soon after a node other than the target leads and serves. `forMs` is the limit. Default: false.',
   );
 
+const id = z.exactOptional(
+  z.string().meta({
+    id: 'fault-id',
+    description: 'For servers: a unique name, to which the triggers `starts` and `ends` refer.',
+  }),
+);
+
 /** Version 1 of the Maelstrom host added no latency: `--latency` only limited the noise in the scenario. */
 function migrateScenario<Saved extends Pick<Scenario, 'expected'>>(scenario: Saved): Saved {
   const { expected } = scenario;
@@ -44,7 +51,7 @@ function migrateScenario<Saved extends Pick<Scenario, 'expected'>>(scenario: Sav
 
 export const systemScenarioSchema = createScenarioSchema(SYSTEM_SCENARIO_FORMAT, {
   operation: anyOperationSchema,
-  fault: faultSchemaOf(SERVER_FAULTS, 'common-fault', { untilFailover }),
+  fault: faultSchemaOf(SERVER_FAULTS, 'common-fault', { untilFailover, id }),
   clusterFields: {},
   ...SHARED_FIELDS,
   operationFields: { ...SHARED_FIELDS.operationFields, span },

@@ -31,6 +31,8 @@ export function joinWithAnd(names: readonly string[]): string {
 /** Describes a fault's target as a noun phrase. */
 export function describeTarget(target: Target, { nameOf } = REPLICAS): string {
   if (target === 'leader') return 'the leader';
+  if (target === 'follower') return 'a follower';
+  if (target === 'event') return "the event's node";
   return target === 'old-leader' ? 'the previous leader' : nameOf(target);
 }
 

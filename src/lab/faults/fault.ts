@@ -11,10 +11,11 @@ export interface Link {
 }
 
 /**
- * The replica that a fault affects: a replica index, the leader at the time the fault starts, or
- * the previous leader.
+ * The replica that a fault affects or that receives an operation: a replica index, the leader at that time,
+ * or the previous leader. For servers, `follower` is a member that does not lead, preferably one without
+ * an active fault, and `event` is the node of the event in `after`.
  */
-export type Target = number | 'leader' | 'old-leader';
+export type Target = number | 'leader' | 'old-leader' | 'follower' | 'event';
 
 /**
  * The topology of a network partition, using Jepsen's names. Clients can still reach every replica.
@@ -28,6 +29,8 @@ export type PartitionShape =
   | { readonly kind: 'ring' }
   /** The cluster is split in two halves, and only the bridge replica can reach both. */
   | { readonly kind: 'bridge'; readonly bridge: number }
+  /** Only the link between the target and `peer` is cut. If both are the same, the next replica is the peer. */
+  | { readonly kind: 'link'; readonly target: Target; readonly peer: number }
   /** The target loses either its incoming (`in`) or its outgoing (`out`) messages. */
   | { readonly kind: 'one-way'; readonly target: Target; readonly direction: 'in' | 'out' };
 
@@ -66,6 +69,17 @@ export type Trigger = { readonly fromMs?: number } &
       }
     /** A client operation completes, with any outcome. */
     | { readonly event: 'answers'; readonly nth: number }
+    /** For servers: the fault with this `id` has started, or has ended and its node is ready again. */
+    | { readonly event: 'starts' | 'ends'; readonly fault: string; readonly nth: 1 }
+    /** For servers: a top-level field of a node's `state` differs from the node's previous sample. */
+    | {
+        readonly event: 'changes';
+        readonly field: string;
+        readonly nth: number;
+        readonly replica?: number;
+        /** Counts only the changes to this JSON value. Default: any value. */
+        readonly to?: unknown;
+      }
   );
 
 /** A kind of event that a system reports. With `isPerNode`, the system also reports the node. */
@@ -75,6 +89,8 @@ export type TriggerKind =
 
 /** The start time and duration of a fault. */
 export interface FaultTiming {
+  /** For servers: a name that is unique in the scenario, for the triggers `starts` and `ends`. Default: none. */
+  readonly id?: string;
   /**
    * If set, the fault starts `atMs` after this event. If the event never occurs, the fault never
    * starts.
@@ -283,7 +299,11 @@ export interface Faults {
    * the offset builds up gradually over the duration of the fault.
    */
   readonly clock: { readonly byMs: number; readonly drifts?: true } & ReplicaFaultFields;
-  readonly drop: LinkFaultFields;
+  /**
+   * Messages are lost. TCP retransmits the data of servers, unless `connections` is `reset`: each affected
+   * piece of data is then lost together with its connection.
+   */
+  readonly drop: { readonly connections?: 'reset' } & LinkFaultFields;
   /**
    * Messages are delayed by up to `maxMs`. With `steady`, the delay is exactly `maxMs`, which
    * preserves their order.
@@ -330,6 +350,23 @@ export function targetOf(fault: Fault): Target | null {
   if ('perMille' in fault) return fault.only?.target ?? null;
   return fault.kind === 'partition' && 'target' in fault.shape ? fault.shape.target : null;
 }
+
+/** Returns a fault with another target. A fault without a target is unchanged. */
+export function withTarget(fault: Fault, target: Target): Fault {
+  if ('target' in fault) return { ...fault, target };
+  if ('perMille' in fault)
+    return fault.only ? { ...fault, only: { ...fault.only, target } } : fault;
+  if (fault.kind !== 'partition' || !('target' in fault.shape)) return fault;
+  return { ...fault, shape: { ...fault.shape, target } };
+}
+
+/** Returns the `id` of the fault whose start or end a trigger waits for. */
+export const awaitedFaultOf = (trigger: Trigger | undefined): string | undefined =>
+  trigger !== undefined && 'fault' in trigger ? trigger.fault : undefined;
+
+/** Returns whether only servers report an event. */
+export const isServerEvent = ({ event }: Trigger): boolean =>
+  event === 'starts' || event === 'ends' || event === 'changes';
 
 /**
  * The number of bits in the `faultKinds` mask, which selects the fault kinds of a generated case.
@@ -403,12 +440,21 @@ export function withStopPoint(fault: Fault, point: CrashPoint | undefined): Faul
   return Object.fromEntries(value === undefined ? others : [...others, [field, value]]) as Fault;
 }
 
-/** Returns the index of the node that a target names in a cluster of `size` nodes. */
-export function resolveTarget(
-  target: Target,
-  size: number,
-  leaders: { leader(): number; oldLeader(): number },
-): number {
-  if (target === 'leader') return leaders.leader();
-  return target === 'old-leader' ? leaders.oldLeader() : target % size;
+/** The current roles of a cluster's nodes. Only a host of servers chooses a follower. */
+export interface NodeRoles {
+  leader(): number;
+  oldLeader(): number;
+  follower?(): number;
+}
+
+/**
+ * Returns the index of the node that a target names in a cluster of `size` nodes. The caller replaces
+ * `event` with its node first.
+ */
+export function resolveTarget(target: Target, size: number, roles: NodeRoles): number {
+  if (typeof target === 'number') return target % size;
+  if (target === 'leader') return roles.leader();
+  if (target === 'old-leader') return roles.oldLeader();
+  if (target === 'follower' && roles.follower) return roles.follower();
+  throw new RangeError(`the \`target\` ${target} needs a system of servers`);
 }

@@ -36,6 +36,10 @@ export function createPartitionFilter(
       const side = (id: number): number => (id < replicas / 2 ? 0 : 1);
       return (from, to) => from !== bridge && to !== bridge && side(from) !== side(to);
     }
+    case 'link': {
+      const peer = (shape.peer + Number(shape.peer % replicas === target)) % replicas;
+      return (from, to) => (from === target && to === peer) || (from === peer && to === target);
+    }
     case 'one-way':
       return (from, to) => (shape.direction === 'out' ? from === target : to === target);
   }

@@ -43,6 +43,13 @@ const shapeSchema = z
           .describe('Whether the incoming or the outgoing messages of the target are lost.'),
       })
       .describe('One replica is partitioned in one direction only.'),
+    z
+      .strictObject({
+        kind: z.literal('link'),
+        target: targetSchema,
+        peer: replica('The other end of the link. If it is the target, the next replica is used.'),
+      })
+      .describe('Only the link between two replicas is cut, in both directions.'),
   ])
   .describe('Topology of the partition. Clients can still reach every replica.');
 
@@ -90,6 +97,12 @@ function remapShape(shape: PartitionShape, mapping: ReplicaMapping): PartitionSh
     case 'isolate':
     case 'one-way':
       return { ...shape, target: remapTarget(shape.target, mapping) };
+    case 'link':
+      return {
+        ...shape,
+        target: remapTarget(shape.target, mapping),
+        peer: mapping.name(shape.peer),
+      };
     case 'bridge':
       return { ...shape, bridge: mapping.name(shape.bridge) };
     case 'ring':
@@ -99,6 +112,7 @@ function remapShape(shape: PartitionShape, mapping: ReplicaMapping): PartitionSh
 
 function checkShape(shape: PartitionShape, validator: ReplicaValidator): void {
   if (shape.kind === 'bridge') validator.replica(shape.bridge, 'shape', 'bridge');
+  if (shape.kind === 'link') validator.replica(shape.peer, 'shape', 'peer');
   if ('target' in shape) validator.replica(shape.target, 'shape', 'target');
   if (shape.kind !== 'groups') return;
   const seen = new Set<number>();
@@ -123,6 +137,9 @@ function describeBridge(bridge: number, size: number | null, { nameOf }: Naming)
   return `${joinWithAnd([0, 1, 2].filter((id) => id !== bridgeId).map(nameOf))} ${suffix}`;
 }
 
+const peerNameOf = (peer: number, targetName: string, { noun, nameOf }: Naming): string =>
+  nameOf(peer) === targetName ? `the next ${noun}` : nameOf(peer);
+
 function describeShape(
   shape: PartitionShape,
   targetName: string,
@@ -138,6 +155,8 @@ function describeShape(
     }
     case 'isolate':
       return `${targetName} is isolated from the other ${noun}s`;
+    case 'link':
+      return `the link between ${targetName} and ${peerNameOf(shape.peer, targetName, naming)} is cut`;
     case 'ring':
       return `the ${noun}s form a ring and can reach only their neighbors`;
     case 'bridge':
@@ -149,12 +168,15 @@ function describeShape(
   }
 }
 
-function labelShape(shape: PartitionShape, targetName: string, { nameOf } = REPLICAS): string {
+function labelShape(shape: PartitionShape, targetName: string, naming = REPLICAS): string {
+  const { nameOf } = naming;
   switch (shape.kind) {
     case 'groups':
       return shape.groups.map((group) => group.map(nameOf).join(' ')).join(' | ');
     case 'isolate':
       return `${targetName} isolated`;
+    case 'link':
+      return `${targetName} cut from ${peerNameOf(shape.peer, targetName, naming)}`;
     case 'ring':
       return 'ring of majorities';
     case 'bridge':

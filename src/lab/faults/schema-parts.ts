@@ -8,13 +8,19 @@ import { ms, replica, boundedInt } from '../scenario/schema-parts.ts';
 import type { Target, Trigger } from './fault.ts';
 
 export const targetSchema = z
-  .union([replica('Zero-based replica index.'), z.literal(['leader', 'old-leader'])], {
-    error: `a replica index from 0 to ${String(NODES_MAX - 1)}, leader, or old-leader`,
-  })
+  .union(
+    [
+      replica('Zero-based replica index.'),
+      z.literal(['leader', 'old-leader', 'follower', 'event']),
+    ],
+    {
+      error: `a replica index from 0 to ${String(NODES_MAX - 1)}, leader, old-leader, follower, or event`,
+    },
+  )
   .meta({
     id: 'target',
     description:
-      'A zero-based replica index, the leader at the time the fault starts, or the previous leader.',
+      'A zero-based replica index, the leader at the time the fault starts, or the previous leader. For servers, also a follower, or the node of the event in `after`.',
   });
 
 const nth = boundedInt(
@@ -76,6 +82,26 @@ export const triggerSchema = z
     z
       .strictObject({ event: z.literal('answers'), nth, fromMs })
       .describe('A client operation completes, with any outcome.'),
+    z
+      .strictObject({
+        event: z.literal(['starts', 'ends']),
+        fault: z.string().describe('The `id` of a fault.'),
+        nth: z.literal(1, { error: '1, because a fault occurs only once' }),
+        fromMs,
+      })
+      .describe('For servers: a fault has started, or has ended and its node is ready again.'),
+    z
+      .strictObject({
+        event: z.literal('changes'),
+        field: z.string().describe("A top-level field of a node's `state`."),
+        nth,
+        replica: triggerReplica,
+        to: z
+          .exactOptional(z.unknown())
+          .describe('Count only the changes to this value. Default: any value.'),
+        fromMs,
+      })
+      .describe("For servers: a field of a node's `state` differs from its previous sample."),
   ])
   .meta({ id: 'trigger', description: 'An event that a fault or operation waits for.' });
 

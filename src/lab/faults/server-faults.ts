@@ -123,6 +123,25 @@ const idle: FaultDescriptor<'idle'> = {
   label: () => 'idle',
 };
 
+const drop: FaultDescriptor<'drop'> = {
+  ...COMMON_FAULTS.drop,
+  schema: COMMON_FAULTS.drop.schema
+    .extend({
+      connections: z
+        .exactOptional(z.literal('reset'))
+        .describe(
+          'For servers: lose each affected piece of data together with its connection. By default, TCP retransmits it.',
+        ),
+    })
+    .describe('Messages are lost.') as unknown as FaultDescriptor<'drop'>['schema'],
+  tell(fault, ...names) {
+    const reset = fault.most === 1 ? 'its connection is' : 'their connections are';
+    return (
+      COMMON_FAULTS.drop.tell(fault, ...names) + (fault.connections ? `, and ${reset} reset` : '')
+    );
+  },
+};
+
 const pauseMomentOf = (fault: Faults['pause']): string =>
   fault.statement ? ` just after ${fault.statement}` : momentOf(fault);
 
@@ -135,6 +154,7 @@ function simplerPauses({ diskMs, ...pause }: Faults['pause']): Faults['pause'][]
 const DESCRIPTORS = {
   ...COMMON_FAULTS,
   partition: withNetworkPoint(COMMON_FAULTS.partition),
+  drop,
   crash: defineReplicaFault('crash', COMMON_FAULTS.crash.bit, 'The node is killed and restarts.', {
     fields: { point },
     state: 'down',

@@ -140,6 +140,7 @@ export function describeTrigger({ fromMs, ...trigger }: Trigger, naming = REPLIC
   if (fromMs !== undefined) return `${describeTrigger(trigger, naming)} since ${String(fromMs)} ms`;
   const nth = ordinal(trigger.nth - 1);
   if (trigger.event === 'answers') return `the ${nth} operation has ended`;
+  if ('fault' in trigger) return `the fault ${showText(trigger.fault)} ${trigger.event}`;
   const { replica } = trigger;
   const targetName = replica === undefined ? `a ${naming.noun}` : naming.nameOf(replica);
   const occurrenceText = replica === undefined ? `the ${nth}` : `its ${nth}`;
@@ -150,6 +151,10 @@ export function describeTrigger({ fromMs, ...trigger }: Trigger, naming = REPLIC
       return `${targetName} sends ${occurrenceText} ${trigger.message}`;
     case 'syncs':
       return `the ${nth} ${trigger.record} of ${targetName} is on disk, before the replica is notified`;
+    case 'changes': {
+      const value = trigger.to === undefined ? '' : ` to ${showAnyValue(trigger.to)}`;
+      return `the field ${showKey(trigger.field)} of ${targetName} changes${value} for the ${nth} time`;
+    }
     case 'marks':
       return `${targetName} hits coverage point "${trigger.mark}" for the ${nth} time`;
   }

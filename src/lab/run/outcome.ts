@@ -238,6 +238,8 @@ export interface RunOutcome<Op extends Operation = Operation, Output = unknown>
    * the system was exercised enough to pass.
    */
   readonly ineffectiveFaults?: readonly IneffectiveFault[];
+  /** For servers with `state`: the number of changes that linlab has seen in each top-level field. */
+  readonly stateFields?: Readonly<Record<string, number>>;
   /** The system calls and timers of servers. Default: none. */
   readonly activity?: Activity;
   /** Present on the `zeromq` host if `RunOptions.hash` is false, as it is in the cases of a campaign. */

@@ -1,7 +1,7 @@
 // A scenario is the complete input of one run, as plain data. On a deterministic host, the same
 // scenario always produces the same sequence of events.
 
-import type { Fault, Trigger } from '../faults/fault.ts';
+import type { Fault, Target, Trigger } from '../faults/fault.ts';
 import type { Guarantee } from './guarantee.ts';
 
 /**
@@ -35,11 +35,17 @@ export interface Operation {
  */
 export interface PlannedOperation<Op extends Operation = Operation> {
   /**
-   * If set, the client first waits for this event, up to 600 ms on kvpaxos and 2 seconds on an object.
-   * Occurrences are counted from the start of the run. `afterMs` starts after both the previous response
-   * and the event.
+   * If set, the client first waits for this event, up to 600 ms on kvpaxos and 2 seconds on an object or
+   * on servers. Occurrences are counted from the start of the run. `afterMs` starts after both the previous
+   * response and the event. A `oneShot` client waits until the rest of the scenario has ended, and never
+   * sends the operation if the event has not occurred by then.
    */
   readonly after?: Trigger;
+  /**
+   * For servers: the node that receives the operation first, resolved when the operation is due. `leader` is
+   * the last leader that linlab has seen. Default: the client's `firstReplica`.
+   */
+  readonly node?: Target;
   /** The delay before the invocation, in virtual milliseconds. */
   readonly afterMs: number;
   readonly operation: Op;
@@ -59,7 +65,7 @@ export interface ClientPlan<Op extends Operation = Operation> {
   readonly pipeline?: number;
   /**
    * For servers and Maelstrom nodes: sends each operation once, to `firstReplica` only, and waits for no
-   * response. Each `afterMs` then counts from the start of the run. Default: `false`.
+   * response. Each `afterMs` then counts from the start of the run, or from its event. Default: `false`.
    */
   readonly oneShot?: boolean;
   /** For servers: stops when the other clients and the faults have ended. Default: `false`. */

@@ -5,10 +5,16 @@ import * as z from 'zod';
 import { assert } from '../../base/assert.ts';
 import type { FaultDescriptors } from '../faults/descriptor.ts';
 import type { Fault, Faults } from '../faults/fault.ts';
-import { checkTrigger, createReplicaValidator, triggerSchema } from '../faults/schema-parts.ts';
+import {
+  checkTrigger,
+  createReplicaValidator,
+  targetSchema,
+  triggerSchema,
+} from '../faults/schema-parts.ts';
 import { ALL_GUARANTEES } from './guarantee.ts';
 import type { RejectField } from './schema-parts.ts';
 import { NODES_MAX, REPLICAS_MAX } from './cluster-size.ts';
+import { checkReferences, rejectServerFields } from './references.ts';
 import { SYSTEM_SCENARIO_FORMAT } from './scenario.ts';
 import { count, ms, perMille, replica, boundedInt } from './schema-parts.ts';
 import type { Expectation, Scenario } from './scenario.ts';
@@ -118,7 +124,12 @@ const clientSchema = <
         after: z
           .exactOptional(triggerSchema)
           .describe(
-            'Event to wait for, before invoking the operation. The limit is 600 ms on kvpaxos and 2 seconds on an object.',
+            'Event to wait for, before invoking the operation. The limit is 600 ms on kvpaxos and 2 seconds on an object or on servers. A one-shot client waits until the rest of the scenario has ended.',
+          ),
+        node: z
+          .exactOptional(targetSchema)
+          .describe(
+            "For servers: the node that receives the operation first. Default: the client's `firstReplica`.",
           ),
         afterMs: ms(
           'Delay in milliseconds after both the previous response and the `after` event.',
@@ -253,15 +264,17 @@ export const createScenarioSchema = <
       ),
   });
 
-/** Checks that the triggers of operations refer only to replicas that exist. */
+/** Checks that the triggers and nodes of operations refer only to replicas that exist. */
 function checkOperationTriggers(
   scenario: Pick<Scenario, 'clients'>,
   size: number,
   reject: RejectField,
 ): void {
   scenario.clients.forEach(({ operations }, client) => {
-    operations.forEach(({ after }, index) => {
-      checkTrigger(after, size, ['clients', client, 'operations', index], reject);
+    operations.forEach(({ after, node = 0 }, index) => {
+      const path = ['clients', client, 'operations', index];
+      checkTrigger(after, size, path, reject);
+      createReplicaValidator(size, path, reject).replica(node, 'node');
     });
   });
 }
@@ -284,8 +297,8 @@ export const createIssueReporter =
     context.addIssue({ code: 'custom', path: [...path], message });
 
 /**
- * Checks the constraint that spans fields: faults and triggers must refer to replicas in the
- * cluster.
+ * Checks the constraints that span fields: faults and triggers must refer to replicas in the
+ * cluster, and to faults in the scenario.
  */
 export function checkScenario(
   scenario: Scenario,
@@ -294,6 +307,8 @@ export function checkScenario(
 ): void {
   const size = clusterSize(scenario);
   checkOperationTriggers(scenario, size, reject);
+  if (scenario.format === SYSTEM_SCENARIO_FORMAT) checkReferences(scenario, reject);
+  else rejectServerFields(scenario, reject);
   scenario.clients.forEach(({ oneShot, pipeline, operations }, client) => {
     if (oneShot !== true) return;
     const path = ['clients', client, 'oneShot'];

@@ -45,11 +45,11 @@ function recordedFaults(
     const beganMs = Math.min(...together.map((other) => other.fromMs));
     const waitsFromMs = Math.max(beganMs - POINT_LEAD_MS, fault.atMs <= beganMs ? fault.atMs : 0);
     const fromMs = period.point ? waitsFromMs : beganMs;
-    const connections = fault.kind === 'partition' && {
-      connections: fault.connections ?? defaultConnectionMode(seed, index),
-    };
     return {
-      fault: { ...fault, ...connections },
+      fault:
+        fault.kind === 'partition'
+          ? { ...fault, connections: fault.connections ?? defaultConnectionMode(seed, index) }
+          : fault,
       fromMs,
       toMs: fromMs + Math.min(fault.forMs, (period.toMs ?? Infinity) - beganMs),
     };

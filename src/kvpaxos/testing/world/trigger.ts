@@ -54,6 +54,10 @@ function subjectOf(trigger: Trigger): string | null {
     case 'leads':
     case 'answers':
       return null;
+    case 'starts':
+    case 'ends':
+    case 'changes':
+      throw new RangeError(`the \`event\` ${trigger.event} needs a system of servers`);
   }
 }
 
