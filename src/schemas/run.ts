@@ -2,6 +2,7 @@
 // run.
 
 import * as z from 'zod';
+import { triggerSchema } from '../lab/faults/schema-parts.ts';
 import { crashPointSchema } from '../lab/faults/server-faults.ts';
 import type { RunFailure } from '../lab/run/outcome.ts';
 import type { RunCheckResult } from '../lab/run/check-run.ts';
@@ -202,6 +203,31 @@ const observationFields = {
   hasLateReads: z
     .exactOptional(z.literal(true))
     .describe('Whether the results of the final reads outlasted a wait for late writes.'),
+  firedTriggers: z
+    .exactOptional(
+      z.array(
+        z.strictObject({
+          trigger: triggerSchema,
+          atMs: z.number(),
+          replica: z.exactOptional(z.int()),
+        }),
+      ),
+    )
+    .describe('The events that faults and operations on servers have waited for.'),
+  dispatches: z
+    .exactOptional(
+      z.array(
+        z.strictObject({
+          client: z.int(),
+          operation: z.int(),
+          node: z.int(),
+          waitedMs: z.number(),
+        }),
+      ),
+    )
+    .describe(
+      "The scenario's invoked operations in order, each with its first node and its wait for an event.",
+    ),
   expiredWaits: z
     .exactOptional(
       z.array(

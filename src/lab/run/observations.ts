@@ -1,5 +1,7 @@
 // Facts about a run's nodes that a host can observe without knowing their protocol.
 
+import type { Trigger } from '../faults/fault.ts';
+
 /** The fields of a node's state that changed, formatted for display. Null marks a removed field. */
 export interface StateChange {
   readonly atMs: number;
@@ -25,6 +27,26 @@ export interface ExpiredWait {
   /** The time at which the client stopped waiting. */
   readonly atMs: number;
   /** The length of the wait, in milliseconds. */
+  readonly waitedMs: number;
+}
+
+/** The event that a fault or operation has waited for. */
+export interface FiredTrigger {
+  readonly trigger: Trigger;
+  readonly atMs: number;
+  /** Absent if the event has no node. */
+  readonly replica?: number;
+}
+
+/** The invocation of one of a scenario's operations. */
+export interface Dispatch {
+  /** The index of the client in the scenario. */
+  readonly client: number;
+  /** The index among the client's operations. */
+  readonly operation: number;
+  /** The node that the operation was sent to first. */
+  readonly node: number;
+  /** The length of the wait for the event in `after`, in milliseconds. */
   readonly waitedMs: number;
 }
 
@@ -70,6 +92,10 @@ export interface Observations {
   readonly hasLateReads?: true;
   /** The operations that stopped waiting for their event. Absent if there are none. */
   readonly expiredWaits?: readonly ExpiredWait[];
+  /** For servers whose operations have `after` or `node`, or whose faults refer to a fault, the state or an event's node. */
+  readonly firedTriggers?: readonly FiredTrigger[];
+  /** For the same runs: the scenario's operations that were invoked, in the order of the history. */
+  readonly dispatches?: readonly Dispatch[];
   /** The command of each real server, by its index in the scenario. */
   readonly programs?: readonly StartCommand[];
   /** The `version` of the definition. */
@@ -86,6 +112,8 @@ const FIELDS = [
   'waitedMs',
   'hasLateReads',
   'expiredWaits',
+  'firedTriggers',
+  'dispatches',
   'programs',
   'serverVersion',
   'finalIsolation',

@@ -46,6 +46,13 @@ export function referencesOf({ faults, clients }: Parts): Reference[] {
   return [...ofFaults, ...ofOperations];
 }
 
+/** Returns whether a scenario has a trigger, a target or a `node` that only a run of servers can resolve. */
+export const dependsOnEvents = (scenario: Parts): boolean =>
+  referencesOf(scenario).some(
+    ({ after, target, fault }) =>
+      fault === undefined || target === 'event' || (after !== undefined && isServerEvent(after)),
+  );
+
 function waitsForItself(fault: Fault, byId: ReadonlyMap<string | undefined, Fault>): boolean {
   const seen = new Set<Fault>();
   let next = byId.get(awaitedFaultOf(fault.after));

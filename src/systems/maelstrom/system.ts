@@ -11,6 +11,7 @@ import type { RunOptions, RunOutcome } from '../../lab/run/outcome.ts';
 import { DEFAULT_SHRINK_HOOKS } from '../../lab/shrink/hooks.ts';
 import { BunError, isBun } from '../../platform/host.ts';
 import { createInterpreter } from './cases.ts';
+import { refuseServerFields } from '../shared/triggers.ts';
 import type { MaelstromDefinition } from './definition.ts';
 import { FAULT_KIND_BY_NEMESIS } from './faults.ts';
 import { Run } from './run.ts';
@@ -73,6 +74,7 @@ class RunningNodes implements RunningSystem {
   }
 
   async #execute(scenario: Scenario, options: RunOptions): Promise<RunOutcome> {
+    refuseServerFields(scenario);
     assertSupported(this.#definition, scenario);
     const { names, workload } = this.#definition;
     const nodes = names.length;

@@ -8,12 +8,10 @@ import type { Caller } from './latency.ts';
 import type { Call, CallOutcome } from '../shared/clients.ts';
 import { ClientDriver, toJsonValue } from '../shared/clients.ts';
 import type { Triggers } from '../shared/triggers.ts';
+import { TRIGGER_TIMEOUT_MS } from '../shared/triggers.ts';
 import type { ExpiredWait } from '../../lab/run/observations.ts';
 
 export type Perform = (operation: Operation) => unknown;
-
-/** The maximum time that an operation waits for the event named in its `after` field. */
-const TRIGGER_TIMEOUT_MS = 2_000;
 
 export class Clients {
   readonly driver: ClientDriver;

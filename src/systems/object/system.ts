@@ -10,7 +10,7 @@ import { BunError, isBun } from '../../platform/host.ts';
 import { withContainment } from './contain.ts';
 import type { AnyObject } from './definition.ts';
 import { execute } from './run.ts';
-import { triggersFor } from '../shared/triggers.ts';
+import { refuseServerFields, triggersFor } from '../shared/triggers.ts';
 import { withFixedKeyOrder } from '../shared/key-order.ts';
 import { rejectSlowDisks } from '../../lab/run/slow-disks.ts';
 
@@ -81,6 +81,7 @@ export function createObjectSystem(
       return Promise.resolve(
         withFixedKeyOrder(definition.operations, {
           execute: async (scenario, options) => {
+            refuseServerFields(scenario);
             checkOperations(definition, scenario);
             checkFaults(definition, scenario);
             return execute(object, definition, scenario, options);

@@ -22,7 +22,7 @@ import type {
   ClusterLayout,
   Network,
 } from '../server/network.ts';
-import { addressesOf, affectsLink } from '../server/network.ts';
+import { addressesOf, affectsLink, resetsOnLoss } from '../server/network.ts';
 import { acceptsConnections, HOST } from '../../platform/ports.ts';
 import type { FlowPolicy } from '../shared/relay.ts';
 import { Relay } from '../shared/relay.ts';
@@ -81,6 +81,15 @@ function createLinkRandom(seed: number): ActiveLinkFault['draw'] {
     counters.set(link, nth + 1);
     return hashToUnitInterval(link, nth);
   };
+}
+
+/** Decides whether a fault affects the next chunk on a link, and counts that chunk. */
+function strikes(active: ActiveLinkFault, from: number, to: number): boolean {
+  const { fault, target, remaining, draw } = active;
+  if (remaining === 0 || !affectsLink(fault, target, from, to)) return false;
+  if (draw(from, to) * 1000 >= fault.perMille) return false;
+  active.remaining--;
+  return true;
 }
 
 /** A proxied connection, consisting of the accepted socket and the socket to the node. */
@@ -238,6 +247,10 @@ export class ProxyNetwork implements Network {
         connection.isHalfOpen ||
         this.#partitionsOn(endpoints()).length > 0,
       plan: (bytes) => {
+        if (this.#losesData(endpoints())) {
+          relay.reset();
+          return [];
+        }
         tap?.(endpoints()[0], bytes, isRequest);
         return [{ bytes, copiesAfterMs: [this.#delayOn(endpoints())], allowsReordering: false }];
       },
@@ -290,6 +303,16 @@ export class ProxyNetwork implements Network {
     return [...this.#partitions.values()].filter(({ isCut }) => isCut(fromIndex, toIndex));
   }
 
+  /** Returns whether a fault loses the next chunk on a link, together with its connection. */
+  #losesData([sender, receiver]: Endpoints): boolean {
+    if (sender === null || receiver === null || sender === receiver) return false;
+    const from = this.#layout.scenarioIndexOf(sender);
+    const to = this.#layout.scenarioIndexOf(receiver);
+    return [...this.#linkFaults.values()].some(
+      (active) => resetsOnLoss(active.fault) && strikes(active, from, to),
+    );
+  }
+
   /** Returns the delay that the active faults add to the next chunk on a link, in milliseconds. */
   #delayOn([sender, receiver]: Endpoints): number {
     if (sender === null || receiver === null) return 0;
@@ -300,9 +323,7 @@ export class ProxyNetwork implements Network {
       const { fault } = active;
       const draw = (): number => active.draw(from, to);
       const isHit = (): boolean => draw() * 1000 < fault.perMille;
-      if (active.remaining === 0 || !affectsLink(fault, active.target, from, to) || !isHit())
-        continue;
-      active.remaining--;
+      if (resetsOnLoss(fault) || !strikes(active, from, to)) continue;
       if (fault.kind === 'delay') delayMs += fault.maxMs * (fault.steady === true ? 1 : draw());
       else {
         delayMs += RETRANSMIT_MS;

@@ -1,6 +1,8 @@
 // Builds the outcome of a run so far from its clients, faults and nodes.
 
 import { AT_STEP_LIMIT } from '../../lab/run/outcome.ts';
+import type { Observations } from '../../lab/run/observations.ts';
+import { dependsOnEvents } from '../../lab/scenario/references.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import { exitFailures } from './dead-nodes.ts';
 import { describeNodes } from './describe-nodes.ts';
@@ -9,6 +11,16 @@ import { hasReadLate } from './late-reads.ts';
 import { propertyField } from './options.ts';
 import { describeCommand } from './start-command.ts';
 import type { Run } from './run-state.ts';
+
+function describeWaits({ scenario, events, clients }: Run): Observations {
+  if (!dependsOnEvents(scenario)) return {};
+  const { dispatches, expiredWaits } = clients.dispatcher;
+  return {
+    firedTriggers: [...events.fired],
+    dispatches: [...dispatches],
+    ...(expiredWaits.length > 0 && { expiredWaits }),
+  };
+}
 
 /** With `isFinished` false, a node whose starts fail may still recover, so those exits do not count. */
 function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
@@ -28,6 +40,7 @@ function describeEvents(run: Run, isFinished: boolean): ServerOutcome {
     history: driver.history,
     failures: [crash ?? [], observer.checks.failure ?? []].flat(),
     ...observer.outcome(),
+    ...describeWaits(run),
     ...describeNodes(cluster, effects.supervisors),
     ...(!cluster.isSimulated && {
       programs: nodes.map(({ program }) => describeCommand(program.commandLine)),

@@ -105,6 +105,10 @@ export function addressesOf(
   });
 }
 
+/** Returns whether a fault loses data together with its connection, so that nothing is retransmitted. */
+export const resetsOnLoss = (fault: DropOrDelayFault): boolean =>
+  fault.kind === 'drop' && fault.connections === 'reset';
+
 /** Returns whether a fault applies to the directed link from `from` to `to`. */
 export function affectsLink(
   { links, only }: DropOrDelayFault,

@@ -59,12 +59,17 @@ export interface ClientHost {
   /** Whether all faults with a fixed time have ended. Default: `false`. */
   readonly hasScheduleEnded?: boolean;
   nowMs(): number;
-  /** Calls `start` when the operation is due. */
-  schedule(call: Call, start: () => void): void;
+  /**
+   * Calls `start` when the operation is due, with a node if that replaces the lane's. For a one-shot lane, it
+   * may call `omit` instead, which leaves no trace in the history.
+   */
+  schedule(call: Call, start: (node?: number) => void, omit?: () => void): void;
   /** Returns the operation with the arguments that `perform` would send now. Default: the planned ones. */
   resolve?(call: Call): Operation;
   /** Performs the operation and calls `complete` once. */
   perform(call: Call, complete: (outcome: CallOutcome) => void): void;
+  /** Replaces `perform` for an operation that the driver has failed, because too many writes are open. */
+  onSkip?(call: Call): void;
   /** If an operation has no effect, an indeterminate outcome is recorded as a definite failure. */
   isReadOnly?(operation: Operation): boolean;
 }
@@ -92,6 +97,9 @@ export function lanesOf({ clients, replicas }: Pick<Scenario, 'clients' | 'repli
     },
   );
 }
+
+const sentTo = (call: Call, node: number | undefined): Call =>
+  node === undefined ? call : { ...call, lane: { ...call.lane, node } };
 
 const TOO_MANY_OPEN: CallOutcome = {
   type: 'fail',
@@ -166,9 +174,9 @@ export class ClientDriver {
     const planned = next.value;
     const operation = planned.operation;
     const call = { lane, process, planned, operation, isFirst: last === null };
-    this.#host.schedule(call, () => {
+    this.#host.schedule(call, (node) => {
       const complete = this.#record(call);
-      this.#host.perform(call, (outcome) =>
+      this.#host.perform(sentTo(call, node), (outcome) =>
         this.#next(
           lane,
           complete(outcome) === 'info' ? process + lane.stride : process,
@@ -194,7 +202,7 @@ export class ClientDriver {
       while (busy.has(process)) process += lane.stride;
       busy.add(process);
       // Hosts keep a connection for each `firstProcess`.
-      const call = { ...due, process, lane: { ...lane, firstProcess: process } };
+      const call = { ...due, process, lane: { ...due.lane, firstProcess: process } };
       const writes = Number(host.isReadOnly?.(call.operation) !== true);
       const complete = this.#record(call);
       const end = (outcome: CallOutcome): void => {
@@ -205,15 +213,16 @@ export class ClientDriver {
         finishOne();
       };
       this.#openWrites += writes;
-      if (this.#openWrites > openWritesMax) end(TOO_MANY_OPEN);
-      else host.perform(call, end);
+      if (this.#openWrites <= openWritesMax) return host.perform(call, end);
+      end(TOO_MANY_OPEN);
+      host.onSkip?.(call);
     };
     for (let next = lane.operations.next(); next.done !== true; next = lane.operations.next()) {
       const planned = next.value;
       const operation = next.value.operation;
       const due = { lane, process: lane.firstProcess, planned, operation, isFirst: true };
       unfinished++;
-      host.schedule(due, () => send(due));
+      host.schedule(due, (node) => send(sentTo(due, node)), finishOne);
     }
     finishOne();
   }

@@ -65,7 +65,7 @@ describe('errors in a YAML scenario', () => {
       's.yaml:7:28: faults.0.target: expected a replica index less than the cluster size of 3; got 3',
     ]);
     expect(errorLines(YAML.replace('leader', 'laeder'), 's.yaml')).toStrictEqual([
-      `s.yaml:7:28: faults.0.target: expected a replica index from 0 to 99, leader, or old-leader; got "laeder"; did you mean "leader"?`,
+      `s.yaml:7:28: faults.0.target: expected a replica index from 0 to 99, leader, old-leader, follower, or event; got "laeder"; did you mean "leader"?`,
     ]);
   });
 
@@ -301,7 +301,7 @@ describe('errors in kvpaxos faults and clients', () => {
     ],
     [
       `{ kind: tear, ${times} }`,
-      'faults.1.target: expected a replica index from 0 to 99, leader, or old-leader; got nothing',
+      'faults.1.target: expected a replica index from 0 to 99, leader, old-leader, follower, or event; got nothing',
     ],
   ])('rejects the fault %s', (fault, problem) => {
     expect(faultErrors(fault)).toStrictEqual([expect.stringMatching(/^s\.yaml:8:\d+: /) as string]);

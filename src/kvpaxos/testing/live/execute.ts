@@ -95,7 +95,7 @@ function runClients(
     const driver = new ClientDriver({
       nowMs,
       schedule: ({ planned: { afterMs } }, start) =>
-        afterMs > 0 ? void pause(afterMs).then(start) : start(),
+        afterMs > 0 ? void pause(afterMs).then(() => start()) : start(),
       perform: ({ lane, planned }, complete) =>
         void clients[lane.client]
           ?.invoke((planned as StoreStep).operation, planned)

@@ -187,7 +187,7 @@ class UdpHandle {
       },
     );
     const { ms, isDropped } = network.travel(machine.id, target);
-    if (isDropped) return null;
+    if (isDropped || network.losesData(machine.id, target)) return null;
     return world.schedule(world.nowMs + ms, null, () => {
       const listener = network.listenerFor<Receive>(target, address, destination);
       if (network.cutOf(machine.id, target) !== null) return onArrival?.('partition');
