@@ -1,7 +1,7 @@
 // Makes a fault start just after a recorded step, in place of a time or a trigger.
 
 import type { Fault } from '../faults/fault.ts';
-import { targetOf, withStopPoint } from '../faults/fault.ts';
+import { targetOf, withoutTrigger, withStopPoint } from '../faults/fault.ts';
 import { SERVER_FAULTS } from '../faults/server-faults.ts';
 import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
 import type { RecordedStep } from '../run/recording.ts';
@@ -51,7 +51,7 @@ export function withAnchor(
   step: RecordedStep | undefined,
   { nodeNames = [] }: RunOutcome,
 ): Scenario {
-  const { after: _, ...fault } = withStopPoint(scenario.faults[index] as Fault, undefined);
+  const fault = withoutTrigger(withStopPoint(scenario.faults[index] as Fault, undefined), replica);
   const atMs = Math.ceil(step?.atMs ?? 0);
   let moved: Fault = {
     ...fault,

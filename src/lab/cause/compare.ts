@@ -2,6 +2,7 @@
 
 import type { CauseStep, Comparison } from '../run/cause.ts';
 import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
+import { recordedEventsOf, withFaults, withoutWait } from '../run/recorded-events.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { spansOf } from '../shrink/times.ts';
 import type { Row } from './rows.ts';
@@ -23,23 +24,33 @@ export interface Variant {
 }
 
 /** A brief idle period postpones the final reads as the fault did, so that they do not shift the steps. */
-export function withoutFault(scenario: Scenario, { fault: index, fromMs }: FaultPeriod): Scenario {
+export function withoutFault(
+  scenario: Scenario,
+  { fault: index, fromMs }: FaultPeriod,
+  outcome: RunOutcome,
+): Scenario {
   const idle = { kind: 'idle', atMs: Math.ceil(fromMs) + APART_MS, forMs: 1 } as const;
-  return { ...scenario, faults: scenario.faults.with(index, idle) };
+  return withFaults(scenario, scenario.faults.with(index, idle), outcome);
 }
 
 /** Returns the variants for a failure that needs no particular fault, the most similar first. */
 export function calmerVariants(scenario: Scenario, outcome: RunOutcome): Variant[] {
-  const calm = { ...scenario, faults: [], noise: null };
+  const calm = { ...withFaults(scenario, [], outcome), noise: null };
+  const events = recordedEventsOf(scenario, outcome);
   const spans = spansOf(scenario, outcome);
   const order = spans.flat().sort((left, right) => left.fromMs - right.fromMs);
-  const clients = scenario.clients.map((plan, client) => ({
-    ...plan,
-    operations: plan.operations.map((planned, nth) => ({
+  const clients = scenario.clients.map((plan, client) => {
+    const operations = plan.operations.map((planned, nth) => ({
       ...planned,
       span: { fromMs: APART_MS * (1 + order.findIndex((span) => span === spans[client]?.[nth])) },
-    })),
-  }));
+    }));
+    if (outcome.dispatches === undefined) return { ...plan, operations };
+    // Events may have reordered or omitted the operations of a client.
+    const sent = operations
+      .filter(({ span }) => span.fromMs > 0)
+      .sort((left, right) => left.span.fromMs - right.span.fromMs);
+    return { ...plan, operations: sent.map((planned) => withoutWait(planned, events)) };
+  });
   const isCalm = scenario.faults.length === 0 && scenario.noise === null;
   const change = `without ${scenario.faults.length > 0 ? 'faults or ' : ''}random delays`;
   return [

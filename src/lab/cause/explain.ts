@@ -142,7 +142,7 @@ async function findPasses(
   const passes: Pass[] = [];
   const faults = outcome.faultPeriods.map((period) => ({
     change: `without the ${nameFault(scenario, outcome, period.fault)}`,
-    scenario: withoutFault(scenario, period),
+    scenario: withoutFault(scenario, period, outcome),
     fault: period.fault,
   }));
   for (const variant of [...faults, ...calmerVariants(scenario, outcome)]) {

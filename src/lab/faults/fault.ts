@@ -409,9 +409,18 @@ export const endsOnFailover = (fault: Fault): boolean =>
   targetOf(fault) !== null &&
   (fault.after ?? stopPointOf(fault) ?? turnOf(fault)) === undefined;
 
-/** Removes the events that start and end a fault, so that recorded times can replace them. */
-export function withoutEvents({ after: _start, untilFailover: _end, ...fault }: Fault): Fault {
-  return fault;
+/** Removes a fault's trigger. `node` replaces the target `event`. Default: the trigger's `replica`, or node 0. */
+export function withoutTrigger({ after, ...fault }: Fault, node?: number | null): Fault {
+  if (targetOf(fault) !== 'event') return fault;
+  return withTarget(fault, node ?? (after && 'replica' in after ? after.replica : null) ?? 0);
+}
+
+/** Removes the events that start and end a fault, and its `id`, so that recorded times can replace them all. */
+export function withoutEvents(
+  { id: _id, untilFailover: _end, ...fault }: Fault,
+  node?: number | null,
+): Fault {
+  return withoutTrigger(fault, node);
 }
 
 export const turnOf = (fault: Fault): number | undefined =>

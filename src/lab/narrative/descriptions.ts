@@ -107,7 +107,8 @@ export function describeFaultEffect(
   targetName: string,
   size: number | null = null,
 ): string {
-  return faultDescriptorOf(wording, fault).tell(fault, targetName, size, wording.naming);
+  const effect = faultDescriptorOf(wording, fault).tell(fault, targetName, size, wording.naming);
+  return fault.id === undefined ? effect : `${effect} (the fault ${showText(fault.id)})`;
 }
 
 /** Describes the effect of a fault, followed by any further details about that kind of fault. */

@@ -45,12 +45,19 @@ function nameOneShotProcesses({ history, scenario: { clients } }: RunRecord): Ma
   return names;
 }
 
-/** Returns the node to which a one-shot process sends, or null for any other process. */
+/** Names the nodes to which a one-shot process sends, or null for any other process. */
 export function oneShotNodeOf(record: RunRecord, process: number): string | null {
   const { clients, replicas } = record.scenario;
   if (!isOneShotProcess(clients, process)) return null;
   const client = locateProcess(clients, process)?.client ?? 0;
-  return nodeName(record, (clients[client]?.firstReplica ?? client) % replicas);
+  const sent = (record.dispatches ?? []).flatMap((each) =>
+    each.client === client ? each.node : [],
+  );
+  const nodes = sent.length > 0 ? sent : [(clients[client]?.firstReplica ?? client) % replicas];
+  return [...new Set(nodes)]
+    .sort((a, b) => a - b)
+    .map((node) => nodeName(record, node))
+    .join(' or ');
 }
 
 /** Names a client, such as `c0`. A client that makes the final reads is named after its node. */

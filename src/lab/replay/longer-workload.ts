@@ -2,7 +2,13 @@
 // writes to reach it, or fewer, in which case the remaining ones overwrite the evidence.
 
 import type { CrashPoint, Fault } from '../faults/fault.ts';
-import { crashPointOf, cutsPower, targetOf, withStopPoint } from '../faults/fault.ts';
+import {
+  crashPointOf,
+  cutsPower,
+  targetOf,
+  withoutTrigger,
+  withStopPoint,
+} from '../faults/fault.ts';
 import { MANY_WRITES } from '../generate/steady-load.ts';
 import type { Operations } from '../run/operations.ts';
 import type { RunOutcome } from '../run/outcome.ts';
@@ -79,7 +85,8 @@ function* crashAtEachSite(scenario: Scenario, client: ClientPlan, fault: Fault):
 /** Tries each saved power loss or crash at a point on its own, at the calls of a longer workload. */
 export function* crashInLongerWorkload(scenario: Scenario, operations: Operations): Trials {
   const faults = new Map<string, Fault>();
-  for (const { after: _, ...fault } of scenario.faults) {
+  for (const { id: _, ...saved } of scenario.faults) {
+    const fault = withoutTrigger(saved);
     const point = crashPointOf(fault);
     if (point === undefined ? !cutsPower(fault.kind) : point.firstStart) continue;
     // The saved sectors belong to one write, and would override the seed.

@@ -2,10 +2,18 @@
 // a saved location may name no call or a different call, so it only decides what to try first.
 
 import type { CrashPoint, Fault } from '../faults/fault.ts';
-import { cutsPower, stopPointOf, targetOf, withStopPoint } from '../faults/fault.ts';
+import {
+  cutsPower,
+  stopPointOf,
+  targetOf,
+  withoutTrigger,
+  withStopPoint,
+} from '../faults/fault.ts';
 import type { CallSite, SeenCall } from '../run/activity.ts';
 import { CALL_TIMES_MAX } from '../run/activity.ts';
 import type { RunOutcome } from '../run/outcome.ts';
+import type { RecordedEvents } from '../run/recorded-events.ts';
+import { eventOf, recordedEventsOf } from '../run/recorded-events.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { SUBSTITUTE_SEEDS, TOTAL_LOSS_SEED, withSeed } from '../faults/seeds.ts';
 
@@ -94,10 +102,12 @@ class PointSearch {
   readonly #saved: CrashPoint;
   readonly #nth: number;
   readonly #calls: readonly SeenCall[];
+  readonly #events: RecordedEvents;
   readonly #results = new Map<string, boolean>();
 
   constructor(scenario: Scenario, [group = [], ...later]: readonly number[][], probe: RunOutcome) {
     this.#scenario = scenario;
+    this.#events = recordedEventsOf(scenario, probe);
     this.#group = group;
     this.#later = later.flat();
     this.#fault = scenario.faults[group[0] ?? 0] as Fault;
@@ -110,7 +120,7 @@ class PointSearch {
   scenarioFor({ point, isEarly, seed }: Move): Scenario {
     const scenario = seed === undefined ? this.#scenario : withSeed(this.#scenario, seed, true);
     return mapPoints(scenario, this.#group, (fault, { nth: ownNth = 1, firstStart }) => {
-      const { after: _, ...untriggered } = fault;
+      const untriggered = withoutTrigger(fault, eventOf(fault, this.#events)?.replica);
       const { nth: firstNth = 1, ...site } = point ?? {};
       const nth = firstNth + ownNth - (this.#saved.nth ?? 1);
       return withStopPoint(

@@ -17,6 +17,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { withoutProbes } from '../shrink/order.ts';
 import { spansOf } from '../shrink/times.ts';
+import { withFaults } from '../run/recorded-events.ts';
 import { guaranteesFor, buildCheckedRecord, scenarioToRun } from './execute.ts';
 import type { Baseline } from './variation.ts';
 import { variationOf } from './variation.ts';
@@ -252,7 +253,7 @@ class Search {
     const faults = failure.scenario.faults.filter((fault) => !isDisarmed(fault));
     if (this.#host === 'live' && faults.length === failure.scenario.faults.length)
       return { variations, passed, failure };
-    const traced = await this.#run({ ...failure.scenario, faults }, { trace: true });
+    const traced = await this.#run(withFaults(failure.scenario, faults, failure), { trace: true });
     // A nondeterministic system may pass when it is rerun with tracing. In that case, report the
     // original failure without a trace.
     const hasRecurred =

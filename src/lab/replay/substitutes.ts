@@ -2,7 +2,7 @@
 // depends on the scenario and the program, and never on a budget or a clock.
 
 import type { Fault } from '../faults/fault.ts';
-import { cutsPower, stopPointOf } from '../faults/fault.ts';
+import { cutsPower, stopPointOf, targetOf, withoutTrigger } from '../faults/fault.ts';
 import { describeUnappliedFault, describeUnusedOverride } from '../narrative/unapplied.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
@@ -23,16 +23,21 @@ const NOISE = { runs: 60, perMille: [200, 80, 400] } as const;
 export const mayStrikeElsewhere = (fault: Fault): boolean =>
   stopPointOf(fault) !== undefined || cutsPower(fault.kind);
 
-/** Starts a fault just before and after the operations, instead of at its saved time or trigger. */
+/** Starts a fault just before and after the operations, instead of at its saved time or trigger. Each node may replace that of its event. */
 function* retime(scenario: Scenario, index: number, replay: RunOutcome): Trials {
-  const { after: _, ...fault } = scenario.faults[index] as Fault;
+  const saved = scenario.faults[index] as Fault;
+  const nodes = targetOf(saved) === 'event' ? [...Array(scenario.replicas).keys()] : [null];
   const eventTimes = withoutProbes(replay).history.map(({ type, time = 0 }) =>
     type === 'invoke' ? Math.max(0, Math.floor(time) - 1) : Math.ceil(time),
   );
   const times = [...new Set([0, ...eventTimes])];
   const stride = Math.ceil(times.length / START_TIMES_MAX);
   for (const atMs of times.filter((_ms, nth) => nth % stride === 0))
-    yield { ...scenario, faults: scenario.faults.with(index, { ...fault, atMs }) };
+    for (const node of nodes)
+      yield {
+        ...scenario,
+        faults: scenario.faults.with(index, { ...withoutTrigger(saved, node), atMs }),
+      };
 }
 
 /** Drops or duplicates random messages, instead of those that the overrides name. */

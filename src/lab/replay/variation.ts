@@ -54,7 +54,7 @@ function shiftCount(count: number, min: number, { choose, shouldChange }: Random
 
 function shiftTrigger<T extends { readonly after?: Trigger }>(part: T, random: Random): T {
   const { after } = part;
-  if (after === undefined || random.choose([true, false])) return part;
+  if (after === undefined || 'fault' in after || random.choose([true, false])) return part;
   return { ...part, after: { ...after, nth: shiftCount(after.nth, 1, random) } };
 }
 
@@ -182,7 +182,12 @@ const unpinOrder: Edit = (scenario, _, { spans }) => ({
       if (spanOf(planned) === null) return planned;
       const pauseMs =
         (spans[client]?.[position]?.fromMs ?? 0) - (spans[client]?.[position - 1]?.toMs ?? 0);
-      return { afterMs: clamp(pauseMs), operation: planned.operation };
+      const { node, operation } = planned;
+      return {
+        ...(node !== undefined && node !== 'event' && { node }),
+        afterMs: clamp(pauseMs),
+        operation,
+      };
     }),
   })),
 });

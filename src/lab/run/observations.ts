@@ -94,7 +94,7 @@ export interface Observations {
   readonly expiredWaits?: readonly ExpiredWait[];
   /** For servers whose operations have `after` or `node`, or whose faults refer to a fault, the state or an event's node. */
   readonly firedTriggers?: readonly FiredTrigger[];
-  /** For the same runs: the scenario's operations that were invoked, in the order of the history. */
+  /** The scenario's invoked operations, in the order of the history. Absent if each client kept its order and its node. */
   readonly dispatches?: readonly Dispatch[];
   /** The command of each real server, by its index in the scenario. */
   readonly programs?: readonly StartCommand[];

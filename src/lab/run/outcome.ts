@@ -264,6 +264,8 @@ export interface RunOutcome<Op extends Operation = Operation, Output = unknown>
   readonly artifacts?: RunArtifacts;
 }
 
+export const isRunOfServers = ({ activity }: RunOutcome): boolean => activity !== undefined;
+
 /** A call in the history of any system, with its result if it has one. */
 export type RecordedOperation = HistoryOperation<Operation, unknown>;
 

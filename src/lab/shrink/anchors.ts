@@ -90,7 +90,7 @@ export async function removeTimingProps(state: ShrinkState): Promise<boolean> {
   );
   const keys = new Set(usable.slice(-ANCHORS_MAX).reverse().map(keyOf));
   for (const smaller of keys.size === 0 ? [] : reductionsOf(current, trail)) {
-    const calm = await record(state, withoutFault(smaller, period));
+    const calm = await record(state, withoutFault(smaller, period, failing.outcome));
     if (calm === null) return false;
     const anchors = anchorsOf(trail, calm, period);
     for (const key of keys) {

@@ -2,7 +2,7 @@
 // replicas and pipelining, and replace disk faults with plain crashes.
 
 import type { Fault } from '../faults/fault.ts';
-import { crashPointOf, turnOf } from '../faults/fault.ts';
+import { crashPointOf, isServerEvent, turnOf } from '../faults/fault.ts';
 import type { ClientPlan, ClusterPlan, Scenario } from '../scenario/scenario.ts';
 import { clusterSize } from '../scenario/size.ts';
 import { renumberOverrides } from './processes.ts';
@@ -60,7 +60,8 @@ export async function simplifyCrashes(state: ShrinkState): Promise<void> {
     const fault = state.current.faults[faultIndex];
     if (fault === undefined || !('target' in fault)) continue;
     if (state.shrinking.faults[fault.kind]?.isWorseCrash !== true) continue;
-    const { target, atMs, forMs } = fault;
+    const { id, after, target, atMs, forMs } = fault;
+    const keepsTrigger = after !== undefined && (isServerEvent(after) || target === 'event');
     const point = crashPointOf(fault);
     const turn = turnOf(fault);
     const crash: Fault = {
@@ -68,8 +69,10 @@ export async function simplifyCrashes(state: ShrinkState): Promise<void> {
       target,
       ...(point && { point }),
       ...(turn !== undefined && { turn }),
+      ...(keepsTrigger && { after }),
       atMs,
       forMs,
+      ...(id !== undefined && { id }),
     };
     const faults = state.current.faults.map((old, index) => (index === faultIndex ? crash : old));
     await tryCandidate(state, { ...state.current, faults });

@@ -7,6 +7,7 @@ import { defaultConnectionMode } from '../faults/partition-filter.ts';
 import type { FaultPeriod, RunOutcome } from '../run/outcome.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import type { Span } from '../scenario/span.ts';
+import { recordedEventsOf, withoutWait } from '../run/recorded-events.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import { swapReplicas } from './nearby.ts';
 import { createSpanRounder } from './order.ts';
@@ -37,7 +38,7 @@ function recordedFaults(
     const period = periods.find(({ fault }) => fault === index);
     if (!period || !kept.some(({ part }) => part.kind === 'fault' && part.fault === planned))
       return [];
-    const fault = withoutEvents(planned);
+    const fault = withoutEvents(planned, period.replica);
     // Simultaneous faults must stay so, although each was recorded at its own time.
     const together = isScheduledAt(fault.atMs, planned)
       ? periods.filter((other) => isScheduledAt(fault.atMs, faults[other.fault]))
@@ -75,10 +76,12 @@ function createIdleRemover(busy: readonly Span[]): <Timed extends Span>(span: Ti
 /** A run starts with node 0 as its leader, so the leader before the first fault trades places with it. */
 export function condense(
   scenario: Scenario,
-  { faultPeriods, leaders = [] }: RunOutcome,
+  outcome: RunOutcome,
   kept: readonly TimedPart[],
   hooks: ShrinkHooks,
 ): Scenario {
+  const { faultPeriods, leaders = [] } = outcome;
+  const events = recordedEventsOf(scenario, outcome);
   const operations = kept
     .flatMap(({ part, fromMs, toMs }) =>
       part.kind === 'operation' && fromMs < Infinity ? { ...part, fromMs, toMs } : [],
@@ -101,8 +104,9 @@ export function condense(
         .filter(({ client }) => client === index)
         .map((each) => {
           const { fromMs, toMs } = round(move(each));
-          if (oneShot) return { ...each.planned, afterMs: fromMs };
-          return { ...each.planned, afterMs: 0, span: pipeline ? { fromMs } : { fromMs, toMs } };
+          const planned = withoutWait(each.planned, events);
+          if (oneShot) return { ...planned, afterMs: fromMs };
+          return { ...planned, afterMs: 0, span: pipeline ? { fromMs } : { fromMs, toMs } };
         }),
     }),
   );

@@ -5,6 +5,7 @@
 import { pairEvents } from 'linlab/porcupine/internal';
 import type { RunCheckResult } from '../run/check-run.ts';
 import type { RunOutcome } from '../run/outcome.ts';
+import { createPositionFinder, recordedEventsOf, withoutWait } from '../run/recorded-events.ts';
 import type { Operation, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS, locateProcess } from '../scenario/size.ts';
 import { spanOf } from '../scenario/span.ts';
@@ -25,9 +26,12 @@ function outputOf(operation: Invocation['operation'] | undefined): unknown {
  */
 export function reduceToConflict(
   scenario: Scenario,
-  { history }: Pick<RunOutcome, 'history'>,
+  run: Pick<RunOutcome, 'history' | 'firedTriggers' | 'dispatches'>,
   { core }: Pick<RunCheckResult, 'core'>,
 ): Scenario | null {
+  const { history } = run;
+  const events = recordedEventsOf(scenario, run);
+  const positionOf = createPositionFinder(run);
   const invocations: Invocation[] = pairEvents(history);
   const checkedInvocations = invocations.filter(({ operation }) => operation !== null);
   const inConflict = new Set(core.map((id) => checkedInvocations[id]));
@@ -45,16 +49,16 @@ export function reduceToConflict(
     if (location === null) continue;
     const { client } = location;
     const cursor = cursors[client];
-    const planned = scenario.clients[client]?.operations[cursor?.operations ?? 0];
+    const planned =
+      scenario.clients[client]?.operations[positionOf(client, cursor?.operations ?? 0)];
     if (cursor === undefined || planned === undefined) continue;
     cursor.operations++;
     if (!isNeeded(invocation)) continue;
     const calledMs = history[invocation.invokeIndex]?.time ?? 0;
     const afterMs = Math.max(0, Math.round(calledMs - cursor.freeSinceMs));
-    const { after: _event, ...withoutTrigger } = planned;
     keptOperations[client]?.push(
       spanOf(planned) === null && !scenario.clients[client]?.oneShot
-        ? { ...withoutTrigger, afterMs }
+        ? { ...withoutWait(planned, events), afterMs }
         : planned,
     );
     cursor.freeSinceMs = history[invocation.completeIndex ?? -1]?.time ?? calledMs;

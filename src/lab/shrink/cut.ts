@@ -6,6 +6,7 @@ import { sessionMapping } from '../run/guarantees.ts';
 import type { RunOutcome } from '../run/outcome.ts';
 import { isEventual, isLinearizabilityOnly } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { recordedEventsOf, withValidReferences } from '../run/recorded-events.ts';
 import { countParts } from './parts.ts';
 import type { FailedRun, TargetFailure } from './state.ts';
 import { timelineOf } from './timeline.ts';
@@ -57,12 +58,20 @@ function withStartedParts(scenario: Scenario, outcome: RunOutcome): [Scenario, R
   const { quietMs: _, ...rest } = scenario;
   const clients = scenario.clients.map((plan, client) => ({
     ...plan,
-    operations: plan.operations.slice(0, spans[client]?.length),
+    operations: plan.operations.filter((_planned, position) => spans[client]?.[position]),
   }));
+  const dispatches = outcome.dispatches?.flatMap((each) => {
+    const own = spans[each.client] ?? [];
+    return own[each.operation]
+      ? { ...each, operation: own.slice(0, each.operation).filter(Boolean).length }
+      : [];
+  });
+  const faults = scenario.faults.filter((_fault, index) => kept.includes(index));
   return [
-    { ...rest, clients, faults: scenario.faults.filter((_, index) => kept.includes(index)) },
+    withValidReferences({ ...rest, clients, faults }, recordedEventsOf(scenario, outcome)),
     {
       ...outcome,
+      ...(dispatches && { dispatches }),
       faultsBegun: kept.length,
       faultPeriods: renumber(outcome.faultPeriods),
       ineffectiveFaults: renumber(outcome.ineffectiveFaults),

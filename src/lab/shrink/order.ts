@@ -4,6 +4,7 @@ import type { RunOutcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../scenario/size.ts';
 import type { Span } from '../scenario/span.ts';
+import { eventOf, recordedEventsOf, withoutWait } from '../run/recorded-events.ts';
 import { spansOf } from './times.ts';
 import { withoutEvents } from '../faults/fault.ts';
 
@@ -39,33 +40,41 @@ export function withoutProbes<Run extends Pick<RunOutcome, 'history'>>(run: Run)
  */
 export function withRecordedOrder(
   scenario: Scenario,
-  outcome: Pick<RunOutcome, 'history' | 'faultPeriods'>,
+  outcome: Pick<RunOutcome, 'history' | 'faultPeriods' | 'firedTriggers' | 'dispatches'>,
 ): Scenario | null {
   if (scenario.clients.some(({ pipeline = 1, oneShot }) => pipeline > 1 || oneShot)) return null;
   const spans = spansOf(scenario, withoutProbes(outcome));
   const answers = outcome.history.filter(({ type }) => type !== 'invoke');
-  const startedFaults = outcome.faultPeriods.flatMap(({ fault: index, fromMs, toMs, point }) => {
-    const fault = scenario.faults[index];
-    if (fault === undefined) return [];
-    // A fault with a crash point keeps the time from which it waits for that point.
-    const triggerMs = fault.after?.event === 'answers' ? answers[fault.after.nth - 1]?.time : 0;
-    const waitsFromMs = Math.min((triggerMs ?? 0) + fault.atMs, fromMs);
-    if (point !== undefined)
-      return [{ fault, fromMs: waitsFromMs, toMs: waitsFromMs + fault.forMs }];
-    // The recorded period includes the node's recovery time, so cap it at the planned duration.
-    return [{ fault, fromMs, toMs: Math.min(toMs ?? Infinity, fromMs + fault.forMs) }];
-  });
+  const events = recordedEventsOf(scenario, outcome);
+  const startedFaults = outcome.faultPeriods.flatMap(
+    ({ fault: index, fromMs, toMs, point, replica }) => {
+      const planned = scenario.faults[index];
+      if (planned === undefined) return [];
+      const { after } = planned;
+      const fault = withoutEvents(planned, replica);
+      // A fault with a crash point keeps the time from which it waits for that point.
+      const triggerMs =
+        after?.event === 'answers' ? answers[after.nth - 1]?.time : eventOf(planned, events)?.atMs;
+      const waitsFromMs = Math.min((triggerMs ?? 0) + fault.atMs, fromMs);
+      if (point !== undefined)
+        return [{ fault, fromMs: waitsFromMs, toMs: waitsFromMs + fault.forMs }];
+      // The recorded period includes the node's recovery time, so cap it at the planned duration.
+      return [{ fault, fromMs, toMs: Math.min(toMs ?? Infinity, fromMs + fault.forMs) }];
+    },
+  );
   const roundSpan = createSpanRounder([...spans.flat(), ...startedFaults]);
   const clients = scenario.clients.map(({ background: _, ...plan }, client) => ({
     ...plan,
     operations: plan.operations.flatMap((planned, index) => {
       const span = spans[client]?.[index];
-      return span === undefined ? [] : [{ ...planned, afterMs: 0, span: roundSpan(span) }];
+      return span === undefined
+        ? []
+        : [{ ...withoutWait(planned, events), afterMs: 0, span: roundSpan(span) }];
     }),
   }));
   const faults = startedFaults.map((period) => {
     const { fromMs, toMs } = roundSpan(period);
-    return { ...withoutEvents(period.fault), atMs: fromMs, forMs: toMs - fromMs };
+    return { ...period.fault, atMs: fromMs, forMs: toMs - fromMs };
   });
   return { ...scenario, clients, faults };
 }

@@ -3,6 +3,7 @@
 
 import type { FaultDescriptors, ReplicaMapping } from '../faults/descriptor.ts';
 import type { Fault, Faults, Trigger } from '../faults/fault.ts';
+import { remapTarget } from '../faults/replica-faults.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 
 export function remapTrigger(after: Trigger, { name }: ReplicaMapping): Trigger {
@@ -32,8 +33,12 @@ function remapFault(
 
 function remapClient(plan: ClientPlan, mapping: ReplicaMapping): ClientPlan {
   const operations = plan.operations.map((planned) => {
-    const { after } = planned;
-    return after === undefined ? planned : { ...planned, after: remapTrigger(after, mapping) };
+    const { after, node } = planned;
+    return {
+      ...planned,
+      ...(after && { after: remapTrigger(after, mapping) }),
+      ...(node !== undefined && { node: remapTarget(node, mapping) }),
+    };
   });
   return { ...plan, operations };
 }

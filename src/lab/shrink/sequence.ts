@@ -14,6 +14,7 @@ import {
 } from './cluster.ts';
 import { replaceOperationsWithDelays } from './delays.ts';
 import { focusOnViolation } from './focus.ts';
+import { narrowNetworkFaults } from './narrow.ts';
 import { searchNearby } from './nearby.ts';
 import { removeByOdds } from './odds.ts';
 import { countParts } from './parts.ts';
@@ -33,6 +34,7 @@ import {
   resetFirstReplicas,
   resetRunOptions,
 } from './passes.ts';
+import { reduceReferences, removeNodes, replaceAllReferences } from './references.ts';
 import { convertDelaysToPauses, rescheduleWithoutNoise } from './schedule.ts';
 import { simplifyServerFaults, simplifyValues } from './simplify.ts';
 import type { ShrinkState } from './state.ts';
@@ -88,6 +90,7 @@ async function removeProps(state: ShrinkState): Promise<void> {
 
 /** The first cuts run once. Odds need few runs, but delta debugging leaves better starting points. */
 const CUTS: readonly Step[] = [
+  [replaceAllReferences, always],
   [removeQuiet, always],
   [focus, ifExpensive],
   [removeNoise, ifIdentical],
@@ -123,6 +126,9 @@ const PASSES: readonly Step[] = [
   [removeWithOtherSeeds, ifWorthwhile],
   [derandomizeLinkFaults, ifWorthwhile],
   [convertToOverrides, ifIdentical],
+  [reduceReferences, inVirtualTime],
+  [removeNodes, inVirtualTime],
+  [narrowNetworkFaults, inVirtualTime],
   [reduceLinks, ifWorthwhile],
   [convertDelaysToPauses, ifWorthwhile],
   [removeParts, ifWorthwhile],

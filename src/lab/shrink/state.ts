@@ -10,6 +10,8 @@ import { isFatal } from '../run/fatal-error.ts';
 import { HostError } from '../run/system.ts';
 import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { RecordedEvents } from '../run/recorded-events.ts';
+import { NO_EVENTS, recordedEventsOf, withValidReferences } from '../run/recorded-events.ts';
 import { reduceToConflict } from './conflict.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import { DEFAULT_SHRINK_HOOKS } from './hooks.ts';
@@ -83,6 +85,8 @@ export interface ShrinkState extends TargetFailure {
   smallest: Scenario;
   /** The candidates that have failed only after a brief wait. Null if candidates get the full wait. */
   guesses: Scenario[] | null;
+  /** The events of the runs that reproduced the failure, for the parts whose fault a candidate lacks. */
+  events: RecordedEvents;
   /** A run of each candidate that reproduced the failure. */
   readonly failedRuns: WeakMap<Scenario, FailedRun>;
   /** Caches whether each candidate reproduced the target failure, keyed by the candidate's JSON. */
@@ -128,6 +132,7 @@ export function newShrinkState(
     alternatives: null,
     smallest: bare,
     guesses: null,
+    events: NO_EVENTS,
     failedRuns: new WeakMap(),
     resultCache: new Map(),
     tallies: new Map(),
@@ -173,6 +178,7 @@ async function runForSignature(
     if (accepts(state, judgement.signature)) {
       state.lastFailedRun = { outcome, judgement };
       state.failedRuns.set(scenario, state.lastFailedRun);
+      state.events = recordedEventsOf(scenario, outcome, state.events);
       if (isGuess) guesses.push(scenario);
       else if (compareSizes(state, scenario, state.smallest) <= 0) state.smallest = scenario;
       const conflict = reduceToConflict(scenario, outcome, judgement);
@@ -271,9 +277,10 @@ export async function reproducesFailure(state: ShrinkState, candidate: Scenario)
 
 /**
  * Makes the candidate the current scenario if it is different and reproduces the target failure.
- * Returns whether it was accepted.
+ * Returns whether it was accepted. A pass may leave references to the faults that it has removed.
  */
-export async function tryCandidate(state: ShrinkState, candidate: Scenario): Promise<boolean> {
+export async function tryCandidate(state: ShrinkState, edited: Scenario): Promise<boolean> {
+  const candidate = withValidReferences(edited, state.events);
   if (JSON.stringify(candidate) === JSON.stringify(state.current)) return false;
   if (!(await reproducesFailure(state, candidate))) return false;
   state.current = candidate;

@@ -3,9 +3,11 @@
 
 import { pairEvents } from 'linlab/porcupine/internal';
 import type { Fault } from '../faults/fault.ts';
-import { stopPointOf } from '../faults/fault.ts';
-import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
+import { isServerEvent, stopPointOf } from '../faults/fault.ts';
+import type { ClientPlan, PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { spanOf } from '../scenario/span.ts';
+import type { RecordedEvents } from '../run/recorded-events.ts';
+import { recordedEventsOf, withoutWait, withValidReferences } from '../run/recorded-events.ts';
 import { reduceToConflict } from './conflict.ts';
 import type { Part } from './parts.ts';
 import { partsOf, withParts } from './parts.ts';
@@ -14,7 +16,7 @@ import { spansOf } from './times.ts';
 
 export interface TimedPart {
   readonly part: Part;
-  /** Infinity if the run never invoked the operation. An override spans the whole run. */
+  /** Infinity if the run never invoked the operation, or lacked the event of servers that a fault waits for. An override spans the whole run. */
   readonly fromMs: number;
   readonly toMs: number;
   /** Whether the verdict names the operation, or one that observed its value. */
@@ -27,6 +29,7 @@ export interface TimedPart {
 
 export interface Timeline {
   readonly scenario: Scenario;
+  readonly events: RecordedEvents;
   /** The parts, in the order of `partsOf`. */
   readonly parts: readonly TimedPart[];
   /** The time at which the run showed the violation, or Infinity if only its end did. */
@@ -62,14 +65,18 @@ export function timelineOf(scenario: Scenario, run: FailedRun): Timeline {
       return { ...untimed, ...span, isNamed: named.has(part.planned.operation) };
     }
     const period = outcome.faultPeriods.find(({ fault }) => scenario.faults[fault] === part.fault);
-    const fromMs = period?.fromMs ?? part.fault.atMs;
+    const { after, atMs } = part.fault;
+    const fromMs = period?.fromMs ?? (after && isServerEvent(after) ? Infinity : atMs);
     return { ...untimed, fromMs, toMs: fromMs + part.fault.forMs, node: period?.replica };
   });
-  return { scenario, parts, ...violationOf(run) };
+  return { scenario, events: recordedEventsOf(scenario, outcome), parts, ...violationOf(run) };
 }
 
 /** Returns the scenario with only some of its parts. Each starts when it did in the failed run. */
-export function excerptOf({ scenario, parts }: Timeline, kept: readonly TimedPart[]): Scenario {
+export function excerptOf(
+  { scenario, events, parts }: Timeline,
+  kept: readonly TimedPart[],
+): Scenario {
   const keptSet = new Set(kept);
   const hasAllOperations = parts.every((each) => keptSet.has(each) || !isOperation(each));
   const firstNodes = new Map<number, number>();
@@ -90,21 +97,20 @@ export function excerptOf({ scenario, parts }: Timeline, kept: readonly TimedPar
     const sinceMs = freeSinceMs.get(client);
     freeSinceMs.set(client, toMs);
     const follows = previous?.part.kind === 'operation' && previous.part.client === client;
-    const { after, ...planned } = part.planned;
-    const isInPlace = after === undefined && (!follows || keptSet.has(previous));
+    const isInPlace = part.planned.after === undefined && (!follows || keptSet.has(previous));
     if (hasAllOperations || isInPlace || spanOf(part.planned) !== null) return part;
     // A client stays with the node that answered it last.
     if (follows && sinceMs === undefined && typeof previous.node === 'number')
       firstNodes.set(client, previous.node);
     const afterMs = Math.max(0, Math.round(fromMs - (sinceMs ?? 0)));
-    return { ...part, planned: { ...planned, afterMs } };
+    return { ...part, planned: { ...withoutWait(part.planned, events), afterMs } };
   });
   const excerpt = withParts(scenario, retimed);
   const clients = excerpt.clients.map((plan, client): ClientPlan => {
     const firstReplica = firstNodes.get(client);
     return firstReplica === undefined ? plan : { ...plan, firstReplica };
   });
-  return { ...excerpt, clients };
+  return withValidReferences({ ...excerpt, clients }, events);
 }
 
 export const isOperation = ({ part }: TimedPart): boolean => part.kind === 'operation';
@@ -124,17 +130,27 @@ export function startAtOnce(scenario: Scenario): Scenario {
     .filter(({ operations }) => operations.length > 0);
   if (active.length === 0) return scenario;
   const isMovable = ({ after, atMs }: Fault): boolean => after === undefined && atMs > 0;
-  const idleMs = Math.min(
+  const countsFromStart = (
+    { oneShot }: ClientPlan,
+    { after }: PlannedOperation,
+    nth: number,
+  ): boolean => (oneShot ? after === undefined : nth === 0);
+  const firstMs = Math.min(
     // A span is an absolute time, which stays.
-    ...active.map(({ operations }) =>
-      operations.some(spanOf) ? 0 : (operations[0]?.afterMs ?? 0),
+    ...active.flatMap((plan) =>
+      plan.operations.some(spanOf)
+        ? 0
+        : plan.operations.flatMap((planned, nth) =>
+            countsFromStart(plan, planned, nth) ? planned.afterMs : [],
+          ),
     ),
     ...scenario.faults.filter(isMovable).map(({ atMs }) => atMs - 1),
   );
+  const idleMs = firstMs === Infinity ? 0 : firstMs;
   const clients = active.map((plan) => ({
     ...plan,
     operations: plan.operations.map((planned, nth) =>
-      nth === 0 || plan.oneShot
+      countsFromStart(plan, planned, nth)
         ? { ...planned, afterMs: Math.max(0, planned.afterMs - idleMs) }
         : planned,
     ),

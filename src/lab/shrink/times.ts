@@ -6,6 +6,8 @@ import type { RunOutcome } from '../run/outcome.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS, locateProcess } from '../scenario/size.ts';
 import { minimize } from 'linlab/porcupine/internal';
+import type { RecordedEvents } from '../run/recorded-events.ts';
+import { createPositionFinder, withoutWait } from '../run/recorded-events.ts';
 import type { ShrinkState } from './state.ts';
 import { isBudgetExhausted, tryCandidate } from './state.ts';
 
@@ -18,11 +20,14 @@ interface Span {
   readonly node?: number | null | undefined;
 }
 
-/** Returns the time spans of each client's operations, in invocation order. */
+/** Returns the time spans of each client's operations, by position. A one-shot client may leave holes. */
 export function spansOf(
   { clients }: Scenario,
-  { history, responders }: Pick<RunOutcome, 'history' | 'responders'>,
+  run: Pick<RunOutcome, 'history' | 'responders' | 'dispatches'>,
 ): Span[][] {
+  const { history, responders } = run;
+  const positionOf = createPositionFinder(run);
+  const counts = clients.map(() => 0);
   const spans: Span[][] = clients.map(() => []);
   const pending = new Map<number, Span>();
   let position = -1;
@@ -33,7 +38,10 @@ export function spansOf(
     if (type === 'invoke') {
       const span = { fromMs: time, toMs: time, isOk: false, node: responders?.[position] };
       pending.set(process, span);
-      spans[location.client]?.push(span);
+      const { client } = location;
+      const nth = counts[client] ?? 0;
+      counts[client] = nth + 1;
+      (spans[client] as Span[])[positionOf(client, nth)] = span;
     } else {
       const span = pending.get(process);
       if (span !== undefined) {
@@ -69,6 +77,7 @@ function keepTimes(
   plan: ClientPlan,
   spans: readonly Span[],
   kept: ReadonlySet<number>,
+  events: RecordedEvents,
 ): ClientPlan {
   if (plan.oneShot)
     return { ...plan, operations: plan.operations.filter((_, nth) => kept.has(nth)) };
@@ -79,8 +88,7 @@ function keepTimes(
     if (!kept.has(position)) return;
     const afterMs =
       span === undefined ? planned.afterMs : Math.max(0, Math.round(span.fromMs - idleSinceMs));
-    const { after: _after, ...withoutTrigger } = planned;
-    operations.push({ ...withoutTrigger, afterMs });
+    operations.push({ ...withoutWait(planned, events), afterMs });
     idleSinceMs = span?.toMs ?? idleSinceMs;
   });
   return { ...plan, operations };
@@ -119,7 +127,7 @@ export async function removePreservingTimes(state: ShrinkState): Promise<void> {
       const positions = kept
         .filter(({ client }) => client === index)
         .map(({ position }) => position);
-      return keepTimes(plan, spans[index] ?? [], new Set(positions));
+      return keepTimes(plan, spans[index] ?? [], new Set(positions), state.events);
     }),
   });
   await minimize(

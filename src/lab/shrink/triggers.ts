@@ -2,6 +2,8 @@
 // explains more than "at 437 ms" and stays valid when timing changes.
 
 import type { Fault, Trigger } from '../faults/fault.ts';
+import type { RunOutcome } from '../run/outcome.ts';
+import { isRunOfServers } from '../run/outcome.ts';
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts';
 import { partsOf, withParts } from './parts.ts';
 import { startAtOnce } from './timeline.ts';
@@ -20,9 +22,7 @@ function firstOccurrences(event: 'leads' | 'answers', count: number): Trigger[] 
  * Returns triggers only for events that occur when the current scenario runs. An operation that
  * waits for any other event would start after a timeout, which would mislead the reader.
  */
-async function findTriggers(state: ShrinkState): Promise<Trigger[]> {
-  state.runs++;
-  const { reigns, history } = await state.execute(state.current, { hash: false });
+function triggersIn(state: ShrinkState, { reigns, history }: RunOutcome): Trigger[] {
   // A user-defined system may have no leaders, so assume none unless the run reports them.
   const leaders = reigns ?? (state.operations === null ? LEADERS_MAX : 0);
   const responses = history.filter(({ type }) => type !== 'invoke').length;
@@ -70,8 +70,12 @@ function operationTriggerCandidates(
  * faults, so that they no longer depend on fixed times when the faults' start times change.
  */
 export async function replaceTimesWithTriggers(state: ShrinkState): Promise<void> {
-  const triggers = await findTriggers(state);
-  for (const [client, { operations }] of state.current.clients.entries()) {
+  state.runs++;
+  const outcome = await state.execute(state.current, { hash: false });
+  const triggers = triggersIn(state, outcome);
+  // On servers, an operation keeps a trigger only if the failure needs it.
+  const clients = isRunOfServers(outcome) ? [] : state.current.clients;
+  for (const [client, { operations }] of clients.entries()) {
     for (const [position, planned] of operations.entries()) {
       if (planned.after !== undefined || planned.afterMs === 0 || isBudgetExhausted(state))
         continue;

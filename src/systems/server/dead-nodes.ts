@@ -9,6 +9,7 @@ import type { Attention, WatchedOutcome } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { MS_MAX } from '../../lab/scenario/schema-parts.ts';
 import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
+import { withFaults } from '../../lab/run/recorded-events.ts';
 import type { Supervisor } from './supervisor.ts';
 import { ENDLESS_LOOP } from './supervisor.ts';
 import { framesOf, originOfOutput, originOfStack } from '../shared/crash-origin.ts';
@@ -129,6 +130,7 @@ export class RestartControl {
   /** The control has the same operations, and then stops the node with SIGTERM. */
   async #survivesRestart(
     scenario: Scenario,
+    outcome: RunOutcome,
     target: number,
     attention: Attention,
   ): Promise<boolean> {
@@ -136,7 +138,7 @@ export class RestartControl {
     const restart = { kind: 'restart', target, atMs: MS_MAX, forMs: 0 } as const;
     try {
       const { deadNode, isCutShort, faultPeriods } = await this.#execute(
-        { ...others, faults: [restart] },
+        withFaults(others, [restart], outcome),
         attention,
       );
       if (attention.signal?.aborted === true) return false;
@@ -163,7 +165,7 @@ export class RestartControl {
     const role = outcome.nodeNames?.[replica]?.replace(/\d+$/, '') ?? '';
     if (
       !this.#restartable.has(role) &&
-      !(await this.#survivesRestart(scenario, replica, attention))
+      !(await this.#survivesRestart(scenario, outcome, replica, attention))
     ) {
       const remedy = 'Its command must work with an existing data directory';
       return {

@@ -3,6 +3,7 @@
 import { AT_STEP_LIMIT } from '../../lab/run/outcome.ts';
 import type { Observations } from '../../lab/run/observations.ts';
 import { dependsOnEvents } from '../../lab/scenario/references.ts';
+import type { ClientPlan } from '../../lab/scenario/scenario.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import { exitFailures } from './dead-nodes.ts';
 import { describeNodes } from './describe-nodes.ts';
@@ -13,7 +14,10 @@ import { describeCommand } from './start-command.ts';
 import type { Run } from './run-state.ts';
 
 function describeWaits({ scenario, events, clients }: Run): Observations {
-  if (!dependsOnEvents(scenario)) return {};
+  const isReordered = ({ oneShot, operations }: ClientPlan): boolean =>
+    oneShot === true &&
+    operations.some(({ afterMs }, nth) => afterMs < (operations[nth - 1]?.afterMs ?? 0));
+  if (!dependsOnEvents(scenario) && !scenario.clients.some(isReordered)) return {};
   const { dispatches, expiredWaits } = clients.dispatcher;
   return {
     firedTriggers: [...events.fired],

@@ -2,12 +2,13 @@
 // recovering is a failure too, so the turn may have exceeded `toleratedFailures`.
 
 import type { Fault } from '../../lab/faults/fault.ts';
-import { targetOf, turnOf } from '../../lab/faults/fault.ts';
+import { isServerEvent, targetOf, turnOf, withoutTrigger } from '../../lab/faults/fault.ts';
 import { aimFault } from '../../lab/generate/forms.ts';
 import { takesDown } from '../../lab/generate/stage.ts';
 import type { RunOutcome } from '../../lab/run/outcome.ts';
 import { attentionOf } from '../../lab/run/watch.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { withFaults } from '../../lab/run/recorded-events.ts';
 import type { ServerOutcome } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
 import type { RunningServers, ServerOptions } from './purpose.ts';
@@ -33,7 +34,9 @@ async function joinsAtOnce(
   restarts: boolean,
   options: ServerOptions,
 ): Promise<boolean> {
-  const lasting = scenario.faults.find((fault) => turnOf(fault) === 0) as Fault;
+  const planned = scenario.faults.find((fault) => turnOf(fault) === 0) as Fault;
+  // The control lacks the other faults, which may have caused this one's event.
+  const lasting = planned.after && isServerEvent(planned.after) ? withoutTrigger(planned) : planned;
   const target = targetOf(lasting);
   const roles = nodeRolesOf(definition).map(({ role }) => role);
   const role = roles[typeof target === 'number' ? target : 0];
@@ -43,7 +46,7 @@ async function joinsAtOnce(
     const faults: Fault[] = [{ ...aimFault(lasting, node), turn: 0, atMs: 0 } as Fault];
     if (restarts) faults.push({ ...RESTART, target: nodes.at(nth - 1) ?? node });
     const control: ServerOutcome = await running.execute(
-      { ...scenario, faults, quietMs: 0 },
+      { ...withFaults(scenario, faults, {}), quietMs: 0 },
       brief,
     );
     if (control.stalledTurn ?? control.undecided ?? control.isCutShort ?? control.failures[0])

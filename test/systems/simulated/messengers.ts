@@ -1,5 +1,6 @@
 // Three nodes and a supporting one that run fixtures/messenger.mjs.
 
+import { ILLEGAL } from 'porcupine-ts';
 import { defineSystem, fc } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
@@ -26,7 +27,7 @@ export function messengers(forbidden?: string) {
       name: 'anything',
       init: () => null,
       step: (_state: null, _input: unknown, output: unknown) =>
-        forbidden !== undefined && output === forbidden ? undefined : null,
+        forbidden !== undefined && output === forbidden ? ILLEGAL : null,
     },
     operations: { call: { path: fc.constant('id') } },
     nodes: 3,

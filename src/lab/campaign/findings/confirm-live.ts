@@ -80,10 +80,7 @@ export async function confirmLive(
       (scenario.quietMs ?? 0) +
       waitedMs,
   );
-  const ordered = withRecordedOrder(scenario, {
-    history: record.history,
-    faultPeriods,
-  });
+  const ordered = withRecordedOrder(scenario, { ...record, faultPeriods });
   const variants = [scenario, withLongerOutages(scenario, faultPeriods), ordered].filter(
     (variant) => variant !== null,
   );

@@ -11,6 +11,7 @@ import { wasSkipped } from '../../shared/results.ts';
 import type { ServerOutcome } from '../dead-nodes.ts';
 import type { ProcessDefinition } from '../definition.ts';
 import type { ServerOptions } from '../purpose.ts';
+import { recordedEventsOf, withValidReferences } from '../../../lab/run/recorded-events.ts';
 import { finalWriteKindOf, finalWriteOf } from './demands.ts';
 
 /** The parts of a scenario that a control run replaces. */
@@ -145,7 +146,9 @@ export async function judgeUnanswered(
   if (unanswered === undefined || outcome.failures.length > 0) return outcome;
   const isGuess = outcome.mayCatchUp === true;
   const failed = { ...outcome, failures: [unanswered.failure] };
-  const run: Execute = (control) => execute(control, controlOptions(isGuess));
+  const events = recordedEventsOf(scenario, outcome);
+  const run: Execute = (control) =>
+    execute(withValidReferences(control, events), controlOptions(isGuess));
   if (unanswered.kind === 'write') {
     const isFailure = await acceptsAllWrites(scenario, outcome, operations, run);
     return isFailure ? failed : { ...outcome, rejectsWrites: true };

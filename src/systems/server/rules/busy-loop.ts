@@ -11,6 +11,7 @@ import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { BusyLoop, ServerOutcome } from '../dead-nodes.ts';
 import type { RunningServers, ServerOptions } from '../purpose.ts';
 import { isGuess, purposeOf } from '../purpose.ts';
+import { withFaults } from '../../../lab/run/recorded-events.ts';
 
 function describeLoop({ node, peer, rate, place, isRepeating }: BusyLoop): string {
   const times = `about ${formatDecimal(Number(rate.toPrecision(2)))} times per second`;
@@ -88,7 +89,7 @@ async function judgeLoop(
     return isCutShort ? asUndecided(outcome, `${AT_STEP_LIMIT}, and ${loop}`) : outcome;
   if (!hasSlowedLoop && (!busyLoop?.isRepeating || isGuess(options))) return outcome;
   const { expected: _, ...rest } = scenario;
-  const faultless = { ...rest, faults: [] };
+  const faultless = withFaults(rest, [], outcome);
   const quickly: ServerOptions = {
     ...attentionOf(options),
     hash: false,
