@@ -1,10 +1,16 @@
 // Tests that the shrinker and the other consumers of scenarios handle the references of servers.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { formatRun } from '../../../src/schemas/run.ts';
+import { parseRun } from '../../../src/builtin/formats.ts';
+import { narrateRun, renderRunReport } from '../../../src/builtin/reports.ts';
 import { calmerVariants, withoutFault } from '../../../src/lab/cause/compare.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
+import { targetOf } from '../../../src/lab/faults/fault.ts';
+import { substitutesFor } from '../../../src/lab/replay/substitutes.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { FaultPeriod } from '../../../src/lab/run/outcome.ts';
+import { runRecord } from '../../../src/lab/run/record.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { checkReferences } from '../../../src/lab/scenario/references.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
@@ -117,4 +123,27 @@ it('the spans of a one-shot client belong to its operations, although events reo
   const scenario = scenarioOf(chain(1), [oneShot(never, SEND, call(1, 'id'))]);
   const [spans = []] = spansOf(scenario, await host.execute(scenario));
   expect(Array.from(spans, (span) => span && span.fromMs > 50)).toEqual([undefined, true, false]);
+});
+
+it('a saved run keeps its events, and its story and report name them', async () => {
+  const scenario = scenarioOf(chain(1), [oneShot(SEND)]);
+  const outcome = await host.execute(scenario, { trace: true });
+  const environment = { system: 'messengers', host: 'sim', protocolVersion: 1 } as const;
+  const saved = formatRun(runRecord(environment, scenario, outcome, checkRun(outcome)));
+  const record = parseRun(saved, 'run.json');
+  const story = narrateRun(record).join('\n');
+  expect(story).toContain('c0 to n1');
+  expect(story).toMatch(/from n1 are lost.*\(the fault "loss"\).*5 ms after the fault "p0" ends/);
+  expect(await renderRunReport(record, { command: '', version: '' })).toContain('n1 (a follower)');
+});
+
+it('a replay tries each node in place of an event that no longer occurs', async () => {
+  const trigger = { event: 'changes', field: 'mode', nth: 1 } as const;
+  const crash: Fault = { kind: 'crash', target: 'event', after: trigger, atMs: 0, forMs: 10 };
+  const scenario = scenarioOf([crash], [oneShot(call(50, 'id'))]);
+  const trials = substitutesFor(scenario, await host.execute(scenario), system, 'sim');
+  const targets = new Set<unknown>();
+  for (let next = trials.next(); next.done !== true; next = trials.next(null))
+    targets.add(targetOf(next.value.faults[0] as Fault));
+  expect(targets).toEqual(new Set([0, 1, 2, 3]));
 });
