@@ -238,6 +238,8 @@ export interface RunOutcome<Op extends Operation = Operation, Output = unknown>
    * the system was exercised enough to pass.
    */
   readonly ineffectiveFaults?: readonly IneffectiveFault[];
+  /** For servers with `state`: the number of changes that linlab has seen in each top-level field. */
+  readonly stateFields?: Readonly<Record<string, number>>;
   /** The system calls and timers of servers. Default: none. */
   readonly activity?: Activity;
   /** Present on the `zeromq` host if `RunOptions.hash` is false, as it is in the cases of a campaign. */
@@ -261,6 +263,8 @@ export interface RunOutcome<Op extends Operation = Operation, Output = unknown>
   /** Measurements and files to save with the campaign. Default: none. */
   readonly artifacts?: RunArtifacts;
 }
+
+export const isRunOfServers = ({ activity }: RunOutcome): boolean => activity !== undefined;
 
 /** A call in the history of any system, with its result if it has one. */
 export type RecordedOperation = HistoryOperation<Operation, unknown>;
