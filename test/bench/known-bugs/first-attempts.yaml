@@ -118,3 +118,75 @@ views-stale-waiters: { budget: null, cases: 150, linlab: { verdict: found } }
 views-kept-suffix: { budget: null, cases: 150, linlab: { verdict: found } }
 views-journal-replay: { budget: null, cases: 150, linlab: { verdict: found } }
 views-request-table: { budget: null, cases: 150, linlab: { verdict: found } }
+quorums-1:
+  budget: 45
+  linlab: { verdict: found, seconds: 37.48 }
+  loop: { verdict: missed, seconds: 60.38 }
+quorums-2:
+  budget: 45
+  linlab: { verdict: missed, seconds: 46.02 }
+  loop: { verdict: missed, seconds: 60.12 }
+quorums-3:
+  budget: 45
+  linlab: { verdict: found, seconds: 10.68 }
+  loop: { verdict: found, seconds: 9.51 }
+quorums-4:
+  budget: 45
+  linlab: { verdict: missed, seconds: 45.16 }
+  loop: { verdict: found, seconds: 20 }
+quorums-5:
+  budget: 45
+  linlab: { verdict: found, seconds: 10.18 }
+  loop: { verdict: found, seconds: 2.74 }
+quorums-6:
+  budget: 45
+  linlab: { verdict: missed, seconds: 45.46 }
+  loop: { verdict: missed, seconds: 60.17 }
+quorums-7:
+  budget: 45
+  linlab: { verdict: found, seconds: 7.83 }
+  loop: { verdict: missed, seconds: 60.46 }
+quorums-8:
+  budget: 45
+  linlab: { verdict: missed, seconds: 45.97 }
+  loop: { verdict: missed, seconds: 60.4 }
+quorums-unchanged:
+  budget: 45
+  linlab: { verdict: passes, seconds: 45.49 }
+  loop: { verdict: passes, seconds: 60.5 }
+rentals-1:
+  budget: 60
+  linlab: { verdict: found, seconds: 39.06 }
+  loop: { verdict: missed, seconds: 60.63 }
+rentals-2:
+  budget: 60
+  linlab: { verdict: missed, seconds: 61.36 }
+  loop: { verdict: found, seconds: 26.93 }
+rentals-3:
+  budget: 60
+  linlab: { verdict: missed, seconds: 61.01 }
+  loop: { verdict: found, seconds: 23.02 }
+rentals-4:
+  budget: 60
+  linlab: { verdict: found, seconds: 22.62 }
+  loop: { verdict: found, seconds: 14.72 }
+rentals-5:
+  budget: 60
+  linlab: { verdict: missed, seconds: 61.01 }
+  loop: { verdict: missed, seconds: 60.89 }
+rentals-6:
+  budget: 60
+  linlab: { verdict: found, seconds: 20.48 }
+  loop: { verdict: found, seconds: 8.48 }
+rentals-7:
+  budget: 60
+  linlab: { verdict: missed, seconds: 60.62 }
+  loop: { verdict: missed, seconds: 60.77 }
+rentals-8:
+  budget: 60
+  linlab: { verdict: found, seconds: 24.38 }
+  loop: { verdict: found, seconds: 6.4 }
+rentals-unchanged:
+  budget: 60
+  linlab: { verdict: passes, seconds: 61.17 }
+  loop: { verdict: passes, seconds: 60.41 }

@@ -32,9 +32,9 @@ interface Entry {
 const TOOLS = ['linlab', 'loop'] as const;
 const ENTRIES: readonly Entry[] = [
   ...VARIANTS.filter(({ subject }) => !subject.isScoreboardOnly || !subject.seen).map(
-    ({ name, bug, subject: { kind, seen } }) => ({
+    ({ name, bug, subject: { kind, seen, isScoreboardOnly } }) => ({
       name,
-      group: `${TITLES[kind]}${seen ? '' : ', blind'}`,
+      group: `${TITLES[kind]}${seen ? '' : ', blind'}${isScoreboardOnly ? ', no baseline' : ''}`,
       seen,
       bug,
       controls: bug ? [] : TOOLS,

@@ -34,7 +34,8 @@ export async function installDriver(directory = CACHE, checkout = CHECKOUT): Pro
       linlab: built('dist'),
       'linlab/porcupine': built('checker/dist'),
       'linlab/porcupine/race': built('checker/dist/race'),
-      'linlab/porcupine/internal/text': built('checker/dist/internal', 'text.js'),
+      // The baseline's helpers are no part of the measured build, which may be too old to have them.
+      'linlab/porcupine/internal/text': join(CHECKOUT, 'checker/src/internal/text.ts'),
       'fast-check': import.meta.resolve('fast-check'),
       ioredis: import.meta.resolve('ioredis'),
       pg: import.meta.resolve('pg'),

@@ -46,6 +46,8 @@ const etcd = { ...server, root: EXAMPLES, definition: 'etcd.ts', program: 'etcd'
 const consensus = { ...seen, kind: 'consensus', isScoreboardOnly: true } as const;
 
 const SUBJECTS: readonly Subject[] = [
+  { ...blind, name: 'quorums', kind: 'consensus', service: 'directory' },
+  { ...blind, name: 'rentals', kind: 'application', service: 'postgres' },
   { ...blind, name: 'trips', kind: 'application', service: 'postgres' },
   { ...blind, name: 'parcels', kind: 'application', service: 'postgres' },
   { ...blind, name: 'rota', kind: 'race', service: 'postgres' },

@@ -486,3 +486,107 @@
   replace: |-
     if (message.attempts < 5) await postpone(message);
     else await pool.query('delete from outbox where id = $1', [message.id]);
+
+# Each change replaces the only occurrence of `find` in `file`. proofs/quorums.mjs shows that it is
+# a bug. The URL above a change is the public report on which it is modelled.
+
+# https://github.com/etcd-io/etcd/issues/22442
+- name: quorums-1
+  bug: Recovery brings back entries that were truncated
+  file: quorums/storage.mjs
+  find: else this.entries.length = truncate - this.snapshot.index;
+  replace: ''
+# https://github.com/apache/zookeeper/pull/2028
+- name: quorums-2
+  bug: A follower saves the current epoch before the history of that epoch
+  file: quorums/follower.mjs
+  find: "this.#storeHistory(message);\n    this.#storage.saveEpochs({ currentEpoch: this.#epoch });"
+  replace: "this.#storage.saveEpochs({ currentEpoch: this.#epoch });\n    this.#storeHistory(message);"
+# https://github.com/redpanda-data/redpanda/pull/29623
+- name: quorums-3
+  bug: Snapshots omit the request IDs
+  file: quorums/machine.mjs
+  find: ', requestIds: [...this.requestIds]'
+  replace: ''
+# https://github.com/sofastack/sofa-jraft/pull/34
+- name: quorums-4
+  bug: Reads rely on the step-down timer and do not check the lease
+  file: quorums/leader.mjs
+  find: "if (now >= leaseStart + LEASE_MS) return respond({ error: 'not-leader' });"
+  replace: ''
+# https://github.com/goraft/raft/issues/235
+- name: quorums-5
+  bug: Log files are sorted as strings
+  file: quorums/storage.mjs
+  find: .sort((a, b) => a - b)
+  replace: .sort()
+# https://github.com/yugabyte/yugabyte-db/issues/32875
+- name: quorums-6
+  bug: The answer to a heartbeat acknowledges entries that are not durable
+  file: quorums/follower.mjs
+  find: 'if (entries.length === 0) this.#acknowledge(this.#storage.durableIndex);'
+  replace: 'if (entries.length === 0) this.#acknowledge(this.#storage.last.index);'
+# https://github.com/etcd-io/etcd/issues/8243
+- name: quorums-7
+  bug: An election ignores notices from nodes with an older epoch
+  file: quorums/replica.mjs
+  find: else if (message.type === 'notice')
+  replace: else if (message.type === 'notice' && message.acceptedEpoch >= this.storage.epochs.acceptedEpoch)
+# https://github.com/pmcfadin/cqlite/issues/1390
+- name: quorums-8
+  bug: Recovery leaves a torn record in the log and appends after it
+  file: quorums/storage.mjs
+  find: fs.ftruncateSync(this.#file, validBytes);
+  replace: ''
+
+# Each change replaces the only occurrence of `find` in `file`. proofs/rentals.mjs shows that it is
+# a bug. The comment above a change links to the public report that it is modelled on.
+
+# https://github.com/medusajs/medusa/issues/16681
+- name: rentals-1
+  bug: Each attempt at a refund has a new idempotency key
+  file: rentals/worker.mjs
+  find: 'key: `refund-${refund.id}`'
+  replace: 'key: `refund-${refund.id}-${Date.now()}`'
+# https://github.com/Eventuous/eventuous/issues/222
+- name: rentals-2
+  bug: Ledger entries commit out of order, so the report's cursor skips one
+  file: rentals/api.mjs
+  find: await client.query('select pg_advisory_xact_lock($1)', [LEDGER_LOCK]);
+  replace: ''
+# https://github.com/calcom/cal.diy/issues/13397
+- name: rentals-3
+  bug: A reservation checks availability without locking the item
+  file: rentals/api.mjs
+  find: from items where id = $1 for no key update
+  replace: from items where id = $1
+# https://github.com/omniaura/omniclaw/pull/391
+- name: rentals-4
+  bug: A webhook is marked as processed outside the transaction that processes it
+  file: rentals/api.mjs
+  find: isNewEvent(client, event)
+  replace: isNewEvent(pool, event)
+# https://github.com/drizzle-team/drizzle-orm/issues/6114
+- name: rentals-5
+  bug: A connection whose rollback timed out returns to the pool with its transaction open
+  file: rentals/common.mjs
+  find: "// Closing the connection rolls the transaction back.\n    client.release(true);"
+  replace: "await client.query('rollback').catch(() => {});\n    client.release();"
+# https://github.com/schmittjoh/JMSJobQueueBundle/issues/258
+- name: rentals-6
+  bug: The lock of a dead worker's job never expires
+  file: rentals/worker.mjs
+  find: (locked_at is null or locked_at < now() - interval '4 seconds')
+  replace: locked_at is null
+# https://github.com/mollie/WooCommerce/pull/1182
+- name: rentals-7
+  bug: Expiry acts on a state that it read before the payment committed
+  file: rentals/worker.mjs
+  find: "(rental) => rental.state === 'pending' && { state: 'expired' }"
+  replace: "() => ({ state: 'expired' })"
+# https://github.com/paypal/mirakl-hyperwallet-connector/issues/35
+- name: rentals-8
+  bug: A late webhook overwrites a newer status of the deposit
+  file: rentals/api.mjs
+  find: if (deposit.version <= rental.deposit_version) return null;
+  replace: ''
