@@ -58,6 +58,7 @@ export const observationSchema = z.strictObject({
   timersMs: z.record(z.string(), z.number()),
   shortestTimeoutMs: z.number().optional(),
   pollMs: z.number().optional(),
+  stateFields: z.array(z.string()).optional(),
   events: count('Simulated events.'),
   endMs: z.number(),
   canTear: z.boolean().nullable(),

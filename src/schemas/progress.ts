@@ -26,7 +26,7 @@ import type { Scenario } from '../lab/scenario/scenario.ts';
 import { observationSchema } from './plan.ts';
 
 /** Raise this when the order of the planned cases changes, because observations are saved by case number. */
-export const PLAN_VERSION = 3;
+export const PLAN_VERSION = 4;
 
 const totalsSchema = (scenarioSchema: z.ZodType<Scenario>) =>
   z.strictObject({

@@ -1,7 +1,7 @@
 // Types and helpers shared by the definitions of in-process objects and of servers.
 
 import type { Arbitrary } from 'linlab/porcupine/race';
-import type { AnyModel, Operation } from '../lab/run/operations.ts';
+import type { Operation } from '../lab/run/operations.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
 
 /** Maps each argument name to the fast-check arbitrary that generates its values. */
@@ -34,9 +34,6 @@ export interface ModelOf<Operation> {
   init(): unknown;
   step(state: never, operation: Operation, result: never): unknown;
 }
-
-/** Stands in for the model of a definition that has none. It accepts every result. */
-export const NO_MODEL: AnyModel = { name: 'none', init: () => null, step: () => null };
 
 /** Options common to all system definitions. */
 export interface Definition<A extends OperationGenerators> {

@@ -21,7 +21,7 @@ import {
 import { detectFileKind } from '../../runner/load/load-file.ts';
 import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
 import { KV_KINDS } from '../../lab/narrative/key-value.ts';
-import { NO_MODEL } from '../../systems/definition.ts';
+import { NO_MODEL } from '../../lab/run/operations.ts';
 
 interface SavedRun extends CheckableOutcome {
   /** The check result saved in the run record, or null for a plain history. */

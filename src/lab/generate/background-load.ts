@@ -4,8 +4,8 @@
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type { ClientPlan } from '../scenario/scenario.ts';
-import type { Dice } from './dice.ts';
-import { randomSeed } from './dice.ts';
+import type { Arbitrary, Draw } from './draw.ts';
+import { chance, composite, fraction, oneOf, seeds } from './draw.ts';
 import { firstNodes } from './stage.ts';
 
 /** A client takes turns on this many keys, so that its next write does not hide the loss of its last one. */
@@ -36,20 +36,20 @@ export const withKeyPrefix = (operation: Operation, prefix: string): Operation =
   key: prefix + String(operation['key']),
 });
 
-export function backgroundClients(
+function clientsOf(
   { operations, servers, fromMs, toMs, pauseMs }: BackgroundSettings,
-  dice: Dice,
+  draw: Draw,
 ): ClientPlan[] {
   const readKinds = readKindsOf(operations);
   const writeKinds = operations.kinds.filter((kind) => !readKinds.includes(kind));
   const clients = firstNodes(Math.min(CLIENTS.max, Math.max(CLIENTS.min, servers)));
   const turns = Math.ceil(Math.min((toMs - fromMs) / pauseMs, WRITES_MAX / clients.length));
   let nth = FIRST_VALUE;
-  const draw = (kinds: readonly string[]): Operation =>
-    operations.draw(dice.oneOf(...kinds), randomSeed(dice), nth++);
-  const samples = firstNodes(ACTIVE_KEYS).map(() => draw(writeKinds));
+  const next = (kinds: readonly string[]): Operation =>
+    operations.draw(draw(oneOf(...kinds)), draw(seeds), nth++);
+  const samples = firstNodes(ACTIVE_KEYS).map(() => next(writeKinds));
   const step = (kinds: readonly string[], client: number, turn: number, afterMs = 0) => {
-    const drawn = draw(kinds);
+    const drawn = next(kinds);
     const slot = turn % ACTIVE_KEYS;
     const sample = samples[slot] as Operation;
     const { key } = operations.mayShareKey?.(drawn.kind, sample) === false ? drawn : sample;
@@ -64,13 +64,21 @@ export function backgroundClients(
     background: true,
     operations: firstNodes(turns).flatMap((turn) => [
       {
-        ...step(readKinds, client, turn, Math.round((2 * dice.random() * (toMs - fromMs)) / turns)),
+        ...step(
+          readKinds,
+          client,
+          turn,
+          Math.round((2 * draw(fraction) * (toMs - fromMs)) / turns),
+        ),
         ...(turn === 0 && { span: { fromMs } }),
       },
       step(writeKinds, client, turn),
-      ...(dice.chance(REREAD_SHARE)
-        ? [step(readKinds, dice.oneOf(...clients), Math.floor(dice.random() * turn))]
+      ...(draw(chance(REREAD_SHARE))
+        ? [step(readKinds, draw(oneOf(...clients)), Math.floor(draw(fraction) * turn))]
         : []),
     ]),
   }));
 }
+
+export const backgroundClients = (settings: BackgroundSettings): Arbitrary<ClientPlan[]> =>
+  composite((draw) => clientsOf(settings, draw));

@@ -1,17 +1,17 @@
-// In a catch-up storm, one node after another misses many writes, and is then crashed at its file operations
+// In a catch-up, one node after another misses many writes, and is then crashed at its file operations
 // while it catches up. That reaches elections, the repair of a log and the installation of a snapshot.
 
-import fc from 'fast-check';
 import type { TornState } from '../faults/disk-loss.ts';
 import type { CrashPoint, Fault } from '../faults/fault.ts';
+import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type { ClientPlan } from '../scenario/scenario.ts';
+import type { Arbitrary, Draw } from './draw.ts';
+import { composite, fraction, oneOf, seeds, shuffled } from './draw.ts';
 import { formsOf } from './forms.ts';
 import { pick } from './pick.ts';
-import type { CrashKind, ScenarioParts } from './stage.ts';
+import type { CrashKind, ScenarioParts, Stage } from './stage.ts';
 import { allowsKind, crashKindsOf, crashOf, DOWN_MS, firstNodes } from './stage.ts';
-import type { StormSettings } from './storms.ts';
-import { loadOf } from './storms.ts';
 
 /** A crash that waits for a call. */
 export interface Ambush {
@@ -20,7 +20,11 @@ export interface Ambush {
   readonly lost?: TornState;
 }
 
-export interface CatchUpSettings extends Omit<StormSettings, 'lengthMs'> {
+export interface CatchUpSettings {
+  readonly stage: Stage;
+  readonly operations: Operations;
+  /** The time that the cluster needs to react to a fault. */
+  readonly unitMs: number;
   readonly rounds: number;
   /** The number of writes that a node misses. */
   readonly writes: number;
@@ -37,25 +41,40 @@ const WRITE_MS = 15;
 /** Numbers the `fresh()` values of the missed writes, apart from those of other operations. */
 const FIRST_VALUE = 1000;
 
-export function generateCatchUp(settings: CatchUpSettings, seed: number): ScenarioParts {
+const LOAD_CLIENTS = 3;
+
+/** Returns clients that keep the files of every node changing. An operation often waits for a fault to end. */
+function loadOf(
+  { stage, operations, unitMs }: CatchUpSettings,
+  kinds: readonly string[],
+  lengthMs: number,
+  draw: Draw,
+): ClientPlan[] {
+  const thinkMs = unitMs * draw(oneOf(0.5, 1));
+  return firstNodes(LOAD_CLIENTS).map((client) => ({
+    firstReplica: client % stage.servers,
+    operations: firstNodes(Math.ceil(lengthMs / (thinkMs + unitMs / 2))).map((nth) => ({
+      afterMs: Math.ceil(2 * thinkMs * draw(fraction)),
+      operation: operations.draw(draw(oneOf(...kinds)), draw(seeds), nth * LOAD_CLIENTS + client),
+    })),
+  }));
+}
+
+function catchUpOf(settings: CatchUpSettings, draw: Draw): ScenarioParts {
   const { stage, operations, unitMs, rounds, writes, ambushes } = settings;
   const electionMs = Math.ceil(UNITS.election * unitMs);
   const absentMs = Math.min(electionMs + writes * WRITE_MS, stage.overlapMsMax);
   const roundMs = absentMs + UNITS.catchUp * unitMs;
   const lengthMs = rounds * roundMs;
   const count = Math.min(rounds, stage.servers, stage.downMax);
-  const storm = fc.record({
-    load: loadOf({ ...settings, lengthMs }),
-    victims: fc.shuffledSubarray(firstNodes(stage.servers), { minLength: count, maxLength: count }),
-  });
-  const [{ load = [], victims = [] } = {}] = fc.sample(fc.noBias(storm), { seed, numRuns: 1 });
+  const victims = draw(shuffled(firstNodes(stage.servers))).slice(0, count);
   const [crash = 'crash'] = crashKindsOf(stage, 0);
   const absence = allowsKind(stage, 'partition', 0) ? 'partition' : crash;
   const writeKinds = operations.appendingKinds?.length
     ? operations.appendingKinds
     : operations.kinds.filter((kind) => !readKindsOf(operations).includes(kind));
   const faults: Fault[] = [];
-  const clients: ClientPlan[] = [...load];
+  const clients = loadOf(settings, [...writeKinds, ...readKindsOf(operations)], lengthMs, draw);
   for (let round = 0; round < rounds; round++) {
     const target = pick(victims, round, 0);
     const atMs = 1 + round * roundMs;
@@ -70,7 +89,7 @@ export function generateCatchUp(settings: CatchUpSettings, seed: number): Scenar
       firstReplica: (target + 1) % stage.servers,
       operations: firstNodes(writes).map((nth) => {
         const kind = pick(writeKinds, nth, pick(operations.kinds, nth, ''));
-        const write = operations.draw(kind, seed + nth, FIRST_VALUE + round * writes + nth);
+        const write = operations.draw(kind, draw(seeds), FIRST_VALUE + round * writes + nth);
         return {
           afterMs: nth === 0 ? atMs + electionMs : 0,
           operation: write,
@@ -80,5 +99,8 @@ export function generateCatchUp(settings: CatchUpSettings, seed: number): Scenar
   }
   // Damage on disk may show only when a node reads its files after further writes.
   faults.push(...victims.map((target) => crashOf(crash, target, lengthMs + unitMs, DOWN_MS)));
-  return { replicas: stage.replicas, clients, faults, seed };
+  return { replicas: stage.replicas, clients, faults, seed: draw(seeds) };
 }
+
+export const catchUpsOf = (settings: CatchUpSettings): Arbitrary<ScenarioParts> =>
+  composite((draw) => catchUpOf(settings, draw));

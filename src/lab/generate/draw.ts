@@ -59,3 +59,19 @@ export const oneOf = <const T>(...choices: readonly T[]): Arbitrary<T> =>
 /** Makes every order of magnitude between the limits equally likely. */
 export const logUniform = (min: number, max: number): Arbitrary<number> =>
   fraction.map((drawn) => min * (max / min) ** drawn);
+
+/** Chooses a value in proportion to its weight, which must be a whole number. At least one must be positive. */
+export const weighted = <const T>(
+  ...choices: readonly (readonly [weight: number, value: T])[]
+): Arbitrary<T> =>
+  fc.oneof(...choices.map(([weight, value]) => ({ weight, arbitrary: fc.constant(value) })));
+
+/** Generates a subset that is not empty. Half of the subsets have one item. */
+export const someOf = <T>(items: readonly T[]): Arbitrary<T[]> =>
+  fc.oneof(
+    fc.subarray([...items], { minLength: 1, maxLength: 1 }),
+    fc.subarray([...items], { minLength: 1 }),
+  );
+
+export const shuffled = <T>(items: readonly T[]): Arbitrary<T[]> =>
+  fc.shuffledSubarray([...items], { minLength: items.length });

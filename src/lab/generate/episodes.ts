@@ -23,6 +23,7 @@ export const endOf = ({ clients, faults }: Episode): number =>
 
 function postponed({ operations, oneShot }: ClientPlan, ms: number): PlannedOperation[] {
   return operations.map((planned, nth) => {
+    if (planned.after) return planned;
     if (oneShot) return { ...planned, afterMs: planned.afterMs + ms };
     const { fromMs = nth === 0 ? 0 : null, toMs } = spanOf(planned) ?? {};
     if (fromMs === null) return planned;
@@ -52,7 +53,11 @@ export function joinEpisodes(episodes: readonly Episode[]): Episode {
       if (earlier && free.delete(earlier)) earlier.operations.push(...operations);
       else clients.push({ ...client, firstReplica, operations });
     }
-    faults.push(...episode.faults.map((fault) => ({ ...fault, atMs: fault.atMs + startMs })));
+    faults.push(
+      ...episode.faults.map((fault) =>
+        fault.after ? fault : { ...fault, atMs: fault.atMs + startMs },
+      ),
+    );
     startMs += endOf(episode) + CALM_MS;
   }
   const openWritesMax = Math.min(...episodes.map((each) => each.openWritesMax ?? Infinity));

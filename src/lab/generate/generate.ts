@@ -119,6 +119,13 @@ export function strategiesOf({ settings }: Generator): readonly Strategy[] {
   return requested.length > 0 ? requested : PORTFOLIO.filter(isSupported);
 }
 
+/** Returns whether the user has chosen other strategies than the default ones. */
+export function hasOwnStrategies({ settings }: Generator): boolean {
+  const defaults = PORTFOLIO.filter((name) => supportedStrategies(settings).includes(name));
+  const { strategies = PORTFOLIO } = settings;
+  return ![PORTFOLIO.join(), defaults.join()].includes(strategies.join());
+}
+
 /** Returns the strategies that generate different cases for a system and host. */
 export function supportedStrategies(
   settings: Pick<GeneratorSettings, 'interpret' | 'ignoresStrategy' | 'workload' | 'hasSockets'>,

@@ -11,9 +11,9 @@ import type { ClientPlan, Noise, PlannedOperation, Scenario } from '../scenario/
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { countPlannedOperations } from '../scenario/size.ts';
 import { DENSE_OPERATIONS, isDenseCase } from './dense.ts';
-import { newDice } from './dice.ts';
+import type { Draw } from './draw.ts';
+import { chance, composite, fraction, oneOf, sample } from './draw.ts';
 import type { Draft, Knobs, OperationDraft, FaultDraft } from './draft.ts';
-import { chance, composite, sample } from './draw.ts';
 import { generateFault, faultContextOf } from './faults.ts';
 import { generateNoise, noiseOrNull } from './noise.ts';
 import { withExpectedValues } from './expected-values.ts';
@@ -265,29 +265,33 @@ const isAdded = (kind: string): boolean =>
   kind === 'client-link' || kind === 'slow-reader' || customNameOf(kind) !== null;
 
 /** Adds the faults that only servers have to half of the random cases, so that they occur in combinations. */
-function withServerFaults(stage: Stage, scenario: Scenario, hasPoints: boolean): Scenario {
-  const dice = newDice(scenario.seed, 0xfa17);
+function withServerFaults(
+  stage: Stage,
+  scenario: Scenario,
+  hasPoints: boolean,
+  draw: Draw,
+): Scenario {
   const hasCommonKinds = stage.faults.some((kind) => kind in COMMON_FAULTS);
-  if (dice.chance(0.5) && hasCommonKinds) return scenario;
+  if (draw(chance(0.5)) && hasCommonKinds) return scenario;
   const silentKinds = crashKindsOf(stage).filter((kind) => !(kind in COMMON_FAULTS));
   const faults = scenario.faults.map((fault): Fault => {
     if (fault.kind !== 'crash' && fault.kind !== 'tear') return fault;
-    if (fault.kind === 'crash' && silentKinds.length > 0 && dice.chance(0.4)) {
+    if (fault.kind === 'crash' && silentKinds.length > 0 && draw(chance(0.4))) {
       const { kind: _, target, ...timing } = fault;
-      return dice.oneOf(...formsOf(dice.oneOf(...silentKinds), target, timing));
+      return draw(oneOf(...formsOf(draw(oneOf(...silentKinds)), target, timing)));
     }
     // This also reaches calls that no probe has seen.
-    const point = { nth: Math.ceil(30 ** dice.random()) - 1 || 1 };
+    const point = { nth: Math.ceil(30 ** draw(fraction)) - 1 || 1 };
     return hasPoints ? { ...fault, point } : fault;
   });
   const timing = {
-    atMs: Math.floor(2 * FAULT_START_MS * dice.random()),
-    forMs: dice.oneOf(30, 150, 600, 1500),
+    atMs: Math.floor(2 * FAULT_START_MS * draw(fraction)),
+    forMs: draw(oneOf(30, 150, 600, 1500)),
   };
   const forms = stage.faults
     .filter((kind) => !hasCommonKinds || isAdded(kind))
-    .flatMap((kind) => formsOf(kind, dice.oneOf(...stage.targets), timing));
-  return { ...scenario, faults: forms.length === 0 ? faults : [...faults, dice.oneOf(...forms)] };
+    .flatMap((kind) => formsOf(kind, draw(oneOf(...stage.targets)), timing));
+  return { ...scenario, faults: forms.length === 0 ? faults : [...faults, draw(oneOf(...forms))] };
 }
 
 /** Converts a draft into a random case for the given workload. */
@@ -301,9 +305,10 @@ export function interpretWorkload(
   const random = randomScenario(pooled, runsServers ? withFastPace(draft) : draft, context);
   const scenario = denseScenario(pooled, draft, context, random) ?? random;
   const stage = stageOf(workload, context.replicas, context.faults);
+  const onServers = composite((draw) => withServerFaults(stage, scenario, !isLive, draw));
   return completeScenario(
     workload,
-    hasServerFaults ? withServerFaults(stage, scenario, !isLive) : scenario,
+    hasServerFaults ? sample(onServers, draft.seed, 0xfa17) : scenario,
   );
 }
 

@@ -19,7 +19,7 @@ export interface Stage {
   readonly outageMs: number;
   /** The longest duration of faults that strike several nodes at once. */
   readonly overlapMsMax: number;
-  /** The number of nodes of one role that an opening case or a storm may take down. */
+  /** The number of nodes of one role that a case may take down. */
   readonly downMax: number;
   readonly hasLeader: boolean;
   /** The only fault kinds that may target each node. Default: all of `faults`. */
@@ -30,7 +30,7 @@ export type ScenarioParts = Pick<
   Scenario,
   'replicas' | 'clients' | 'faults' | 'seed' | 'pollMs' | 'openWritesMax'
 > &
-  Partial<Pick<Scenario, 'noise'>>;
+  Partial<Pick<Scenario, 'noise' | 'backgroundMs' | 'quietMs'>>;
 
 export function stageOf(
   settings: WorkloadSettings,
@@ -77,28 +77,28 @@ export const allowsKind = (
 export const allowsFault = (allowed: AllowedFaults, fault: Fault): boolean =>
   allowsKind(allowed, listedKindOf(fault), targetOf(fault));
 
-/** Returns the enabled custom faults. */
-export const actionsOf = ({ faults }: Stage): FaultKind[] =>
-  faults.filter((kind) => customNameOf(kind) !== null);
-
 /** `restart` does not count, because it stops one node at a time. */
 export const takesDown = (kind: FaultKind): boolean =>
   hasTraits(kind, { process: ['crashes', 'may-exit'] });
 
+export const destroysData = (kind: FaultKind): boolean =>
+  hasTraits(kind, { disk: ['erased', 'damaged'] });
+
 /** No system keeps its data if most of its disks are erased or damaged, or most members are replaced. */
 export const strikesOneNode = (kind: FaultKind): boolean =>
-  hasTraits(kind, { disk: ['erased', 'damaged'] }) || customNameOf(kind) !== null;
+  destroysData(kind) || customNameOf(kind) !== null;
 
 /**
  * Removes the faults that would take down more than `downMax` nodes of a role. Nothing shows when a
  * restarted node has recovered its data, so it counts as down for the rest of the case.
  */
 export function withinDownLimit(stage: Stage, faults: readonly Fault[]): Fault[] {
-  const { downMax, servers } = stage;
+  const { downMax, servers, replicas } = stage;
   const down = new Set<number>();
   return faults.flatMap((fault): Fault[] => {
     if (!takesDown(fault.kind) || !('target' in fault)) return [fault];
-    if (typeof fault.target !== 'number' && downMax >= servers) return [fault];
+    const candidates = fault.target === 'event' ? replicas : servers;
+    if (typeof fault.target !== 'number' && downMax >= candidates) return [fault];
     // Any node may lead later, but node 0 leads at first.
     const target = typeof fault.target === 'number' ? fault.target : 0;
     const others = [...down].filter(
@@ -121,9 +121,6 @@ export const harshestCrash = (stage: Stage): CrashKind | undefined =>
   crashKindsOf(stage).find(cutsPower) ?? crashKindsOf(stage)[0];
 
 export const DOWN_MS = 50;
-
-/** A node is back this soon, before its peers notice or its messages expire. */
-export const IMMEDIATE_MS = 5;
 
 export const crashOf = (
   kind: CrashKind,

@@ -1,14 +1,15 @@
 // Plans the cases that corrupt an old value on a follower, and then give that node a chance to lead.
 
 import type { Fault } from '../faults/fault.ts';
+import { oneOf } from '../generate/draw.ts';
 import { allowsKind, DOWN_MS, firstNodes } from '../generate/stage.ts';
 import { withWriteOnceKeys } from '../generate/write-once.ts';
 import type { Operations } from '../run/operations.ts';
 import type { PlannedOperation } from '../scenario/scenario.ts';
 import type { CaseSettings, Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
-import type { Tolerance } from './turns.ts';
-import { turnsFavoring } from './turns.ts';
+import type { Tolerance } from '../generate/turns.ts';
+import { turnsFavoring } from '../generate/turns.ts';
 import { OperationSequences } from './sequences.ts';
 
 const FOLLOWER = 1;
@@ -41,11 +42,11 @@ export function damageEntries(
     fault: 'damage',
     rank: 0,
     cost: LOAD_COST,
-    scenario(dice) {
+    scenario(draw) {
       const damage: Fault = {
         kind: 'damage',
         target: FOLLOWER,
-        valueFile: dice?.oneOf(...firstNodes(FILES.max)) ?? nth,
+        valueFile: draw?.(oneOf(...firstNodes(FILES.max))) ?? nth,
         atMs: AFTER_CLIENTS_MS,
         forMs: DOWN_MS,
       };

@@ -1,15 +1,19 @@
-// Gives some cases another ending: each node is taken out in turn, or the cluster is left alone to recover.
+// Gives some of the cases with a single fault another ending: each node is taken out in turn, or the cluster
+// is left alone to recover.
 
-import { newDice } from '../generate/dice.ts';
+import { chance, oneOf, sample } from '../generate/draw.ts';
+import type { Group } from '../generate/quiet.ts';
+import { groupOf, withQuiet } from '../generate/quiet.ts';
+import { withTurns } from '../generate/turns.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { Entry } from './entry.ts';
 import type { Context } from './family.ts';
-import { allowsLongFaults } from './probes.ts';
-import { QuietCases, withQuiet } from './quiet.ts';
-import { withTurns } from './turns.ts';
+import { mayWait } from './family.ts';
 
-/** One in this many cases ends by taking each node out in turn. */
-const TURNS_EVERY = 4;
+const TURNS_SHARE = 1 / 4;
+
+/** The wait costs real time on real processes, and could hide a wrong result during the recovery. */
+const QUIET_EVERY = 4;
 
 interface Case {
   readonly entry?: Entry;
@@ -18,17 +22,11 @@ interface Case {
 
 export class Endings {
   readonly #context: Context;
-  readonly #quiet = new QuietCases();
+  /** The first row with a partition waits, and so does the first one with a crash. */
+  readonly #counts: Record<Group, number> = { partition: 0, crash: 0, other: 1 };
 
   constructor(context: Context) {
     this.#context = context;
-  }
-
-  /** The data of a system without peers or a failover may be meant to expire, unless it allows long faults. */
-  get #mayWait(): boolean {
-    const { settings, hasPeers } = this.#context;
-    const { stage } = settings;
-    return hasPeers || (stage.replicas > 1 && (stage.hasLeader || allowsLongFaults(settings)));
   }
 
   /** The cases of the opening get no turns, so that their failures stay simple. */
@@ -36,13 +34,19 @@ export class Endings {
     const { entry, scenario } = planned;
     const { stage, seed, tolerances, quiet } = this.#context.settings;
     if (scenario === undefined) return planned;
-    const isQuiet = quiet !== undefined && this.#mayWait && this.#quiet.selects(entry?.fault);
+    // A single node has no side to discard, so it waits only in the cases of the swarm.
+    const isQuiet =
+      quiet !== undefined &&
+      stage.replicas > 1 &&
+      mayWait(this.#context) &&
+      this.#counts[groupOf(entry?.fault)]++ % QUIET_EVERY === 0;
     return {
       ...planned,
       scenario() {
-        const dice = newDice(seed + 1, index);
-        const hasTurns = !isOpening && dice.chance(1 / TURNS_EVERY);
-        const ended = hasTurns ? withTurns(stage, tolerances, scenario(), dice) : scenario();
+        const endings = chance(isOpening ? 0 : TURNS_SHARE).chain((hasTurns) =>
+          hasTurns ? withTurns(stage, tolerances, scenario()) : oneOf(scenario()),
+        );
+        const ended = sample(endings, seed + 1, index);
         return isQuiet ? withQuiet(ended, quiet) : ended;
       },
     };

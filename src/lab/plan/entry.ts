@@ -1,7 +1,8 @@
 // The entries of a plan, and the settings from which they are written.
 
 import type { Fault } from '../faults/fault.ts';
-import type { Dice } from '../generate/dice.ts';
+import type { Arbitrary, Draw } from '../generate/draw.ts';
+import { sample } from '../generate/draw.ts';
 import type { Draft } from '../generate/draft.ts';
 import type { WorkloadSettings } from '../generate/interpreter-types.ts';
 import type { ScenarioParts, Stage } from '../generate/stage.ts';
@@ -21,19 +22,27 @@ export interface Entry {
   readonly rank: number;
   /** The estimated cost, as a multiple of the cheapest case. */
   readonly cost: number;
-  /** `dice` is null for the planned case, and set for its later variations. */
-  readonly scenario: (dice: Dice | null) => Scenario;
+  /** `draw` is null for the planned case, and set for its later variations. */
+  readonly scenario: (draw: Draw | null) => Scenario;
   /** For a row that may occur several times in one long case: returns a variation of it. */
-  readonly episode?: (dice: Dice) => Episode;
+  readonly episode?: (draw: Draw) => Episode;
+  /** Whether the case counts even if its first fault never reaches its point. Default: `false`. */
+  readonly mayMiss?: boolean;
   /** Whether the row makes enough writes for a snapshot. Default: `false`. */
   readonly isBulk?: boolean;
   /** Makes the entry a probe, whose run shows which further entries the plan needs. */
   readonly expand?: ((seen: Observation) => Entry[]) | undefined;
-  /** For a catch-up storm: returns the next one, which depends on the file operations of this one. */
+  /** For a catch-up: returns the next one, which depends on the file operations of this one. */
   readonly follow?: (seen: Observation) => Entry[];
-  /** For a crash at a file operation: the key of the strike by which a storm makes the case unnecessary. */
+  /** For a crash at a file operation: the key of the strike by which a catch-up makes the case unnecessary. */
   readonly strike?: string;
 }
+
+/** Returns the `scenario` of a random entry. Its planned case is the value that the seed and `nth` select. */
+export const drawnFrom =
+  (cases: Arbitrary<Scenario>, seed: number, nth: number): Entry['scenario'] =>
+  (draw) =>
+    draw ? draw(cases) : sample(cases, seed, nth);
 
 /** The estimated cost of a case with several active clients. */
 export const LOAD_COST = 4;

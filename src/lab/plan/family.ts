@@ -1,23 +1,26 @@
 // The interface between the planner and the families of cases that it chooses from.
 
-import type { Guarantee } from '../scenario/guarantee.ts';
 import type { Durations } from './durations.ts';
 import type { CaseSettings, Entry, PlanSettings } from './entry.ts';
 import type { FileSites } from './file-sites.ts';
 import type { Observation } from './observation.ts';
-import type { QuietSettings } from './quiet.ts';
-import type { Tolerance } from './turns.ts';
+import type { QuietSettings } from '../generate/quiet.ts';
+import type { Tolerance } from '../generate/turns.ts';
+import { allowsLongFaults } from './probes.ts';
 import type { FaultKind } from '../faults/fault.ts';
 
 export interface PlannerSettings extends CaseSettings, Pick<PlanSettings, 'settles'> {
   readonly seed: number;
   /** The number of the plan's first case. */
   readonly start: number;
-  readonly guarantees: readonly Guarantee[];
+  /** Whether the checker searches for an order. By default, that depends on the writes. */
+  readonly isSearched: boolean | undefined;
   /** Whether probes can discover the points, which needs the simulator. */
   readonly hasProbes: boolean;
   /** Whether the limits allow cases with dozens of faults. */
   readonly allowsDenseCases: boolean;
+  /** Whether the user has named the strategies of the cases. */
+  readonly hasStrategies: boolean;
   readonly tolerances: readonly Tolerance[];
   /** The custom faults that have no `undo`. */
   readonly finalFaults: readonly FaultKind[];
@@ -41,6 +44,8 @@ export interface Context {
 export interface Cases {
   /** The entries that have not run, in order. The planner removes the first one. */
   readonly queue: Entry[];
+  /** Returns a case that does not count toward the plan, for a family whose queue is empty. Default: none. */
+  further?(index: number): Entry;
   /** Returns how many of the cases precede those of all other families. Default: none. */
   leading?(): number;
   /** Receives every observation of the campaign, including those of other families. */
@@ -66,7 +71,7 @@ export type Profile =
 export interface Family {
   /** Appears in the report of a finding, and on the scoreboard. */
   readonly name: string;
-  /** Returns whether the family is part of the plan. All families run after the plan. */
+  /** Returns whether the family is part of the plan. A family with entries also runs after the plan. */
   readonly isPlanned: (context: Context) => boolean;
   /** The family's part of the work, relative to the other families that have a case. */
   readonly shares: Readonly<Record<Profile, number>>;
@@ -75,6 +80,12 @@ export interface Family {
   /** Whether some cases may get turns or a quiet ending. */
   readonly hasEndings: boolean;
 }
+
+/** The data of a system without peers or a failover may be meant to expire, unless it allows long faults. */
+export const mayWait = ({ settings, hasPeers }: Context): boolean =>
+  hasPeers ||
+  (settings.stage.replicas > 1 && settings.stage.hasLeader) ||
+  allowsLongFaults(settings);
 
 export function profileOf({ settings, hasPeers }: Context, isFinished: boolean): Profile {
   if (isFinished) return hasPeers ? 'laterReplicas' : 'laterService';

@@ -1,4 +1,4 @@
-// Aims the crashes of catch-up storms at the file operations of replicas. Each simulated storm reports the
+// Aims the crashes of catch-ups at the file operations of replicas. Each simulated catch-up reports the
 // call sites that it reached, and the next one waits for those that no crash has struck yet.
 
 import type { Unsynced } from '../faults/disk-loss.ts';
@@ -6,28 +6,28 @@ import { tornStatesOf } from '../faults/disk-loss.ts';
 import type { CrashPoint } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
 import type { Ambush } from '../generate/catch-up.ts';
-import { generateCatchUp } from '../generate/catch-up.ts';
-import type { Dice } from '../generate/dice.ts';
-import { newDice, randomSeed } from '../generate/dice.ts';
+import { catchUpsOf } from '../generate/catch-up.ts';
+import type { Draw } from '../generate/draw.ts';
+import { composite, oneOf } from '../generate/draw.ts';
 import type { CrashKind } from '../generate/stage.ts';
 import { crashKindsOf } from '../generate/stage.ts';
 import { MANY_WRITES } from '../generate/steady-load.ts';
 import { withWriteOnceKeys } from '../generate/write-once.ts';
 import type { CaseSettings, Entry } from './entry.ts';
-import { LOAD_COST } from './entry.ts';
+import { drawnFrom, LOAD_COST } from './entry.ts';
 import type { Observation } from './observation.ts';
 import { strikeKeyOf } from './observation.ts';
 import { kindLosing } from './step-faults.ts';
 
-/** Every shard repeats these storms. */
-const STORMS_MAX = 24;
+/** Every shard repeats these catch-ups. */
+const CATCH_UPS_MAX = 24;
 
 const AMBUSHES_PER_ROUND = 10;
 
-/** A site that this many storms did not reach again is given up. */
+/** A site that this many catch-ups did not reach again is given up. */
 const ATTEMPTS_MAX = 3;
 
-/** Most storms take three nodes out. Every third one makes enough writes for a rare snapshot. */
+/** Most catch-ups take three nodes out. Every third one makes enough writes for a rare snapshot. */
 const SHAPES = {
   short: { rounds: 3, writes: 40 },
   long: { rounds: 2, writes: MANY_WRITES },
@@ -39,7 +39,7 @@ interface Site {
   /** The number of calls so far. Rare sites are struck first. */
   calls: number;
   readonly disks: Unsynced[];
-  /** Whether only the long storms have reached it. */
+  /** Whether only the long catch-ups have reached it. */
   needsManyWrites: boolean;
 }
 
@@ -49,8 +49,8 @@ interface Pending extends Ambush {
 }
 
 export class FileSites {
-  /** Whether a simulated storm is waiting or running, which may strike further sites. */
-  hasStormLeft = false;
+  /** Whether a simulated catch-up is waiting or running, which may strike further sites. */
+  hasCatchUpLeft = false;
   readonly #settings: CaseSettings;
   readonly #seed: number;
   readonly #kinds: readonly CrashKind[];
@@ -76,22 +76,23 @@ export class FileSites {
   }
 
   /** Without known sites, each round waits for the next calls of every kind. */
-  #guesses(rounds: number, dice: Dice): Ambush[] {
+  #guesses(rounds: number, draw: Draw): Ambush[] {
     return GUESSED_CALLS.flatMap((call) =>
       Array.from({ length: rounds }, () => ({
-        kind: dice.oneOf(...this.#kinds),
-        point: { call, distinct: true, nth: dice.oneOf(1, 1, 2, 3) } as const,
+        kind: draw(oneOf(...this.#kinds)),
+        point: { call, distinct: true, nth: draw(oneOf(1, 1, 2, 3)) } as const,
       })),
     );
   }
 
-  /** Returns the storm with this number, or nothing if no site is left or no node may crash. */
-  storm(nth: number): Entry[] {
+  /** Returns the catch-up with this number, or nothing if no site is left or no node may crash. */
+  catchUp(nth: number): Entry[] {
     const { workload, stage, complete, pollMs } = this.#settings;
     const open = [...this.#pending.values()].filter(({ attempts }) => attempts < ATTEMPTS_MAX);
     const isExploring = workload.isLive || nth === 0 || (nth < 3 && this.#sites.size > 0);
-    const isWanted = this.#kinds.length > 0 && nth < STORMS_MAX && (open.length > 0 || isExploring);
-    this.hasStormLeft = isWanted && !workload.isLive;
+    const isWanted =
+      this.#kinds.length > 0 && nth < CATCH_UPS_MAX && (open.length > 0 || isExploring);
+    this.hasCatchUpLeft = isWanted && !workload.isLive;
     if (!isWanted) return [];
     const isLong =
       nth % 3 === 2 || (open.length > 0 && open.every(({ site }) => site.needsManyWrites));
@@ -109,9 +110,8 @@ export class FileSites {
     const aimed = chosen.flatMap((each) =>
       Array<Ambush>(each.attempts++ > 0 ? shape.rounds : 1).fill(each),
     );
-    const scenario: Entry['scenario'] = (given) => {
-      const dice = given ?? newDice(this.#seed, ~nth);
-      const ambushes = aimed.length > 0 ? aimed : this.#guesses(shape.rounds, dice);
+    const cases = composite((draw) => {
+      const ambushes = aimed.length > 0 ? aimed : this.#guesses(shape.rounds, draw);
       const settings = {
         ...shape,
         stage,
@@ -119,21 +119,21 @@ export class FileSites {
         unitMs: pollMs,
         ambushes,
       };
-      const storm = { ...generateCatchUp(settings, randomSeed(dice)), pollMs };
-      return complete(withWriteOnceKeys(workload, storm, [{ node: 0, atMs: 0 }]));
-    };
+      const parts = { ...draw(catchUpsOf(settings)), pollMs };
+      return complete(withWriteOnceKeys(workload, parts, [{ node: 0, atMs: 0 }]));
+    });
     const follow = (seen: Observation): Entry[] => {
       this.#learn(seen, isLong);
-      return this.storm(nth + 1);
+      return this.catchUp(nth + 1);
     };
     const place = 'file operations, while nodes catch up';
     return [
       {
         place,
-        fault: 'storm',
+        fault: 'catch-up',
         rank: 0,
         cost: 2 * LOAD_COST,
-        scenario,
+        scenario: drawnFrom(cases, this.#seed, ~nth),
         ...(!workload.isLive && { follow }),
       },
     ];

@@ -3,7 +3,8 @@
 
 import type { CrashPoint } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
-import type { Dice } from '../generate/dice.ts';
+import type { Draw } from '../generate/draw.ts';
+import { chance, oneOf } from '../generate/draw.ts';
 import type { CrashKind, ScenarioParts, Stage } from '../generate/stage.ts';
 import { allowsKind, crashKindsOf, crashOf, DOWN_MS, harshestCrash } from '../generate/stage.ts';
 import type { Script } from '../generate/steady-load.ts';
@@ -27,10 +28,10 @@ function scriptOf(
   stage: Stage,
   kind: CrashKind,
   { script, target, occurrences, isInRecovery }: GuessedPoint,
-  dice: Dice | null,
+  draw: Draw | null,
 ): Script {
-  const point = dice?.oneOf(...occurrences) ?? occurrences[occurrences.length >> 1] ?? {};
-  const forMs = dice?.oneOf(DOWN_MS, stage.outageMs) ?? DOWN_MS;
+  const point = draw?.(oneOf(...occurrences)) ?? occurrences[occurrences.length >> 1] ?? {};
+  const forMs = draw?.(oneOf(DOWN_MS, stage.outageMs)) ?? DOWN_MS;
   const crash = {
     ...crashOf(kind, target, WARM_MS + 2, forMs),
     point,
@@ -38,7 +39,7 @@ function scriptOf(
   };
   // The second crash interrupts the recovery from the first one.
   const again = { ...crash, point: { ...point, nth: (point.nth ?? 1) + 1 } };
-  const repeats = isInRecovery && (dice?.chance(0.5) ?? true);
+  const repeats = isInRecovery && (draw?.(chance(0.5)) ?? true);
   return {
     ...script,
     added: [crash, ...(repeats ? [again] : []), ...finalRestart([target], kind)],
@@ -123,8 +124,8 @@ export function guessedPoints(settings: CaseSettings): Entry[] {
       );
     const single = pointsOf(stage, kind).map((point): Entry => ({
       ...entry,
-      scenario: (dice) =>
-        complete(partsOfScript(workload, stage, scriptOf(stage, kind, point, dice))),
+      scenario: (draw) =>
+        complete(partsOfScript(workload, stage, scriptOf(stage, kind, point, draw))),
     }));
     return [...sweeps, ...single];
   });

@@ -3,7 +3,6 @@
 
 import type { Fault, FaultTiming } from '../faults/fault.ts';
 import { formsOf } from '../generate/forms.ts';
-import type { KindGroups } from '../generate/ordinary-life.ts';
 import type { Stage } from '../generate/stage.ts';
 import { allowsKind, firstNodes, roleOf } from '../generate/stage.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
@@ -13,6 +12,7 @@ import type { Observation, Step } from './observation.ts';
 import { plannedScenarioOf } from './point-cases.ts';
 import { otherServer } from './step-faults.ts';
 import { OperationSequences, TURN_MS } from './sequences.ts';
+import type { KindGroups } from './writes.ts';
 import { groupKinds, sendsWrite } from './writes.ts';
 
 /** A case with more turns is slow to shrink. */

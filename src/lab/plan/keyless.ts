@@ -7,11 +7,11 @@ import { operationGenerators } from '../generate/interpret.ts';
 import { FAULT_START_MS } from '../generate/schedules.ts';
 import type { ScenarioParts } from '../generate/stage.ts';
 import { allowsKind, crashOf, DOWN_MS, firstNodes, harshestCrash } from '../generate/stage.ts';
-import type { Dice } from '../generate/dice.ts';
-import { newDice, randomSeed } from '../generate/dice.ts';
+import type { Draw } from '../generate/draw.ts';
+import { composite, fraction, seeds } from '../generate/draw.ts';
 import { readKindsOf } from '../run/operations.ts';
 import type { CaseSettings, Entry } from './entry.ts';
-import { LOAD_COST } from './entry.ts';
+import { drawnFrom, LOAD_COST } from './entry.ts';
 
 type Parts = Pick<ScenarioParts, 'clients' | 'faults'>;
 
@@ -25,16 +25,16 @@ const WRITERS = { count: 2, pauseMs: 20 } as const;
 function repeatedStrikes(
   { workload, stage, draftOf }: CaseSettings,
   kind: FaultKind,
-  dice: Dice,
+  draw: Draw,
 ): Parts {
   let atMs = 0;
   const faults = firstNodes(STRIKES.count).flatMap((nth): Fault[] => {
-    atMs += STRIKES.gapMsMin + Math.round(dice.random() * (STRIKES.gapMsMax - STRIKES.gapMsMin));
+    atMs += STRIKES.gapMsMin + Math.round(draw(fraction) * (STRIKES.gapMsMax - STRIKES.gapMsMin));
     const timing = { atMs, forMs: stage.outageMs };
     atMs += timing.forMs;
     return formsOf(kind, nth % stage.servers, timing).slice(0, 1);
   });
-  const { write } = operationGenerators(workload.operations, draftOf(randomSeed(dice)), true);
+  const { write } = operationGenerators(workload.operations, draftOf(draw(seeds)), true);
   const clients = firstNodes(WRITERS.count).map((nth) => ({
     firstReplica: nth % stage.servers,
     background: true,
@@ -47,12 +47,12 @@ function repeatedStrikes(
 function quietRestart(
   { workload: { operations }, stage }: CaseSettings,
   faults: Fault[],
-  dice: Dice,
+  draw: Draw,
 ): Parts {
   const planned = [0, FAULT_START_MS + DOWN_MS + 1].flatMap((fromMs, round) =>
     operations.kinds.map((kind, nth) => ({
       afterMs: 0,
-      operation: operations.draw(kind, randomSeed(dice), round * operations.kinds.length + nth),
+      operation: operations.draw(kind, draw(seeds), round * operations.kinds.length + nth),
       span: { fromMs, toMs: fromMs },
     })),
   );
@@ -62,20 +62,23 @@ function quietRestart(
 export function keylessEntries(settings: CaseSettings, seed: number): Entry[] {
   const { workload, stage, complete } = settings;
   if (!workload.isLive || workload.operations.overwritingKinds?.[0]) return [];
-  const entryOf = (place: string, fault: string, partsOf: (dice: Dice) => Parts): Entry => ({
+  const entryOf = (place: string, fault: string, partsOf: (draw: Draw) => Parts): Entry => ({
     place,
     fault,
     rank: 0,
     cost: LOAD_COST,
-    scenario: (dice) =>
-      complete({ replicas: stage.replicas, seed, ...partsOf(dice ?? newDice(seed, 0)) }),
+    scenario: drawnFrom(
+      composite((draw) => complete({ replicas: stage.replicas, seed, ...partsOf(draw) })),
+      seed,
+      0,
+    ),
   });
-  // An outage lasts for seconds in a cluster with a leader, and storms repeat its faults.
+  // An outage lasts for seconds in a cluster with a leader, and the swarm repeats its faults.
   const entries = EXPIRING_KINDS.filter(
     (kind) => !stage.hasLeader && allowsKind(stage, kind, 0),
   ).map((kind) =>
-    entryOf('each role, under load', `repeated ${kind}`, (dice) =>
-      repeatedStrikes(settings, kind, dice),
+    entryOf('each role, under load', `repeated ${kind}`, (draw) =>
+      repeatedStrikes(settings, kind, draw),
     ),
   );
   const crash = harshestCrash(stage);
@@ -89,7 +92,7 @@ export function keylessEntries(settings: CaseSettings, seed: number): Entry[] {
     crashOf(crash, node, FAULT_START_MS, DOWN_MS),
   );
   return [
-    entryOf('all nodes, without load', crash, (dice) => quietRestart(settings, faults, dice)),
+    entryOf('all nodes, without load', crash, (draw) => quietRestart(settings, faults, draw)),
     ...entries,
   ];
 }

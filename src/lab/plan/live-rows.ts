@@ -3,7 +3,7 @@
 import type { Fault, FaultKind, Target } from '../faults/fault.ts';
 import { CRASH_KINDS, customNameOf, endsOnFailover, targetOf } from '../faults/fault.ts';
 import { backgroundClients } from '../generate/background-load.ts';
-import { newDice } from '../generate/dice.ts';
+import { sample } from '../generate/draw.ts';
 import { endOf } from '../generate/episodes.ts';
 import { FAULT_START_MS, timedClient } from '../generate/schedules.ts';
 import type { ScenarioParts } from '../generate/stage.ts';
@@ -105,7 +105,7 @@ export function withLoad(
   };
   return {
     ...parts,
-    clients: [...parts.clients, ...backgroundClients(load, newDice(parts.seed, 0))],
+    clients: [...parts.clients, ...sample(backgroundClients(load), parts.seed)],
   };
 }
 
@@ -124,7 +124,7 @@ interface CostedRow {
   readonly fault: string;
   readonly scope: { readonly targets: readonly Target[] };
   readonly isBlackout?: boolean;
-  readonly parts: (dice: null, position: number) => ScenarioParts;
+  readonly parts: (draw: null, position: number) => ScenarioParts;
 }
 
 /**

@@ -54,6 +54,8 @@ export interface Observation {
   readonly shortestTimeoutMs?: number | undefined;
   /** A job may start this much earlier or later, depending on when its node last polled. */
   readonly pollMs?: number | undefined;
+  /** The fields of `state` that the nodes have reported. */
+  readonly stateFields?: readonly string[] | undefined;
   /** The number of simulated events, which measures the cost of the run. */
   readonly events: number;
   /** The time at which the clients finished. */
@@ -79,6 +81,9 @@ export const NO_OBSERVATION: Observation = {
 const LEAD_MS = 250;
 /** Paths may contain random words, and would then make every request look new. */
 const CONTEXTS_MAX = 24;
+
+const contextOf = ({ phase, shape, request, isIdle, entity }: Step): string =>
+  JSON.stringify([phase, shape, request, isIdle, entity?.workflow, entity?.positions]);
 
 function stepsOf(
   { faults }: Scenario,
@@ -137,8 +142,7 @@ function stepsOf(
     .sort((left, right) => Number(isEarly(left.step)) - Number(isEarly(right.step)));
   const byContext = new Map<string, Step>();
   for (const { step } of candidates) {
-    const { phase, shape, request, isIdle, entity } = step;
-    const context = JSON.stringify([phase, shape, request, isIdle, entity?.workflow]);
+    const context = contextOf(step);
     if (!byContext.has(context) && byContext.size < CONTEXTS_MAX) byContext.set(context, step);
   }
   const torn = PHASES.flatMap((phase) => {
@@ -169,6 +173,7 @@ export function observe(scenario: Scenario, outcome: RunOutcome): Observation {
     timersMs: Object.fromEntries(byDelay.map(({ place, ms }) => [place, ms])),
     ...(timeout && { shortestTimeoutMs: timeout.ms }),
     ...(pollMs > 0 && { pollMs }),
+    ...(outcome.stateFields && { stateFields: Object.keys(outcome.stateFields) }),
     events: outcome.steps,
     endMs: outcome.virtualMs,
     canTear: calls.some(({ call }) => call === 'write') ? !isTooSmallToTear(calls) : null,

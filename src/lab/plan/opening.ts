@@ -3,8 +3,8 @@
 
 import type { Fault, FaultKind, Target } from '../faults/fault.ts';
 import { CRASH_KINDS, cutsPower, targetOf, endsOnFailover } from '../faults/fault.ts';
-import type { Dice } from '../generate/dice.ts';
-import { randomSeed } from '../generate/dice.ts';
+import type { Draw } from '../generate/draw.ts';
+import { chance, fraction, oneOf, seeds } from '../generate/draw.ts';
 import { formsOf } from '../generate/forms.ts';
 import { operationGenerators } from '../generate/interpret.ts';
 import { clientsAround, FAULT_START_MS, WRITE_LEAD_MS } from '../generate/schedules.ts';
@@ -48,8 +48,8 @@ interface Row {
   readonly isBulk?: boolean;
   /** Whether the row may be part of a long case. */
   readonly isEpisode?: boolean;
-  /** `dice` is null the first time, which gets the most promising values. */
-  readonly parts: (dice: Dice | null, position: number) => ScenarioParts;
+  /** `draw` is null the first time, which gets the most promising values. */
+  readonly parts: (draw: Draw | null, position: number) => ScenarioParts;
 }
 
 /** The first row of the table precedes all of these. */
@@ -92,7 +92,7 @@ function scopesOf(stage: Stage, kind: FaultKind): Scope[] {
 }
 
 /** A last write holds up the other clients. Half of the variations omit it, and strike operations in flight. */
-const hasLastWrite = (dice: Dice | null): boolean => dice?.oneOf(true, false) ?? true;
+const hasLastWrite = (draw: Draw | null): boolean => draw?.(oneOf(true, false)) ?? true;
 
 /** Adds a last write before the first fault that follows any write, and before the restart after an idle period. */
 function withLastWrites({ workload, stage }: CaseSettings, parts: ScenarioParts): ScenarioParts {
@@ -106,16 +106,16 @@ function withLastWrites({ workload, stage }: CaseSettings, parts: ScenarioParts)
 
 /** A snapshot or a compaction must keep the first write, which no later one replaces. */
 export const scripted =
-  (settings: CaseSettings, write: (dice: Dice | null) => Script) =>
-  (dice: Dice | null): ScenarioParts => {
+  (settings: CaseSettings, write: (draw: Draw | null) => Script) =>
+  (draw: Draw | null): ScenarioParts => {
     const { workload, stage } = settings;
     const parts = withWriteOnceKeys(
       workload,
-      partsOfScript(workload, stage, { ...(dice && { seed: randomSeed(dice) }), ...write(dice) }),
+      partsOfScript(workload, stage, { ...(draw && { seed: draw(seeds) }), ...write(draw) }),
       // The first request to a new server may time out.
       [0, 0, 0].map((atMs) => ({ node: 0, atMs })),
     );
-    return hasLastWrite(dice) ? withLastWrites(settings, parts) : parts;
+    return hasLastWrite(draw) ? withLastWrites(settings, parts) : parts;
   };
 
 /** A store may sync its first writes incidentally, for example while its files grow. */
@@ -181,41 +181,41 @@ function partsOfCell(
   // The leader returns last, so that it cannot repair the others before they elect a new one.
   const delaysLeader = isGroup && stage.hasLeader && CRASH_KINDS.includes(kind);
   const limitMs = isGroup ? stage.overlapMsMax : Infinity;
-  const strike = (atMs: number, ms: number, dice: Dice | null): Fault[] => {
-    const scaledMs = Math.ceil(ms * (dice?.oneOf(0.1, 0.4, 1, 3) ?? 1));
-    const loss = cutsPower(kind) && dice === null && { seed: TOTAL_LOSS_SEED };
+  const strike = (atMs: number, ms: number, draw: Draw | null): Fault[] => {
+    const scaledMs = Math.ceil(ms * (draw?.(oneOf(0.1, 0.4, 1, 3)) ?? 1));
+    const loss = cutsPower(kind) && draw === null && { seed: TOTAL_LOSS_SEED };
     return targets.flatMap((target) => {
       const forMs = Math.min(limitMs, target === 0 && delaysLeader ? 2 * scaledMs : scaledMs);
       const fault = formsOf(kind, target, { atMs, forMs })[form];
       return fault === undefined ? [] : { ...fault, ...loss };
     });
   };
-  const startOf = (dice: Dice | null): number => WARM_MS - Math.floor(60 * (dice?.random() ?? 0));
+  const startOf = (draw: Draw | null): number => WARM_MS - Math.floor(60 * (draw?.(fraction) ?? 0));
   const nodes = targets.map((target) => (typeof target === 'number' ? target : 0));
-  const scripts: Partial<Record<FaultKind, (dice: Dice | null) => Script>> = {
-    'client-link': (dice) => ({
-      faults: strike(startOf(dice), HELD_MS, dice).map((fault) => ({
+  const scripts: Partial<Record<FaultKind, (draw: Draw | null) => Script>> = {
+    'client-link': (draw) => ({
+      faults: strike(startOf(draw), HELD_MS, draw).map((fault) => ({
         ...fault,
-        most: dice?.oneOf(1, 1, 2, 4) ?? 1,
+        most: draw?.(oneOf(1, 1, 2, 4)) ?? 1,
       })),
     }),
-    'slow-reader': (dice) => ({
+    'slow-reader': (draw) => ({
       faults: strike(
-        startOf(dice),
+        startOf(draw),
         Math.min(stage.outageMs, workload.isLive ? HELD_MS : Infinity),
-        dice,
+        draw,
       ),
     }),
     // Only a power loss reveals the data that a failed sync did not store.
-    'io-error': (dice) => ({
+    'io-error': (draw) => ({
       faults: [],
       added: [
-        ...strike(startOf(dice), HELD_MS, dice),
+        ...strike(startOf(draw), HELD_MS, draw),
         ...finalRestart(nodes, harshestCrash(stage)),
       ],
     }),
-    restart: (dice) => ({
-      faults: strike(startOf(dice), DOWN_MS, dice).map((fault, nth) => ({
+    restart: (draw) => ({
+      faults: strike(startOf(draw), DOWN_MS, draw).map((fault, nth) => ({
         ...fault,
         atMs: fault.atMs + nth * stage.outageMs,
       })),
@@ -226,12 +226,12 @@ function partsOfCell(
   return {
     // No cluster survives the loss of one disk after another.
     isEpisode: kind !== 'wipe' && kind !== 'damage',
-    parts(dice, position) {
-      const planned = strike(FAULT_START_MS, stage.outageMs, dice);
+    parts(draw, position) {
+      const planned = strike(FAULT_START_MS, stage.outageMs, draw);
       // Leases and sessions expire only in a long outage.
-      const isLong = workload.isLive && (dice?.chance(LONG_SHARE) ?? form > 0);
+      const isLong = workload.isLive && (draw?.(chance(LONG_SHARE)) ?? form > 0);
       const faults = isLong ? planned : shortened(settings, planned);
-      return polled(settings, faults, dice ? randomSeed(dice) : position, hasLastWrite(dice));
+      return polled(settings, faults, draw ? draw(seeds) : position, hasLastWrite(draw));
     },
   };
 }
@@ -255,10 +255,10 @@ function cellsOf(settings: CaseSettings, kind: FaultKind): Row[] {
 }
 
 /** Kills a node again and again while it starts. This needs no knowledge of its system calls. */
-function crashLoop(kind: CrashKind, target: number, dice: Dice | null): Script {
+function crashLoop(kind: CrashKind, target: number, draw: Draw | null): Script {
   let atMs = WARM_MS;
   const faults = [0, 15, 60, 240].map((upMs) => {
-    atMs += upMs && DOWN_MS + Math.ceil(upMs * 4 ** ((dice?.random() ?? 0.5) - 0.5));
+    atMs += upMs && DOWN_MS + Math.ceil(upMs * 4 ** ((draw?.(fraction) ?? 0.5) - 0.5));
     return crashOf(kind, target, atMs, DOWN_MS);
   });
   return { faults };
@@ -272,7 +272,7 @@ function sequencesOf(settings: CaseSettings): Row[] {
   const add = (
     scope: Scope,
     fault: string,
-    write: (dice: Dice | null) => Script,
+    write: (draw: Draw | null) => Script,
     isBulk = false,
   ): void =>
     void rows.push({
@@ -289,9 +289,9 @@ function sequencesOf(settings: CaseSettings): Row[] {
   const [crash] = crashKindsOf(stage);
   const idle = { kind: 'idle', atMs: WARM_MS + 60, forMs: IDLE_MS } as const;
   if (faults.includes('idle'))
-    add(allOf(stage), 'idle', (dice) => ({
+    add(allOf(stage), 'idle', (draw) => ({
       faults: [idle],
-      added: finalRestart([dice?.oneOf(...targets) ?? targets.at(-1) ?? 0], crash),
+      added: finalRestart([draw?.(oneOf(...targets)) ?? targets.at(-1) ?? 0], crash),
     }));
   if (crash !== undefined)
     add(
@@ -316,12 +316,12 @@ function sequencesOf(settings: CaseSettings): Row[] {
     }));
   for (const target of targets) {
     for (const kind of crashKindsOf(stage, target).filter((each) => each !== 'silent-crash'))
-      add(scopeOf(target), `repeated ${kind}`, (dice) => crashLoop(kind, target, dice));
+      add(scopeOf(target), `repeated ${kind}`, (draw) => crashLoop(kind, target, draw));
     // Leases and retries run out during the outage. The cluster then has as long again to recover.
     const [first, ...others] = outage(target, WARM_MS, IDLE_MS / 2);
     if (faults.includes('idle') && first !== undefined)
-      add(scopeOf(target), `${first.kind} and idle`, (dice) => ({
-        faults: [dice?.oneOf(first, ...others) ?? first, idle],
+      add(scopeOf(target), `${first.kind} and idle`, (draw) => ({
+        faults: [draw?.(oneOf(first, ...others)) ?? first, idle],
       }));
   }
   return rows;
@@ -344,10 +344,10 @@ export function openingTable(settings: CaseSettings): Entry[] {
     rank: 0,
     cost: LOAD_COST,
     isBulk,
-    ...(isEpisode && { episode: (dice: Dice) => parts(dice, position) }),
-    scenario: (dice) =>
+    ...(isEpisode && { episode: (draw: Draw) => parts(draw, position) }),
+    scenario: (draw) =>
       complete({
-        ...withLoad(settings, parts(dice, position)),
+        ...withLoad(settings, parts(draw, position)),
         ...(scope.targets.length > 1 && { pollMs }),
       }),
   }));

@@ -4,8 +4,8 @@
 
 import type { Fault } from '../faults/fault.ts';
 import { stopPointOf, withStopPoint } from '../faults/fault.ts';
-import type { Dice } from '../generate/dice.ts';
-import { newDice, randomSeed } from '../generate/dice.ts';
+import type { Draw } from '../generate/draw.ts';
+import { composite, fraction, oneOf, sample, seeds } from '../generate/draw.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { PlanCoverage, PlanRow } from './coverage.ts';
 import { mergeRows } from './coverage.ts';
@@ -49,18 +49,18 @@ export const rowOf = ({ place, fault, cost }: Entry): PlanRow => ({
 });
 
 /** Changes the timing, the occurrence of each point, and the data that a power loss destroys. */
-function vary(scenario: Scenario, dice: Dice): Scenario {
+function vary(scenario: Scenario, draw: Draw): Scenario {
   const faults = scenario.faults.map((fault): Fault => {
     const point = stopPointOf(fault);
     if (point === undefined) return fault;
     const moved = withStopPoint(fault, {
       ...point,
-      nth: (point.nth ?? 1) + dice.oneOf(0, 0, 0, 1),
+      nth: (point.nth ?? 1) + draw(oneOf(0, 0, 0, 1)),
     });
-    const forMs = Math.ceil(fault.forMs * (fault.forMs < SHORT_MS ? 8 : 1 / 8) ** dice.random());
-    return { ...moved, forMs, ...('seed' in fault && { seed: randomSeed(dice) }) };
+    const forMs = Math.ceil(fault.forMs * (fault.forMs < SHORT_MS ? 8 : 1 / 8) ** draw(fraction));
+    return { ...moved, forMs, ...('seed' in fault && { seed: draw(seeds) }) };
   });
-  return { ...scenario, faults, seed: randomSeed(dice) };
+  return { ...scenario, faults, seed: draw(seeds) };
 }
 
 const mayAddEntries = (entry: Entry | undefined): boolean =>
@@ -134,17 +134,17 @@ export class Planner {
   /** Returns the next case of a family, if it has one. After the plan, it varies one of its entries. */
   #candidateOf({ family: { name, open }, cases, assigned }: Source): PlannedCase | undefined {
     if (open === null) return { family: name, cost: LOAD_COST };
-    if (this.#phase !== 'variations') {
-      const [entry] = cases.queue;
-      return (
-        entry && { family: name, cost: entry.cost, entry, scenario: () => entry.scenario(null) }
-      );
-    }
-    const entries = [...assigned, ...cases.queue];
-    if (entries.length === 0) return undefined;
-    const dice = newDice(this.settings.seed, this.index);
-    const { cost, scenario } = dice.oneOf(...entries);
-    return { family: name, cost, scenario: () => vary(scenario(dice), dice) };
+    const [entry] = this.#phase === 'variations' ? [] : cases.queue;
+    if (entry)
+      return { family: name, cost: entry.cost, entry, scenario: () => entry.scenario(null) };
+    const further = cases.further?.(this.index);
+    const entries = this.#phase === 'variations' ? [...assigned, ...cases.queue] : [];
+    if (further === undefined && entries.length === 0) return undefined;
+    const { seed } = this.settings;
+    const { index } = this;
+    const { cost, scenario } = further ?? sample(oneOf(...entries), seed, index);
+    const scenarios = composite(further ? scenario : (draw) => vary(scenario(draw), draw));
+    return { family: name, cost, scenario: () => sample(scenarios, ~seed, index) };
   }
 
   /** Returns the families that may supply the next case. */
@@ -159,7 +159,10 @@ export class Planner {
       phase !== this.#phase && (phase === 'variations' || this.settings.workload.isLive);
     if (isNew) this.#ledger.clear();
     this.#phase = phase;
-    return phase === 'plan' ? this.#planned : [...this.#sources.values()];
+    if (phase === 'plan') return this.#planned;
+    return [...this.#sources.values()].filter(
+      ({ family }) => family.open || family.isPlanned(this.#context),
+    );
   }
 
   next(): PlannedCase {

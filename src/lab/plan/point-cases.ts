@@ -29,7 +29,7 @@ export class PointCases implements Cases {
   readonly queue: Entry[] = [];
   readonly #context: Context;
   readonly #settings: PlanSettings;
-  /** The cases at file operations, which run only if the catch-up storms miss their sites. */
+  /** The cases at file operations, which run only if the catch-ups miss their sites. */
   readonly #reserve: Entry[] = [];
   /** The strikes that have a case of their own. */
   readonly #strikes: (string | undefined)[] = [];
@@ -54,7 +54,7 @@ export class PointCases implements Cases {
   }
 
   learn(entry: Entry | undefined, seen: Observation): void {
-    // A catch-up storm may have been the last one.
+    // A catch-up may have been the last one.
     if (entry?.follow) this.#add([]);
     if (entry?.expand === undefined) return;
     if (this.#names.length === 0) this.#names = seen.nodeNames;
@@ -71,7 +71,7 @@ export class PointCases implements Cases {
     for (const entry of [...this.#reserve.splice(0), ...found]) {
       const { strike } = entry;
       if (strike !== undefined && sites.hasStruck(strike)) continue;
-      if (strike !== undefined && hasPeers && sites.hasStormLeft) this.#reserve.push(entry);
+      if (strike !== undefined && hasPeers && sites.hasCatchUpLeft) this.#reserve.push(entry);
       else {
         this.queue.push(entry);
         this.#strikes.push(strike);

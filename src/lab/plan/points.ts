@@ -1,6 +1,7 @@
 // Turns the steps of a probe into entries: each new point, times its faults, times their durations.
 
 import { describeCrashPoint } from '../faults/server-faults.ts';
+import { chance, seeds } from '../generate/draw.ts';
 import { allowsFault, isSpare, roleOf } from '../generate/stage.ts';
 import { isStatementSite } from '../run/activity.ts';
 import type { ClientPlan, Scenario } from '../scenario/scenario.ts';
@@ -108,7 +109,7 @@ export class Points {
     const { sequences, stage, scenarioOf } = this.#settings;
     const cost =
       this.#durations.costOf(Math.max(0, timeMs) + (faults[0]?.forMs ?? 0)) + (operations >> 4);
-    const scenario = (): Scenario => {
+    const scenario: Entry['scenario'] = (draw) => {
       const count = Math.max(1, operations) + (continues ? sequences.roundLength - 1 : 0);
       let clients: ClientPlan[] = probe.clients.slice(0, 1).map((client) => ({
         ...client,
@@ -121,6 +122,7 @@ export class Points {
       if (rival !== undefined) clients = sequences.withRival(clients, rival, fromMs, entity);
       if (witnessMs !== undefined)
         clients = sequences.withWitness(clients, otherServer(stage, node), fromMs + witnessMs);
+      if (draw?.(chance(0.5))) clients = sequences.variant(draw(seeds)).withOwnArguments(clients);
       return {
         ...scenarioOf(clients, [...faults, ...earlier]),
         ...(backgroundMs && { backgroundMs }),
@@ -136,7 +138,8 @@ export class Points {
     for (const { request } of steps)
       if (request) this.#dependencies.add(this.#roleOf(request.peer));
     // No client notices when a worker is interrupted, so workers hide the most bugs.
-    const ordered = steps
+    const ordered = this.#settings.sequences
+      .inOrderOfClaim(steps)
       // A spare runs the same program, so it could take the place of a follower at a point.
       .filter(({ node }) => !isSpare(this.#settings.stage, node))
       .map((step) => this.#withRoleOfNode(step))
@@ -240,7 +243,7 @@ export class Points {
     ];
   }
 
-  /** If only the final state counts, the later writes of a storm can hide a loss. */
+  /** If only the final state counts, the later writes of a catch-up can hide a loss. */
   #strikeOf({ node, point, lost }: Step, { faults: [first] }: Treatment): Pick<Entry, 'strike'> {
     const { stage, settles } = this.#settings;
     const isAtFile = first && crashPointOf(first) && point.call !== 'send' && !point.firstStart;

@@ -1,8 +1,13 @@
 // Derives the planner of a campaign from its system, its host and its limits.
 
-import { newDice, randomSeed } from '../generate/dice.ts';
+import { sample, seeds } from '../generate/draw.ts';
 import type { Generator } from '../generate/generate.ts';
-import { allowsDenseCases, DEFAULT_LIMITS, generateDraft } from '../generate/generate.ts';
+import {
+  allowsDenseCases,
+  DEFAULT_LIMITS,
+  generateDraft,
+  hasOwnStrategies,
+} from '../generate/generate.ts';
 import { completeScenario } from '../generate/interpret.ts';
 import { stageOf } from '../generate/stage.ts';
 import type { HostName, SystemUnderTest } from '../run/system.ts';
@@ -15,12 +20,12 @@ import { FileSites } from './file-sites.ts';
 import { openingTable } from './opening.ts';
 import { Planner } from './planner.ts';
 import { isEventual } from '../scenario/guarantee.ts';
-import type { QuietSettings } from './quiet.ts';
-import { tolerancesOf } from './turns.ts';
+import type { QuietSettings } from '../generate/quiet.ts';
+import { tolerancesOf } from '../generate/turns.ts';
 import type { Operations } from '../run/operations.ts';
-import { readKindsOf } from '../run/operations.ts';
+import { NO_MODEL, readKindsOf } from '../run/operations.ts';
 
-/** The pace of storms follows `failoverMs`, or this time if the cluster has no leader. */
+/** The pace of the swarm follows `failoverMs`, or this time if the cluster has no leader. */
 const UNIT_MS = 300;
 
 /** Other guarantees and models relate the operations on different keys, so a long history is costly to check. */
@@ -41,6 +46,15 @@ function quietSettingsOf(
   const isDrained = model?.name === 'queue' && guarantees.every(isEventual);
   const drained = isDrained && operations?.kinds.includes('enq') ? operations : null;
   return quietMs === undefined ? undefined : { quietMs, drained };
+}
+
+/** A model's fast method checks only linearizability. Rules and the checks at the end search for no order. */
+function isSearchedFor(
+  { model }: SystemUnderTest,
+  guarantees: readonly Guarantee[],
+): boolean | undefined {
+  if (model === NO_MODEL || guarantees.every(isEventual)) return false;
+  return guarantees.some((name) => name !== 'linearizable' && !isEventual(name)) || undefined;
 }
 
 function newPlanner(settings: PlannerSettings): Planner {
@@ -72,7 +86,7 @@ export function plannerFor(
   if (workload?.runsServers !== true || system.cases !== undefined || faults.length === 0)
     return null;
   const stage = stageOf(workload, replicas, faults);
-  // Storms exceed the default size of a case, but respect any smaller limits.
+  // The cases of the swarm exceed the default size of a case, but respect any smaller limits.
   const hasRoom = allowsDenseCases(generator.settings) && faultsMax >= DEFAULT_LIMITS.faultsMax;
   const settings: CaseSettings = {
     workload,
@@ -90,15 +104,16 @@ export function plannerFor(
       ...(field && { guarantees: field }),
     }),
   };
-  const planSeed = randomSeed(newDice(seed, 0x91a));
+  const planSeed = sample(seeds, seed, 0x91a);
   return newPlanner({
     ...settings,
     seed: planSeed,
     start,
     settles: waitsToSettle(system, guarantees),
-    guarantees,
+    isSearched: isSearchedFor(system, guarantees),
     hasProbes: hasPlan(system, host, faults),
     allowsDenseCases: hasRoom && workload.hasServerFaults === true,
+    hasStrategies: hasOwnStrategies(generator),
     finalFaults: system.finalFaults ?? [],
     tolerances: tolerancesOf(stage, system.toleratedFailures, system.toleratedFaults),
     quiet: quietSettingsOf(system, guarantees),

@@ -42,6 +42,12 @@ function laterProbes(
 ): Entry[] {
   const { stage, sequences, scenarioOf, nameOf } = settings;
   const basic = sequences.basic();
+  let probes = 0;
+  /** Returns the operations of the first probe with other arguments, and further ones after a pause. */
+  const resumedAfter = (ms: number): PlannedOperation[] => {
+    const own = sequences.variant(++probes);
+    return [...own.basic(), ...own.followUp(own.basic(), ms)];
+  };
   const endMs = Math.ceil(busy.endMs) + 1;
   const probe = (
     [name, rank, cost]: readonly [string, number, number?],
@@ -65,7 +71,7 @@ function laterProbes(
     .map((forMs) =>
       probe(
         [`idle for ${formatDuration(forMs)}`, forMs <= MINUTE_MS ? -1 : 1, durations.costOf(forMs)],
-        [...basic, ...sequences.followUp(basic, forMs + TURN_MS)],
+        resumedAfter(forMs + TURN_MS),
         [
           ...(canIdle ? [{ kind: 'idle', atMs: endMs, forMs } as const] : []),
           ...restartWriters(2 * endMs + forMs + SHORT_MS),
@@ -77,7 +83,7 @@ function laterProbes(
     .map((node) =>
       probe(
         [`restart of ${nameOf(node)}`, writers.includes(node) ? 0 : 1],
-        [...basic, ...sequences.followUp(basic, stage.outageMs + SHORT_MS)],
+        resumedAfter(stage.outageMs + SHORT_MS),
         restart(node, endMs),
       ),
     );

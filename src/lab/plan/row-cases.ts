@@ -1,12 +1,13 @@
 // The families with a single fault in each case. Their first cases are the fixed opening of a campaign.
 
+import { firstNodes } from '../generate/stage.ts';
 import { damageEntries } from './damage.ts';
 import { outageEntries } from './durability.ts';
 import type { Entry } from './entry.ts';
 import { LOAD_COST } from './entry.ts';
 import type { Cases, Context } from './family.ts';
 import { keylessEntries } from './keyless.ts';
-import { turnEntries } from './turns.ts';
+import { lastingEntries, turnEntries } from './turns.ts';
 
 /** The simulator starts with the first listed fault, and an outage of all nodes. */
 const SIMULATED_FIRST_ROWS = 2;
@@ -34,8 +35,13 @@ export function rowCases(context: Context): Cases {
         ]
       : []),
   ];
+  const lasting = workload.hasServerFaults
+    ? tolerances.flatMap((role) => lastingEntries(settings, role))
+    : [];
+  const later = rows.slice(firstCount);
+  const rounds = firstNodes(Math.max(lasting.length, later.length));
   return {
-    queue: [...opening, ...rows.slice(firstCount)],
+    queue: [...opening, ...rounds.flatMap((nth) => [lasting[nth] ?? [], later[nth] ?? []].flat())],
     // A failure with a single fault is the easiest to shrink. Points have only one fault too.
     leading: () => (context.hasPeers || workload.isLive ? opening.length : 1),
   };

@@ -1,6 +1,7 @@
 // The operations of planned cases. One client performs them in sequence, so a case that keeps only the
 // first few repeats the run in which a point was seen, up to that point.
 
+import { sample, seeds, shuffled } from '../generate/draw.ts';
 import type { Operation, Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import { mapReferences, producersOf } from '../run/references.ts';
@@ -13,6 +14,9 @@ export const TURN_MS = 40;
 /** Each kind of write is drawn this often, to find up to `SHAPES_MAX` of its shapes. */
 const DRAWS = 12;
 const SHAPES_MAX = 3;
+
+/** A probe repeats each workflow this often, with other arguments. */
+const WORKFLOW_ROUNDS = 2;
 
 /** Numbers the `fresh()` values of later operations, apart from those of the first rounds. */
 const FIRST_VALUE = { followUp: 400, witness: 700 } as const;
@@ -70,15 +74,36 @@ export class OperationSequences {
     this.roundLength = this.#writeKinds.length;
   }
 
+  /** Returns the same sequences with other arguments. */
+  variant(nth: number): OperationSequences {
+    return new OperationSequences(this.#operations, sample(seeds, this.#seed, nth));
+  }
+
+  /** Returns the steps of a probe in the order in which they may claim a point. */
+  inOrderOfClaim<Step>(steps: readonly Step[]): readonly Step[] {
+    // The first occurrence gives the shortest case, but would give every point the same workflow.
+    return this.#operations.hasWorkflows ? sample(shuffled(steps), this.#seed) : steps;
+  }
+
+  /** Gives the clients' operations the arguments of these sequences. */
+  withOwnArguments(clients: readonly ClientPlan[]): ClientPlan[] {
+    let nth = 0;
+    const redrawn = (step: PlannedOperation): PlannedOperation => ({
+      ...step,
+      operation: onEntity(this.#operations.draw(step.operation.kind, this.#seed, nth++)),
+    });
+    return clients.map((client) => ({ ...client, operations: client.operations.map(redrawn) }));
+  }
+
   isRead(shape: string): boolean {
     return this.#readKinds.includes(kindOf(shape));
   }
 
   /** Returns one seed for each shape of a kind. */
   #seedsOf(kind: string): number[] {
-    const seeds = Array.from({ length: DRAWS }, (_, nth) => this.#seed + DRAWS - 1 - nth);
+    const tried = Array.from({ length: DRAWS }, (_, nth) => this.#seed + DRAWS - 1 - nth);
     const byShape = new Map(
-      seeds.map((seed) => [shapeOf(this.#operations.draw(kind, seed, 0)), seed]),
+      tried.map((seed) => [shapeOf(this.#operations.draw(kind, seed, 0)), seed]),
     );
     return [...byShape.values()].sort((left, right) => left - right).slice(0, SHAPES_MAX);
   }
@@ -96,16 +121,29 @@ export class OperationSequences {
     );
   }
 
+  /** The arguments of a workflow decide which code its jobs run. Other writes overwrite the first round. */
+  #seedAt(round: number): number {
+    return this.#seed + (this.#operations.hasWorkflows || round > 1 ? round * DRAWS : 0);
+  }
+
   /** The first round leaves data that a fault could lose. The others cover each shape of write. */
   basic(): PlannedOperation[] {
-    const seeds = new Map(this.#writeKinds.map((kind) => [kind, this.#seedsOf(kind)]));
-    const length = 1 + Math.max(0, ...[...seeds.values()].map((list) => list.length));
+    const byKind = new Map(this.#writeKinds.map((kind) => [kind, this.#seedsOf(kind)]));
+    const shapes = Math.max(0, ...[...byKind.values()].map((list) => list.length));
+    const length = 1 + Math.max(shapes, this.#operations.hasWorkflows ? WORKFLOW_ROUNDS : 0);
     const writes = Array.from({ length }).flatMap((_, round) =>
-      this.#round(round * this.roundLength, (kind) => seeds.get(kind)?.[round - 1] ?? this.#seed),
+      this.#round(round * this.roundLength, (kind) => {
+        const own = byKind.get(kind) ?? [];
+        return (own.length > 1 ? own[round - 1] : undefined) ?? this.#seedAt(round);
+      }),
     );
     // A later step, such as a cancellation, may prevent the background work of every workflow.
     const producers = writes.flatMap((write) => producersOf(write));
-    writes.push(...this.#round(writes.length).filter(({ kind }) => producers.includes(kind)));
+    writes.push(
+      ...this.#round(writes.length, () => this.#seedAt(length)).filter(({ kind }) =>
+        producers.includes(kind),
+      ),
+    );
     return [...writes, ...this.#readsOf(writes.at(-1))].map((operation) => stepOf(operation));
   }
 

@@ -4,7 +4,7 @@ import type { Fault, DiskLoss } from '../faults/fault.ts';
 import { cutsPower } from '../faults/fault.ts';
 import { formsOf } from '../generate/forms.ts';
 import type { CrashKind, Stage } from '../generate/stage.ts';
-import { allowsFault, crashKindsOf, crashOf, DOWN_MS } from '../generate/stage.ts';
+import { allowsFault, allowsKind, crashKindsOf, crashOf, DOWN_MS } from '../generate/stage.ts';
 import { TOTAL_LOSS_SEED } from '../faults/seeds.ts';
 import { isStatementSite } from '../run/activity.ts';
 import type { Durations } from './durations.ts';
@@ -195,6 +195,31 @@ export const isJobCall = (stage: Stage, step: Step): boolean =>
 const writesAgain = ({ settles, sequences }: PlanSettings): boolean =>
   settles && sequences.roundLength === 1;
 
+/** A rival performs a few operations in this time. */
+const RIVAL_MS = 100;
+
+/**
+ * Holds one request while a rival adds work behind it, and then loses it. An outage would fail the later
+ * requests too, and so keep their order.
+ */
+function lostRequestAt(stage: Stage, { node, point, atMs }: Step, peer: number): Treatment[] {
+  if (!allowsKind(stage, 'partition', peer)) return [];
+  const cut = { kind: 'partition', shape: { kind: 'link', target: node, peer } } as const;
+  const after = { event: 'starts', fault: 'held', nth: 1 } as const;
+  const faults: Fault[] = [
+    {
+      ...cut,
+      id: 'held',
+      connections: 'hold',
+      point: { ...point, node },
+      atMs,
+      forMs: RIVAL_MS + 1,
+    },
+    { ...cut, connections: 'reset', after, atMs: RIVAL_MS, forMs: 1 },
+  ];
+  return [{ name: 'one lost request', rank: 0, faults, rival: otherServer(stage, node) }];
+}
+
 /** Makes one request fail after it was sent. */
 export function failuresAt(settings: PlanSettings, step: Step, durations: Durations): Treatment[] {
   const { stage } = settings;
@@ -212,6 +237,7 @@ export function failuresAt(settings: PlanSettings, step: Step, durations: Durati
   const { briefSilenceMs: briefMs, silenceMs } = durations;
   const silences = briefMs && callsService(stage, step) ? [briefMs, silenceMs] : [silenceMs];
   return [
+    ...(isJob ? lostRequestAt(stage, step, request.peer) : []),
     ...failure('reset', stage.outageMs, 0),
     ...silences.flatMap((forMs, nth) => failure('silent', forMs, isJob && nth === 0 ? 0 : 2)),
   ];

@@ -1,12 +1,14 @@
 // Guesses which steps and operations of a probe change data. The guess only orders the plan.
 
-import type { KindGroups } from '../generate/ordinary-life.ts';
 import { isStatementSite } from '../run/activity.ts';
 import type { Operations } from '../run/operations.ts';
 import { readKindsOf } from '../run/operations.ts';
 import { producersOf } from '../run/references.ts';
 import type { Observation, Step } from './observation.ts';
 import { kindOf } from './sequences.ts';
+
+/** The kinds of operation that start a workflow, those that continue one, and reads. */
+export type KindGroups = Readonly<Record<'first' | 'next' | 'read', readonly string[]>>;
 
 const READ = /^(?:`(?:select|begin|start|rollback|show|[hm]?get\w*)\b|GET )/i;
 

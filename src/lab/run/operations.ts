@@ -8,6 +8,9 @@ export type { Operation };
 /** A sequential model, either built into porcupine-ts or user-defined. */
 export type AnyModel = Model<unknown, Operation, unknown>;
 
+/** Stands in for the model of a definition that has none. It accepts every result. */
+export const NO_MODEL: AnyModel = { name: 'none', init: () => null, step: () => null };
+
 /** Identifies the arguments of a write operation that hold the new value and the expected value. */
 export interface ValueArguments {
   /** The argument whose value the operation writes. */

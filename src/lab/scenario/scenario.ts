@@ -172,7 +172,7 @@ export interface Expectation {
 export interface Provenance {
   readonly seed: number;
   readonly case: number;
-  /** For servers: the family of the plan that chose the case, such as `rotations`. */
+  /** For servers: the family of the plan that chose the case, such as `swarm`. */
   readonly family?: string;
   readonly note?: string;
 }

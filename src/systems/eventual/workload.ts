@@ -4,7 +4,7 @@ import type { AnyModel, Operation, Operations } from '../../lab/run/operations.t
 import type { EventualGuarantee, Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isEventual } from '../../lab/scenario/guarantee.ts';
 import { referencesIn } from '../../lab/run/references.ts';
-import { NO_MODEL } from '../definition.ts';
+import { NO_MODEL } from '../../lab/run/operations.ts';
 import * as items from './items.ts';
 import type { Check } from './run-view.ts';
 import { allOf, show } from './run-view.ts';

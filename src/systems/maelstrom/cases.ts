@@ -1,5 +1,5 @@
 // Converts drafts (raw fast-check values) into scenarios for Maelstrom nodes. A campaign starts with
-// the full test, and continues with short cases, storms and an occasional long case. Some short cases are
+// the full test, and continues with short cases, the swarm and an occasional long case. Some short cases are
 // stretched in time, because nodes may need seconds to elect a leader or to give up on a peer.
 
 import { noiseOrNull } from '../../lab/generate/noise.ts';
@@ -14,15 +14,15 @@ import type {
   InterpretContext,
   WorkloadSettings,
 } from '../../lab/generate/interpreter-types.ts';
+import { oneOf, sample } from '../../lab/generate/draw.ts';
 import { pick } from '../../lab/generate/pick.ts';
 import { stageOf } from '../../lab/generate/stage.ts';
-import { allowsStorms, generateStorm } from '../../lab/generate/storms.ts';
+import { allowsSwarm, swarmCases } from '../../lab/generate/swarm/cases.ts';
 import type { Operation } from '../../lab/run/operations.ts';
 import type { Noise, Scenario } from '../../lab/scenario/scenario.ts';
 import { inPlannedOrder, withExpectedValues } from '../../lab/generate/expected-values.ts';
 import type { MaelstromDefinition } from './definition.ts';
 import { FULL_TEST, LONG_CASE, steadyScenario } from './long-cases.ts';
-import { generateRotation } from '../../lab/generate/rotations.ts';
 
 /**
  * The limit on the extra delay of a message. Elections never finish if messages take longer than the
@@ -140,45 +140,36 @@ function placeOperations(scenario: Scenario, { workload, names }: MaelstromDefin
   return { ...scenario, clients };
 }
 
-/** Counted from the last full test, these cases are long ones, have a long fault, or are storms. */
+/** Counted from the last full test, these cases are long ones, have a long fault, or belong to the swarm. */
 const isLongCase = (nth: number): boolean => nth % 25 === 4;
 const hasLongFault = (nth: number): boolean => nth % 6 === 1;
-const isStorm = (nth: number): boolean => nth % 6 === 5;
-const isRotation = (nth: number): boolean => nth % 12 === 5;
+const isInSwarm = (nth: number): boolean => nth % 6 === 5;
 
-/** Nodes do not declare their timeouts, so the storms try several. */
-const STORM_UNITS_MS = [300, 300, 1000, 3000];
-const STORM_LENGTH_UNITS = 12;
-const ROTATION_TURNS = 16;
+/** Nodes do not declare their timeouts, so the swarm tries several. */
+const REACTIONS_MS = [300, 300, 1000, 3000];
+const UNITS_MAX = 16;
 
-function stormScenario(
+function swarmScenario(
   workload: WorkloadSettings,
   { replicas, faults, mayBeDense }: InterpretContext,
   seed: number,
-  nth: number,
   definition: MaelstromDefinition,
 ): Scenario | null {
-  if (!isStorm(nth)) return null;
-  const unitMs = pick(STORM_UNITS_MS, seed, 0);
   const settings = {
     stage: { ...stageOf(workload, replicas, faults), hasLeader: true },
     operations: workload.operations,
-    unitMs,
-    lengthMs: STORM_LENGTH_UNITS * unitMs,
+    hasPeers: true,
+    // A workload with its own check searches for no order.
+    isSearched: definition.workload.findViolation && false,
+    unitsMax: UNITS_MAX,
+    faultMsMax: Infinity,
   };
-  if (replicas === 1 || !mayBeDense || !allowsStorms(settings)) return null;
-  // A workload with its own check searches for no order.
-  const checking = definition.workload.findViolation && { isSearched: false };
-  const storm = isRotation(nth)
-    ? generateRotation({ ...settings, ...checking, turns: ROTATION_TURNS }, seed)
-    : generateStorm(settings, seed);
+  if (replicas === 1 || !mayBeDense || !allowsSwarm(settings)) return null;
+  const cases = oneOf(...REACTIONS_MS).chain((reactionMs) =>
+    swarmCases({ ...settings, reactionMs }),
+  );
   return completeScenario(workload, {
-    ...storm,
-    faults: storm.faults.map((fault) => {
-      if (fault.kind !== 'partition') return fault;
-      const { connections: _, ...withoutSockets } = fault;
-      return withoutSockets;
-    }),
+    ...sample(cases, seed),
     noise: generateNoise(seed, workload.noise),
   });
 }
@@ -217,8 +208,8 @@ export const createInterpreter =
         context.faults,
         draft.seed,
       );
-    const storm = stormScenario(workload, context, draft.seed, nth, definition);
-    if (storm !== null) return placeOperations(storm, definition);
+    const swarm = isInSwarm(nth) ? swarmScenario(workload, context, draft.seed, definition) : null;
+    if (swarm !== null) return placeOperations(swarm, definition);
     const ordinary = interpretWorkload(workload, draft, { ...context, mayBeDense: false });
     const scenario = retime(
       placeOperations(ordinary, definition),

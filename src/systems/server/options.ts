@@ -9,7 +9,7 @@ import type { Rule } from '../../lab/run/check-options.ts';
 import { FUNCTION } from '../../lab/run/check-options.ts';
 import { assertKnownOptions } from 'linlab/porcupine/internal';
 import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
-import { NO_MODEL } from '../definition.ts';
+import { NO_MODEL } from '../../lab/run/operations.ts';
 import { findGuaranteeProblem } from '../eventual/workload.ts';
 import { readKindsOf } from '../../lab/run/operations.ts';
 import { progressWritesFor } from '../shared/probes.ts';

@@ -93,14 +93,24 @@ it('a probe ends with a workflow that no later step cancels', async () => {
   const [probe] = await plannedPoints();
   const kinds = probe && operationsIn(probe).map(({ kind }) => kind);
   // The last write is the follow-up of every probe.
-  expect(kinds).toEqual(['place', 'cancel', 'place', 'cancel', 'place', 'place']);
+  expect(kinds).toEqual([
+    'place',
+    'cancel',
+    'place',
+    'cancel',
+    'place',
+    'cancel',
+    'place',
+    'place',
+  ]);
 });
 
 it("a job's call to a service comes first, and a rival acts while its outcome is unknown", async () => {
-  const first = (await plannedPoints()).slice(2, 5);
+  const first = (await plannedPoints()).slice(2, 6);
   expect(first.map(({ place, fault, clients }) => [place, fault, clients.length])).toEqual(
     [
       ['crash', 1],
+      ['one lost request', 2],
       ['reset for 300 ms', 2],
       ['silent for 960 ms', 2],
     ].map((rest) => ['worker0 → bank0: POST /charge, in the background', ...rest]),
@@ -157,18 +167,22 @@ it("a job's write is held while each kind of write is sent, dependent ones first
   expect(faults[0]?.forMs).toBeGreaterThan(cancel?.afterMs ?? Infinity);
 });
 
-it('ordinary life has paced clients, slow links and faults, and outlasts several polls', async () => {
-  const operations = {
-    place: { seats: fc.integer({ min: 1, max: 9 }) },
-    cancel: { id: resultOf('place', 'id') },
-  };
-  const cases = await plannedCases('ordinary life', { operations, faults: ['crash', 'delay'] });
-  expect(cases.length).toBeGreaterThan(1);
-  for (const each of cases) {
-    const seats = operationsIn(each).map((operation) => Reflect.get(operation, 'seats'));
-    expect(new Set(seats).size).toBeGreaterThan(4);
-    expect(new Set(each.faults.map(({ kind }) => kind))).toEqual(new Set(['delay', 'crash']));
-    const pauses = each.clients[0]?.operations.map(({ afterMs }) => afterMs) ?? [];
-    expect(pauses.reduce((sum, ms) => sum + ms)).toBeGreaterThan(6 * 250);
-  }
+it("a job's request to a service is held while a rival acts, and then lost", async () => {
+  const lost = (await plannedPoints()).find(({ fault }) => fault === 'one lost request');
+  const shape = { kind: 'link', target: WORKER, peer: BANK };
+  expect(lost?.faults).toMatchObject([
+    { id: 'held', shape, connections: 'hold', point: { stack: ['worker.mjs:2'] } },
+    { shape, connections: 'reset', after: { event: 'starts', fault: 'held' }, forMs: 1 },
+  ]);
+  expect(lost?.clients).toHaveLength(2);
+});
+
+it('the workflows of a probe, and the later probes, have different arguments', async () => {
+  const operations = { place: { seats: fc.nat() }, cancel: { id: resultOf('place', 'id') } };
+  const probes = (await plannedPoints({ operations, faults: ['crash'] })).filter(
+    ({ expand }) => expand,
+  );
+  const seats = probes.map((probe) => operationsIn(probe).flatMap((each) => each['seats'] ?? []));
+  expect(new Set(seats[0]).size).toBeGreaterThan(3);
+  expect(new Set(seats.map(([first]) => first)).size).toBeGreaterThan(2);
 });

@@ -7,6 +7,7 @@ import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { CRASH_KINDS, targetOf } from '../../../src/lab/faults/fault.ts';
 import { generateScenario, newGenerator } from '../../../src/lab/generate/generate.ts';
 import { generatorSettingsFor } from '../../../src/lab/generate/settings.ts';
+import type { Observation } from '../../../src/lab/plan/observation.ts';
 import { NO_OBSERVATION } from '../../../src/lab/plan/observation.ts';
 import type { PlannedCase } from '../../../src/lab/plan/planner.ts';
 import { plannerFor } from '../../../src/lab/plan/prepare.ts';
@@ -21,7 +22,8 @@ export async function plan(
   count: number,
   options: object = {},
   host: 'sim' | 'live' = 'sim',
-  observe = (_: PlannedCase) => NO_OBSERVATION,
+  observe = (_: PlannedCase): Observation => NO_OBSERVATION,
+  limits: object = {},
 ) {
   const system = defineSystem({
     name: 'cluster',
@@ -34,7 +36,7 @@ export async function plan(
     ...options,
   });
   const settings = await generatorSettingsFor(system, host, 3);
-  const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
+  const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings, ...limits });
   const request = { system, host, seed: 1, guarantees: ['linearizable'] } as const;
   const planner = plannerFor(request, generator, 0);
   if (planner === null) throw new Error('the campaign has no planner');

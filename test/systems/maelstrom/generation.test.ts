@@ -66,10 +66,10 @@ it('alternates partitions and healthy periods at the nemesis interval', async ()
   ).toBe(true);
 });
 
-it('every sixth short case is a storm of the requested faults', async () => {
+it('every sixth short case belongs to the swarm, and has the requested faults', async () => {
   const caseAt = await casesOf(fixtureSystem('txn.cjs', { nemesis: ['partition'] }));
   const faults = [6, 12, 18, 24].flatMap((index) => caseAt(index).faults);
-  expect([6, 12].map((index) => caseAt(index).clients[0]?.oneShot)).toEqual([true, undefined]);
+  expect([6, 7].map((index) => caseAt(index).clients[0]?.oneShot)).toEqual([true, undefined]);
   // Other cases have at most eight faults.
   expect(faults.length).toBeGreaterThan(4 * 8);
   expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['partition']));

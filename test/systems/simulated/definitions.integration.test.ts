@@ -47,6 +47,8 @@ it.each([
     },
     roles: { db: { node: { entry: STORE, args: ({ port, dir }) => [port, dir, '--synced'] } } },
     faults: ['crash'],
+    // The application exits if its database is down while it starts.
+    exitsOnPurpose: true,
     state: appState,
     invariants: {
       'the count never falls': (nodes) =>

@@ -12,8 +12,8 @@ import {
 } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { stageOf } from '../../../src/lab/generate/stage.ts';
-import { newDice } from '../../../src/lab/generate/dice.ts';
-import { tolerancesOf, withTurns } from '../../../src/lab/plan/turns.ts';
+import { sample } from '../../../src/lab/generate/draw.ts';
+import { tolerancesOf, withTurns } from '../../../src/lab/generate/turns.ts';
 import type { fragile } from '../server/fragile.ts';
 import { around, runOn } from '../server/fragile.ts';
 import { recovering } from './recovering.ts';
@@ -74,7 +74,7 @@ describe('a failing disk', () => {
     const system = { ...leased(mode), hosts: ['sim'] } as never;
     const { findings, verdicts } = await runCampaign({
       system,
-      seed: 1,
+      seed: 3,
       casesMax: 6,
       shrink: false,
     });
@@ -165,7 +165,7 @@ it.for([
   const stage = stageOf({} as never, 3, faults as never);
   const tolerances = tolerancesOf(stage, [1, 1, 1], ['custom:halt' as never]);
   const used = Array.from({ length: 20 }, (_, seed) =>
-    withTurns(stage, tolerances, around([]), newDice(seed, 0)),
+    sample(withTurns(stage, tolerances, around([])), seed),
   ).flatMap((scenario) => scenario.faults);
   expect([...new Set(used.map(({ kind }) => kind))]).toEqual(expected);
   expect(used.some((fault) => 'name' in fault && fault.name !== 'halt')).toBe(false);

@@ -46,9 +46,9 @@ export function deadlineSecondsOf(limits: TimeLimits): number {
   if (host !== 'live') return Math.max(FLOOR_SECONDS.virtual, seconds);
   // Even a correct case waits for `settleMs`, and again after a write that linlab adds.
   const settleMs = waitsToSettle(system, guarantees) ? (system.eventual?.settleMs ?? 0) : 0;
-  const { answerWaitMs = 0, quietMs = 0, nodes = 1 } = system;
+  const { answerWaitMs = 0, quietMs = 0 } = system;
   const floor = Math.max(FLOOR_SECONDS.live, answerWaitMs / 1000 + CASE_SECONDS);
-  return Math.max(floor, seconds) + (2 * settleMs + (nodes > 1 ? quietMs : 0)) / 1000;
+  return Math.max(floor, seconds) + (2 * settleMs + quietMs) / 1000;
 }
 
 export class Deadline {

@@ -3,7 +3,7 @@
 
 import type { FaultKind } from '../../faults/fault.ts';
 import { listedKindOf } from '../../faults/fault.ts';
-import { newDice } from '../../generate/dice.ts';
+import { composite, sample } from '../../generate/draw.ts';
 import type { Generator, Plan } from '../../generate/generate.ts';
 import { defaultPlan, generateScenario } from '../../generate/generate.ts';
 import type { Entry } from '../../plan/entry.ts';
@@ -30,10 +30,10 @@ export function missingFaults(generator: Generator, { sum }: Tally): FaultKind[]
 
 /** Yields each row as it is planned, and then variations of them. */
 function* rowCases(rows: readonly Entry[], seed: number): Iterator<Scenario, void> {
-  for (let nth = 0; nth < ATTEMPTS_MAX.rows; nth++)
-    yield (rows[nth % rows.length] as Entry).scenario(
-      nth < rows.length ? null : newDice(seed, nth),
-    );
+  for (let nth = 0; nth < ATTEMPTS_MAX.rows; nth++) {
+    const { scenario } = rows[nth % rows.length] as Entry;
+    yield nth < rows.length ? scenario(null) : sample(composite(scenario), seed, nth);
+  }
 }
 
 function* randomCases(

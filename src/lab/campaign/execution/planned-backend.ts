@@ -91,7 +91,9 @@ export class PlannedBackend implements Backend {
       if (!planner.settings.hasProbes) return { ...result, plans: [plan] };
       const { sum, observation = NO_OBSERVATION, missedPoint = false } = result;
       if (isAwaited) observations[index] ??= observation;
-      const rows = entry ? [{ ...rowOf(entry), run: 1, missed: Number(missedPoint) }] : [];
+      const rows = entry
+        ? [{ ...rowOf(entry), run: 1, missed: Number(missedPoint && !entry.mayMiss) }]
+        : [];
       const evidence = sum.evidence && {
         ...sum.evidence,
         plan: { rows, isGrowing: true, gaps: [] },
