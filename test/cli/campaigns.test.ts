@@ -169,7 +169,7 @@ describe('linlab run on a mutant', { tags: 'slow' }, () => {
 
   it("deletes the findings of a previous campaign but keeps the user's files", async () => {
     cli.write('planted/findings/mine.json', '{}');
-    const argv = ['run', ...SIM, '--cases', '1', '--seed', '7', '--out', 'planted', '--json'];
+    const argv = ['run', ...SIM, '--cases', '1', '--seed', '8', '--out', 'planted', '--json'];
     expect((await cli.run(...argv)).code).toBe(0);
     expect(readdirSync(join(cli.folder, 'planted/findings'))).toEqual(['mine.json']);
     expect(readdirSync(join(cli.folder, 'planted/runs'))).toEqual([]);

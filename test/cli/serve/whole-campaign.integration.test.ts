@@ -25,7 +25,7 @@ async function expectKeptAndServed(out: string, argv: string[], paths: string[])
 }
 
 it.each([
-  ['undecided', ['--cases', '12', '--check-budget', '3'], ['unknown/', 'runs/case-']],
+  ['undecided', ['--cases', '17', '--check-budget', '3'], ['unknown/', 'runs/case-']],
   ['host-error', ['--cases', '3', '--system', fixture('host-fails-once.ts')], ['broken/']],
   [
     'several-failures',

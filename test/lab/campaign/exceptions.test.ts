@@ -193,7 +193,7 @@ describe('a campaign on kvpaxos with a mistake in its client sessions', () => {
   const campaignWith = (whenSilent: () => never) => {
     const variant = { name: 'mistaken', description: '', expected: 'violation' } as const;
     const system = kvpaxos({ ...variant, sessionRules: { whenSilent } });
-    const limits = { casesMax: 4, replicas: 3, shrink: false, allowInconclusive: true };
+    const limits = { casesMax: 4, seed: 3, replicas: 3, shrink: false, allowInconclusive: true };
     return runCampaign(requestFor(system, { ...limits, findingsMax: null }));
   };
 

@@ -24,6 +24,7 @@ async function countSent({ isSimulated = false, faultEndsMs = 0 }) {
     onResponse: () => undefined,
     isUnderFault: () => nowMs < faultEndsMs,
     idlePeriods: new Set(),
+    events: { countBusy: () => undefined },
   } as never);
   const operations = Array.from({ length: 100 }, () => ({
     operation: { kind: 'put' },

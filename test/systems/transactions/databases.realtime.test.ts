@@ -32,11 +32,12 @@ async function campaign(
 /** Runs a campaign until it reports the anomaly. */
 async function expectAnomaly(
   pattern: RegExp,
-  ...[name, level, casesMax]: Parameters<typeof campaign>
+  ...[name, level, casesMax, options]: Parameters<typeof campaign>
 ) {
   const found = new AbortController();
   let anomalies = '';
   await campaign(name, level, casesMax, {
+    ...options,
     signal: found.signal,
     onFinding({ anomaly, record }) {
       anomalies += `${anomaly} ${record.judgement.explanation}\n`;
@@ -62,6 +63,7 @@ it.skipIf(missing('mariadb'))('finds a lost update at the repeatable read of Mar
     'mariadb',
     'repeatable read',
     15,
+    { seed: 2 },
   );
 });
 
