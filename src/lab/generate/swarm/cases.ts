@@ -86,7 +86,7 @@ export const swarmCases = (settings: SwarmSettings): Arbitrary<ScenarioParts> =>
     return {
       ...(rests && server.quiet ? withQuiet(ended, server.quiet) : ended),
       pollMs: Math.ceil(Math.max(reactionMs, scene.unitMs / 4)),
-      // The faults go on after the last request.
+      // The faults continue after the last request.
       backgroundMs: 0,
     };
   });

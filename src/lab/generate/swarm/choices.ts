@@ -70,7 +70,7 @@ export interface Conditions {
   readonly clients: number;
   readonly think: number;
   readonly readShare: number;
-  /** Whether no request is sent in one stretch of the case, or in its last part. The faults go on. */
+  /** Whether no request is sent in one stretch of the case, or in its last part. The faults continue. */
   readonly hasQuietStretch: boolean;
   readonly hasQuietTail: boolean;
   readonly ending: 'healed' | 'restart' | 'turns' | 'lasting';
