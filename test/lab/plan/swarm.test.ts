@@ -236,6 +236,20 @@ describe('the cases of replicas', { tags: 'slow' }, () => {
     ).toBeGreaterThan(0.03);
   });
 
+  it('let a follower miss dozens of writes, and crash it when it has returned', async () => {
+    const isLaggard = ({ faults, clients }: Scenario) => {
+      const absence = faults.find((fault) => targetOf(fault) === 'follower' && fault.id);
+      if (absence === undefined) return false;
+      const missed = clients
+        .flatMap(({ operations }) => operations)
+        .filter(({ node, afterMs }) => node === 'leader' && afterMs < endOf(absence));
+      const strikesOnReturn = (fault: Fault) =>
+        fault.after?.event === 'ends' && targetOf(fault) === 'event';
+      return missed.length >= 40 && faults.some(strikesOnReturn);
+    };
+    expect(shareOf(await swarm(300), isLaggard)).toBeGreaterThan(0.02);
+  });
+
   describe('with a lasting end', () => {
     async function unrecovered(options: object) {
       const cases = (await swarm(60, { customFaults, ...options })).filter(({ faults }) =>
@@ -288,6 +302,14 @@ describe('the cases of a service', { tags: 'slow' }, () => {
     );
     expect([Math.min(...shares) < 0.1, Math.max(...shares) > 0.6]).toEqual([true, true]);
     expect(new Set(loads.flat().map((operation) => operation['seats'])).size).toBe(10);
+  });
+
+  it('often lose several responses of the nodes that serve clients', async () => {
+    const losesResponses = ({ faults }: Scenario) =>
+      faults.filter(
+        (fault) => fault.kind === 'client-link' && fault.direction === 'out' && fault.target === 0,
+      ).length > 8;
+    expect(shareOf(await swarm(100, JOBS), losesResponses)).toBeGreaterThan(0.12);
   });
 
   it('end quietly on a single node, unless its data may expire', async () => {

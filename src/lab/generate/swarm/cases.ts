@@ -21,15 +21,9 @@ export const allowsSwarm = ({ stage }: Pick<SwarmSettings, 'stage'>): boolean =>
 
 const SLOWEST_UNIT_MS = 10_000;
 
-function sceneOf(
-  settings: SwarmSettings,
-  { pace, isSlow, length, ending }: Conditions,
-  draw: Draw,
-): Scene {
+function sceneOf(settings: SwarmSettings, { pace, isSlow, length }: Conditions, draw: Draw): Scene {
   const { reactionMs, unitsMax, affordableMs } = settings;
-  // Only the last few faults decide whether the nodes that remain can recover.
-  const wanted = ending === 'lasting' ? Math.min(length, 3 + length / 4) : length;
-  const units = Math.min(wanted, unitsMax, Math.max(3, (affordableMs ?? Infinity) / reactionMs));
+  const units = Math.min(length, unitsMax, Math.max(3, (affordableMs ?? Infinity) / reactionMs));
   const slowestMs = Math.min(SLOWEST_UNIT_MS, (affordableMs ?? 0) / units);
   const unitMs =
     isSlow && slowestMs > reactionMs ? draw(logUniform(reactionMs, slowestMs)) : pace * reactionMs;

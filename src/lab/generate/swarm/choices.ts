@@ -157,7 +157,7 @@ export const volleyChoices = ({ hasPeers }: SwarmSettings): Choices<Volleys> => 
     [2, 'leader'],
     [1, 'subject'],
   ),
-  burst: oneOf(1, 1, 1, 8, 40),
+  burst: oneOf(1, 1, 1, 1, 4, 24),
   echo: oneOf(0, 0, 0, 0.03, 0.2),
 });
 

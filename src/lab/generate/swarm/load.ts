@@ -84,7 +84,7 @@ function stepsOf(
   const count = Math.min(clients, limits.clients);
   const most = Math.floor(limits.steps / count);
   // A busy leader hides some bugs, so the clients of replicas often work for only a part of the case.
-  const busyMs = lengthMs * (draw(chance(hasPeers ? 0.6 : 0.2)) ? draw(logUniform(0.1, 0.6)) : 1);
+  const busyMs = lengthMs * (draw(chance(hasPeers ? 0.4 : 0.2)) ? draw(logUniform(0.1, 0.6)) : 1);
   const fromMs = Math.floor(draw(fraction) * (lengthMs - busyMs));
   return firstNodes(count).flatMap((client) =>
     draw(beatsOf(unitMs * think, busyMs, most))
@@ -122,7 +122,7 @@ const volleysOf = (
 ): Request[] =>
   draw(cuesOf(scene, volleys, tracks, null)).flatMap(({ atMs, after, subject }) => {
     const nodes = recipientsOf(scene, volleys, subject, draw);
-    const count = draw(chance(0.3)) ? Math.ceil(volleys.burst * draw(fraction)) : 1;
+    const count = Math.ceil(volleys.burst * draw(logUniform(1 / 3, 1)));
     const sentAt = (ms: number, isRead?: boolean): Request[] =>
       nodes.map((node) => ({ atMs: atMs + ms, after, node, isRead }));
     if (volleys.echo === 0) return firstNodes(count).flatMap((nth) => sentAt(nth));

@@ -45,18 +45,18 @@ const ROTATIONS: Theme = {
     ...STEADY,
     length: logUniform(12, 48),
     // Only these clients repeat a write whose outcome is unknown.
-    clients: oneOf(0, 0, 0, 2, 2),
-    think: logUniform(0.5, 2),
+    clients: oneOf(0, 2),
+    think: logUniform(0.8, 2),
     warmUp: is(1),
     readShare: oneOf(0.2, 0.4),
     links: oneOf('fast', 'fast', 'fast', 'fast', 'slow'),
-    ending: weighted([12, 'healed'], [1, 'restart'], [2, 'turns'], [2, 'lasting']),
+    ending: weighted([10, 'healed'], [1, 'restart'], [2, 'turns'], [4, 'lasting']),
   },
   tracks: [
     [1,    ['partition', 'pause', 'crash'], { ...PLAIN, cue: is('beats'), period: logUniform(1, 1.7), aims: is(['other']), lasts: is('turns'), shapes: is(['isolate']) }],
     // A paused node still trusts its old role when it returns.
     [0.65, ['pause'],     { ...AT_ONCE, aims: is(['same']), lasts: is('cause') }],
-    [0.85, ['crash'],     { ...AT_ONCE, share: oneOf(0.3, 0.6, 1), aims: is(['other']), lasts: is('instant') }],
+    [0.9,  ['crash'],     { ...AT_ONCE, share: oneOf(0.3, 0.6, 1), aims: is(['other']), lasts: is('instant') }],
     // A node that stops receiving before it leaves gets old replies when it returns.
     [0.7,  ['partition'], { ...AT_ONCE, share: is(0.45), signs: is([-1]), lag: is(1.2), aims: is(['same']), lasts: is('cause'), shapes: is(['deaf']), resetShare: is(0) }],
     [0.5,  ['custom'],    { ...AT_ONCE, signs: is([-1]), lag: is(0.1), share: oneOf(0.2, 0.4), lasts: is('instant') }],
@@ -64,7 +64,8 @@ const ROTATIONS: Theme = {
   volleys: [
     // A node that returns gets its request before the messages that it has missed.
     [1,    { ...VOLLEY, signs: is([-1]), lag: logUniform(0.005, 0.02), recipients: is('others') }],
-    [0.6,  { ...VOLLEY, signs: is([1]), lag: is(1), recipients: is('others'), burst: weighted([7, 1], [1, 12]) }],
+    [0.6,  { ...VOLLEY, signs: is([1]), lag: is(1), recipients: is('others') }],
+    [0.1,  { ...VOLLEY, signs: is([1]), lag: is(1), recipients: is('others'), share: is(0.3), burst: is(12) }],
     // A write to a node that is about to leave may be only partly replicated.
     [0.35, { ...VOLLEY, cause: is('last'), share: is(0.6), signs: is([-1]), lag: is(0.01), recipients: is('subject') }],
   ],
@@ -86,14 +87,14 @@ const ECHOES: Usual<Volleys> = { ...VOLLEY, recipients: is('all'), echo: logUnif
 const ACTIONS: Theme = {
   conditions: {
     ...STEADY,
-    length: logUniform(4, 12),
+    length: logUniform(3.5, 8),
     links: oneOf('slow', 'slow', 'uneven'),
     ending: oneOf('healed', 'lasting'),
   },
   tracks: [
     [1,   ['custom'],    { ...PLAIN, cue: is('beats'), period: logUniform(0.6, 1.3), aims: is(['any', 'any', 'any', 'leader']), lasts: oneOf('instant', 'instant', 'duration') }],
-    [0.7, ['partition', 'pause'], { ...INTERRUPTS, ...FOLLOWS, lag: logUniform(0.01, 0.4) }],
-    [0.6, ['crash'],     { ...INTERRUPTS, ...FOLLOWS, lag: logUniform(0.01, 0.4), share: oneOf(0.3, 0.6) }],
+    [0.8, ['partition', 'pause'], { ...INTERRUPTS, ...FOLLOWS, lag: logUniform(0.01, 0.4), lasts: is('duration') }],
+    [0.5, ['crash'],     { ...INTERRUPTS, ...FOLLOWS, lag: logUniform(0.01, 0.4), share: oneOf(0.3, 0.6) }],
     [0.3, ['custom'],    { ...PLAIN, ...FOLLOWS, signs: is([1]), lag: logUniform(0.01, 0.2), lasts: is('instant') }],
   ],
   volleys: [
@@ -114,6 +115,17 @@ const OUTAGES: Theme = {
     [1, { ...ECHOES, signs: is([1]), lag: is(0.1), cause: is('last') }],
     [1, { ...ECHOES, signs: is([-1]), lag: is(0.5) }],
   ],
+};
+
+/** One node falls far behind, and is struck while it catches up. No election follows, which could repair it. */
+// prettier-ignore
+const LAGGARDS: Theme = {
+  conditions: { ...STEADY, length: logUniform(3, 5), warmUp: is(1), readShare: is(0.15), links: oneOf('slow', 'slow', 'uneven'), ending: oneOf('turns', 'turns', 'turns', 'restart') },
+  tracks: [
+    [1, ['partition', 'crash'], { ...PLAIN, cue: is('beats'), period: is(8), aims: is(['follower']), lasts: is('duration'), duration: is(1), spread: is(1.3), shapes: is(['isolate']), resetShare: is(1) }],
+    [1, ['crash', 'partition'], { ...PLAIN, ...FOLLOWS, edge: is('ends'), waits: is(true), share: is(1), signs: is([1]), lag: logUniform(0.3, 1), aims: is(['same']), lasts: is('instant'), resetShare: is(1) }],
+  ],
+  volleys: [[1, { ...VOLLEY, signs: is([1]), lag: is(0.1), recipients: is('leader'), burst: is(120) }]],
 };
 
 const EVERYWHERE: Usual<Track> = {
@@ -137,7 +149,9 @@ const WORKDAYS: Theme = {
     [0.7, ['crash'],       { ...EVERYWHERE, period: is(6), duration: is(0.3) }],
     [0.7, ['pause'],       { ...EVERYWHERE, period: is(9), duration: is(6), spread: is(4) }],
     [0.7, ['partition'],   { ...EVERYWHERE, period: is(4), lasts: is('instant'), resetShare: is(1) }],
-    [0.7, ['client-link'], { ...EVERYWHERE, period: is(4), duration: is(2), cue: oneOf('calls', 'beats') }],
+    [0.4, ['client-link'], { ...EVERYWHERE, period: is(4), duration: is(2) }],
+    // A client repeats a request that has taken effect.
+    [0.5, ['client-link'], { ...PLAIN, cue: is('beats'), period: is(2), spansRoles: is(false), aims: is(['any']), lasts: is('duration'), duration: is(1) }],
     // Retries run out, and leases expire.
     [0.5, ['partition'],   { ...EVERYWHERE, period: is(30), duration: is(12), spread: is(3), resetShare: is(0.6) }],
   ],
@@ -161,7 +175,8 @@ export function themesOf({ stage, hasPeers, server }: SwarmSettings): Arbitrary<
   return weighted(
     [14, ROTATIONS],
     [hasActions ? 72 : 0, ACTIONS],
-    [hasActions ? 7 : 1, OUTAGES],
+    [hasActions ? 6 : 1, OUTAGES],
+    [hasActions ? 10 : 1, LAGGARDS],
     [stage.hasLeader ? 2 : 16, NO_THEME],
   );
 }

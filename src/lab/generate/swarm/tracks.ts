@@ -23,6 +23,8 @@ import { groupOf } from './configuration.ts';
 
 type Track = Configuration['tracks'][number];
 
+const CLIENTS_WEIGHT = 12;
+
 /** Generates the nodes that a track may strike: those of one role, or all. */
 function poolOf(
   { stage, hasPeers }: Scene,
@@ -36,8 +38,9 @@ function poolOf(
       (node) => roleOf(stage, node) === first && !(lasts === 'turns' && isSpare(stage, node)),
     ),
   );
-  // The largest role is the likeliest to consist of replicas.
-  const weightOf = ({ length }: readonly number[]): number => (hasPeers ? length ** 2 : 1);
+  // The largest role is the likeliest to consist of replicas, and only the first one is sure to have clients.
+  const weightOf = (role: readonly number[]): number =>
+    hasPeers ? role.length ** 2 : kind === 'client-link' && role.includes(0) ? CLIENTS_WEIGHT : 1;
   return spansRoles && roles.length > 1
     ? oneOf(allowed)
     : weighted(...roles.map((role) => [weightOf(role), role] as const));
