@@ -57,8 +57,8 @@ export const FAMILIES: readonly Family[] = [
   family('single faults',  always,         rowCases,       [ 6,   25,     4,     30,     25,       3,      8]),
   family('points',         always,         pointCases,     [ 4,   50,    42,      5,     25,       5,     17]),
   family('held writes',    withoutPeers,   heldWrites,     [ 0,    0,    14,      0,      0,       1,      5]),
-  family('swarm',          hasSwarm,       swarmCases,     [82,   25,    40,     95,     60,      87,     70]),
-  family('catch-ups',      withPeers,      catchUpCases,   [ 8,    0,     0,     12,      0,       4,      0]),
+  family('swarm',          hasSwarm,       swarmCases,     [78,   25,    40,     95,     60,      87,     70]),
+  family('catch-ups',      withPeers,      catchUpCases,   [12,    0,     0,     12,      0,       4,      0]),
   family('many writes',    always,         manyWriteCases, [ 0,    0,     0,     20,     15,       2,      2]),
   family('random',         whenNarrowed,   null,           [10,   25,    10,     20,     30,      87,     70]),
 ];
