@@ -8,5 +8,5 @@ export type { LockInspector, Protocol, Received, Request, Response } from './pro
 export { Reader } from './reader.ts';
 export { redis } from './redis.ts';
 export { encodeCommand } from './redis-commands.ts';
-export { foldStatement, shorten, toOneLine } from './text.ts';
+export { foldStatement, shorten, toOneLine, withCache } from './text.ts';
 export { Alarm, withinTime } from './wait.ts';

@@ -25,7 +25,7 @@ import { HANDSHAKE, UNUSED_NAME } from './protocol.ts';
 import type { Parser, Reader } from './reader.ts';
 import { Fields } from './reader.ts';
 import type { Column } from './sql.ts';
-import { SqlResult, formatStatement, guessIdSource, sqlRequest } from './sql.ts';
+import { SqlResult, classifySql, formatStatement, guessIdSource } from './sql.ts';
 
 interface Statement {
   readonly text: string;
@@ -77,17 +77,20 @@ const portalOf = (statement: Statement): Portal => ({ statement, parameters: [],
 function* readMessage(reader: Reader): Parser<readonly [type: string, fields: Fields]> {
   const header = yield* reader.take(5);
   const body = yield* reader.take(header.readInt32BE(1) - 4);
-  return [header.toString('latin1', 0, 1), new Fields(body)];
+  return [String.fromCharCode(header.readUInt8()), new Fields(body)];
 }
 
-const readList = <T>(fields: Fields, read: (index: number) => T): T[] =>
-  Array.from({ length: fields.take(2).readUInt16BE() }, (_, index) => read(index));
+function readList<T>(fields: Fields, read: (index: number) => T): T[] {
+  const items: T[] = [];
+  for (const length = fields.uintBE(2); items.length < length;) items.push(read(items.length));
+  return items;
+}
 
 function readCell(fields: Fields, isBinary: boolean, type = 0): Cell {
-  const length = fields.take(4).readInt32BE();
+  const length = fields.intBE(4);
   if (length < 0) return null;
+  if (!isBinary) return fields.text(length);
   const bytes = fields.take(length);
-  if (!isBinary) return bytes.toString();
   if (INTEGER_TYPES.includes(type))
     return String(length === 8 ? bytes.readBigInt64BE() : bytes.readIntBE(0, length));
   return bytes.every((byte) => byte >= 32 && byte < 127)
@@ -101,7 +104,7 @@ const isBinaryAt = (formats: readonly number[], index: number): boolean =>
 
 function readError(fields: Fields): string {
   const parts = new Map<string, string>();
-  while (fields.remaining > 1) parts.set(fields.take(1).toString(), fields.string());
+  while (fields.remaining > 1) parts.set(fields.text(1), fields.string());
   return `${parts.get('M')} (${parts.get('C')})`;
 }
 
@@ -157,10 +160,12 @@ class PostgresCodec implements Codec<PostgresRequest> {
       const describe = (): string =>
         executed.map((each) => formatStatement(each.statement.text, each.parameters)).join('; ');
       const parameters = (): readonly Cell[] => executed[0]?.parameters ?? [];
+      const { kind, label, holdsSession } = classifySql(executed[0]?.statement.text ?? '');
       return {
-        ...sqlRequest(executed[0]?.statement.text ?? '', parameters),
+        kind: executed.length === 0 ? 'silent' : kind,
+        label,
+        holdsSession,
         describe,
-        ...(executed.length === 0 && { kind: 'silent' }),
         content: { sql: executed.map(({ statement }) => statement.text).join('\n;'), parameters },
         isOwn,
         ending: type,
@@ -179,7 +184,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
     if (type === 'Q') return portalOf({ text: fields.string(), columns: [] });
     if (type === 'E') return findPortal(fields.string());
     if (type === 'D' || type === 'C') {
-      const kind = fields.take(1).toString();
+      const kind = fields.text(1);
       const name = fields.string();
       const portal = kind === 'S' ? portalOf(statementOf(name)) : findPortal(name);
       if (type === 'C') (kind === 'S' ? this.#statements : this.#portals).delete(name);
@@ -192,7 +197,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
       return portalOf(statementOf(name));
     }
     const statement = statementOf(fields.string());
-    const readFormats = (): number[] => readList(fields, () => fields.take(2).readInt16BE());
+    const readFormats = (): number[] => readList(fields, () => fields.intBE(2));
     const formats = readFormats();
     const parameters = readList(fields, (index) => readCell(fields, isBinaryAt(formats, index)));
     this.#portals.set(name, { statement, parameters, formats: readFormats() });
@@ -212,8 +217,8 @@ class PostgresCodec implements Codec<PostgresRequest> {
     // postgres.js describes a statement, without Sync, before it executes it.
     if (request.kind === 'scheduled') this.#isReady = false;
     for (let step = 0; request.ending !== 'H' || step < request.steps.length;) {
-      const header = yield* reader.peek(5);
-      if (request.isOwn === true && header.toString('latin1', 0, 1) === 'A') {
+      const header = request.isOwn === true ? yield* reader.peek(5) : null;
+      if (header?.toString('latin1', 0, 1) === 'A') {
         const bytes = yield* reader.peek(1 + header.readInt32BE(1));
         notifications.push({ ...(yield* this.#readNotification(reader)), bytes });
         continue;
@@ -224,7 +229,7 @@ class PostgresCodec implements Codec<PostgresRequest> {
       const portal = request.steps[request.ending === 'Q' ? 0 : step];
       if (portal !== undefined) this.#collect(type, fields, portal, result);
       if ('123nTCIs'.includes(type)) step++;
-      if (type === 'R' && !FINAL_AUTHENTICATION_CODES.includes(fields.take(4).readInt32BE()))
+      if (type === 'R' && !FINAL_AUTHENTICATION_CODES.includes(fields.intBE(4)))
         return { ...result.toResponse(), continuesHandshake: true };
       if (type === 'E') {
         result.fail(readError(fields));
@@ -232,20 +237,20 @@ class PostgresCodec implements Codec<PostgresRequest> {
         if (this.#isSkipping || request.kind === 'handshake') break;
       }
       if (type === 'Z') {
-        this.#status = fields.take(1).toString();
+        this.#status = fields.text(1);
         this.#isReady = true;
         this.#isSkipping = false;
       }
       if ('ZGW'.includes(type)) break;
     }
-    return { ...result.toResponse(), notifications };
+    return Object.assign(result.toResponse(), { notifications });
   }
 
   *#readNotification(reader: Reader): Parser<Response> {
     const [type, fields] = yield* readMessage(reader);
     if (type !== 'A') return { isNotification: true, describe: () => 'notice' };
     this.#hasListened = true;
-    fields.take(4);
+    fields.skip(4);
     const text = formatStatement(`notify ${fields.string()}`, [fields.string()]);
     return { isNotification: true, describe: () => text };
   }
@@ -267,10 +272,12 @@ class PostgresCodec implements Codec<PostgresRequest> {
     if (type !== 'T') return;
     statement.columns = readList(fields, () => {
       const name = fields.string();
-      const info = fields.take(18);
-      const source = `${info.readUInt32BE()}.${info.readInt16BE(4)}`;
+      const source = `${fields.uintBE(4)}.${fields.intBE(2)}`;
+      const columnType = fields.uintBE(4);
+      // The type's size and modifier, and the format.
+      fields.skip(8);
       const idSource = this.#generatedColumns[source] ?? guessIdSource(name);
-      return { name, type: info.readUInt32BE(6), idSource };
+      return { name, type: columnType, idSource };
     });
   }
 

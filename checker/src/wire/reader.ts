@@ -54,9 +54,8 @@ export class Reader {
 
   *take(length: number): Parser<Buffer> {
     if (!(length >= 0)) throw new RangeError(`a message has the invalid length ${length}`);
-    const bytes = yield* this.peek(length);
-    this.#position += length;
-    return bytes;
+    while (this.#end - this.#position < length) yield;
+    return this.#buffer.subarray(this.#position, (this.#position += length));
   }
 
   /** Reads a line that ends with CRLF, and returns it without the ending. */
@@ -99,10 +98,28 @@ export class Fields {
     return this.#bytes.subarray(this.#offset, (this.#offset += length));
   }
 
+  // A view from `take` costs more than most values, so the frequent ones are read in place.
+
+  intBE(length: number): number {
+    return this.#bytes.readIntBE((this.#offset += length) - length, length);
+  }
+
+  uintBE(length: number): number {
+    return this.#bytes.readUIntBE((this.#offset += length) - length, length);
+  }
+
+  text(length: number): string {
+    return this.#bytes.toString('utf8', this.#offset, (this.#offset += length));
+  }
+
+  skip(length: number): void {
+    this.#offset += length;
+  }
+
   /** Reads a string that ends with a zero byte. */
   string(): string {
     const end = this.#bytes.indexOf(0, this.#offset);
-    const text = this.take(end < 0 ? this.remaining : end - this.#offset).toString();
+    const text = this.text(end < 0 ? this.remaining : end - this.#offset);
     this.#offset++;
     return text;
   }

@@ -1,6 +1,7 @@
 /** Names and describes SQL statements and their results, for both SQL protocols. */
 
 import type { Cell, GeneratedId, IdSource, Request, Response, Summary } from './protocol.ts';
+import { withCache } from './text.ts';
 
 export interface Column {
   readonly name: string;
@@ -20,11 +21,9 @@ const ROWS_SHOWN = 3;
 export const guessIdSource = (name: string): IdSource | undefined =>
   /^(id|nextval)$/.test(name) ? { table: '', column: name === 'id' ? name : '' } : undefined;
 
-export function sqlRequest(
-  text: string,
-  parameters: () => readonly Cell[],
-  database?: () => string,
-): Request {
+type SqlClass = Required<Pick<Request, 'kind' | 'label' | 'holdsSession'>>;
+
+export const classifySql = withCache((text): SqlClass => {
   const code = text.replaceAll(/\/\*[^]*?\*\/|--.*/g, ' ');
   const [, verb = 'sql', word] = /(\w+)(?:\s+([a-z_]+)\b)?/i.exec(code) ?? [];
   const table = /\b(?:from|into|update)\s+(?:[\w"`]+\.)?["`]?(\w+)/i.exec(code)?.[1] ?? word;
@@ -33,6 +32,16 @@ export function sqlRequest(
     kind: DRIVER_STATEMENT.test(code) ? 'silent' : 'scheduled',
     label,
     holdsSession: SESSION_LOCK.test(code),
+  };
+});
+
+export function sqlRequest(
+  text: string,
+  parameters: () => readonly Cell[],
+  database?: () => string,
+): Request {
+  return {
+    ...classifySql(text),
     describe: () => formatStatement(text, parameters()),
     content: { sql: text, parameters, ...(database && { database }) },
   };
@@ -41,9 +50,11 @@ export function sqlRequest(
 const formatCell = (cell: Cell): string =>
   cell === null || /^-?\d+(\.\d+)?$/.test(cell) ? String(cell) : JSON.stringify(cell);
 
+const collapseSpaces = withCache((text) => text.replaceAll(/\s+/g, ' ').trim());
+
 export function formatStatement(text: string, parameters: readonly Cell[]): string {
   const list = parameters.length === 0 ? '' : ` [${parameters.map(formatCell).join(', ')}]`;
-  return text.replaceAll(/\s+/g, ' ').trim() + list;
+  return collapseSpaces(text) + list;
 }
 
 /** Collects the results of one request, which may contain several statements. */

@@ -14,8 +14,26 @@ const COLUMN_LIST = new RegExp(
 );
 const COLUMN_LIST_LENGTH_MAX = 40;
 
+const CACHE = { entries: 200, textLength: 10_000 } as const;
+
+/** A program sends the same few statements thousands of times. `convert` must be pure. */
+export function withCache<T>(convert: (text: string) => T): (text: string) => T {
+  const cache = new Map<string, T>();
+  return (text) => {
+    const known = cache.get(text);
+    if (known !== undefined) return known;
+    if (cache.size >= CACHE.entries) cache.clear();
+    const result = convert(text);
+    if (text.length <= CACHE.textLength) cache.set(text, result);
+    return result;
+  };
+}
+
+/** A single space needs no replacement, and matching each one would be slow. */
+const GAP = /[\p{Cc}\s]{2,}|\p{Cc}|[^\S ]/gu;
+
 /** Control characters become spaces, so that data cannot affect a terminal. */
-export const toOneLine = (text: string): string => text.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim();
+export const toOneLine = (text: string): string => text.replaceAll(GAP, ' ').trim();
 
 /** Cuts the middle out of a long text. */
 export const shorten = (text: string, length = LENGTH_MAX): string =>

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Request } from '#wire';
-import { foldStatement, Reader, shorten, toOneLine } from '#wire';
+import { foldStatement, Reader, shorten, toOneLine, withCache } from '#wire';
 import type { DatabaseKind } from '../definition.ts';
 import { ENGINES } from './engines.ts';
 import { databaseUrl } from './url.ts';
@@ -17,7 +17,6 @@ export interface Statement {
 
 const SITE_LENGTH_MAX = 100;
 const DIGEST_LENGTH = 8;
-const CACHE = { entries: 200, textLength: 10_000 } as const;
 
 function nameCommand([command = '', first = '']: readonly string[]): string {
   const name = command.toUpperCase();
@@ -26,17 +25,6 @@ function nameCommand([command = '', first = '']: readonly string[]): string {
     ? first
     : createHash('sha1').update(first, 'latin1').digest('hex');
   return `EVAL ${digest.slice(0, DIGEST_LENGTH)}`;
-}
-
-/** A program that polls sends the same few statements thousands of times. */
-function withCache(convert: (text: string) => string): (text: string) => string {
-  const cache = new Map<string, string>();
-  return (text) => {
-    if (cache.size >= CACHE.entries) cache.clear();
-    const result = cache.get(text) ?? convert(text);
-    if (text.length <= CACHE.textLength) cache.set(text, result);
-    return result;
-  };
 }
 
 const toName = (text: string): string =>
