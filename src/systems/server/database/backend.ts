@@ -1,8 +1,12 @@
 // Controls the process that serves one PostgreSQL session. This needs /proc, and does nothing without it.
 
-import { setImmediate } from 'node:timers/promises';
+import { Alarm } from '#wire';
 import { hasProc } from '../../../platform/host.ts';
 import { readProc } from '../../../platform/proc.ts';
+
+/** A wake-up usually takes less than the shortest timer, so the first pauses block the thread instead. */
+const PAUSE_MS = { first: 0.1, timer: 1 } as const;
+const NEVER_NOTIFIED = new Int32Array(new SharedArrayBuffer(4));
 
 export class Backend {
   readonly pid: number;
@@ -29,10 +33,12 @@ export class Backend {
 
   /** Waits until the process has nothing to do. Resolves to false if it has exited. */
   async untilAsleep(): Promise<boolean> {
-    while (hasProc) {
+    for (let ms: number = PAUSE_MS.first; hasProc; ms *= 2) {
       const state = this.#readState();
       if (!'RD'.includes(state)) return !'XZ'.includes(state);
-      await setImmediate();
+      // Polling without a pause would take the CPU from the process on a busy machine.
+      if (ms < PAUSE_MS.timer) Atomics.wait(NEVER_NOTIFIED, 0, 0, ms);
+      else await new Alarm().sleep(PAUSE_MS.timer);
     }
     return true;
   }

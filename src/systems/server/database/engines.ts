@@ -84,6 +84,10 @@ const STORED_SQL = `select pg_get_expr(adbin, adrelid) from pg_attrdef
 const readText = async (inspector: LockInspector, ...words: string[]): Promise<string> =>
   (await inspector.read(words)).flat().join('\n');
 
+/** Returns the functions, rules, defaults and settings that users have stored in one PostgreSQL database. */
+export const readStoredSql = (inspector: LockInspector): Promise<string> =>
+  readText(inspector, STORED_SQL);
+
 const REDIS_USERS = 'users.conf';
 
 /** Redis keeps its users only in memory, so they are added to the configuration of later starts. */
@@ -121,7 +125,7 @@ export const ENGINES: Readonly<Record<DatabaseKind, Engine>> = {
           "select 1 from pg_stat_activity where backend_type = 'client backend'",
         ])
       ).length,
-    storesClockUse: async (inspector) => usesSqlClock(await readText(inspector, STORED_SQL)),
+    storesClockUse: async (inspector) => usesSqlClock(await readStoredSql(inspector)),
   },
   redis: {
     protocol: redis,

@@ -1,16 +1,18 @@
 // Runs a real database server in lockstep with a simulation. Only one request runs at a time, and each step
 // lasts until the server has nothing left to do.
 
-import type { LockInspector, Received, Request } from '#wire';
+import type { Received, Request } from '#wire';
 import { UnsupportedError, withinTime } from '#wire';
 import type { DatabaseKind, Role } from '../definition.ts';
 import { ENGINES } from './engines.ts';
 import type { Client, LinkHost } from './link.ts';
 import { Link } from './link.ts';
+import { LockWaits } from './lock-waits.ts';
 import { DatabaseServer } from './server.ts';
 import type { Snapshot } from './snapshot.ts';
 import { snapshotOf } from './snapshot.ts';
 import { rewriteRequest } from './sql-clock.ts';
+import { TimeoutSettings } from './timeout-settings.ts';
 import { DEFAULT_WAITS } from '../waits.ts';
 
 export interface Clock {
@@ -27,13 +29,24 @@ const clockError = (cause: string): Error =>
     `${cause} depends on the server's clock, which does not follow virtual time on this machine. Install faketime on Linux`,
   );
 
+/** Starts the next request of the first link that has one. Returns null if none has. */
+function startAny(links: readonly Link[]): Promise<void> | null {
+  for (const link of links) {
+    const started = link.startNext();
+    if (started !== null) return started;
+  }
+  return null;
+}
+
 export class Lockstep {
   readonly kind: DatabaseKind;
   readonly #server: DatabaseServer;
   readonly #snapshot: Snapshot;
   readonly #links = new Map<Client, Link>();
   readonly #ended = new WeakSet<Client>();
-  #running: { readonly inspector: LockInspector; readonly clock: Clock } | null = null;
+  #running: { readonly host: LinkHost; readonly clock: Clock } | null = null;
+  /** It outlasts a crash, as do the functions that the run has created. */
+  #timeouts = new TimeoutSettings();
   #mayHaveKilled = false;
 
   private constructor(server: DatabaseServer, snapshot: Snapshot) {
@@ -49,12 +62,27 @@ export class Lockstep {
 
   /** A run's first start restores the state after `setup`. A later one recovers from the files. */
   async start(clock: Clock, isFirst: boolean): Promise<void> {
-    const { data, storesClockUse } = this.#snapshot;
+    const { data, storesClockUse, storedSql } = this.#snapshot;
     if (storesClockUse) throw clockError('the result of `setup`');
     await this.#server.stop();
     this.#links.clear();
-    if (isFirst) this.#server.files.restore(data);
-    this.#running = { clock, inspector: await this.#server.start(clock.epochMs()) };
+    if (isFirst) {
+      this.#server.files.restore(data);
+      this.#timeouts = new TimeoutSettings();
+      this.#timeouts.read(storedSql);
+    }
+    const inspector = await this.#server.start(clock.epochMs());
+    const host: LinkHost = {
+      kind: this.kind,
+      url: this.#server.url,
+      inspector,
+      waits: new LockWaits(inspector),
+      timeouts: this.#timeouts,
+      nowMs: clock.nowMs,
+      serverMicros: () => this.#server.micros,
+      prepare: (request, link) => this.#prepare(request, link, clock),
+    };
+    this.#running = { host, clock };
   }
 
   /** Shuts down cleanly, and passes the server's last messages to its clients. */
@@ -82,6 +110,8 @@ export class Lockstep {
       if (pattern.test(text)) throw new UnsupportedError(feature);
     if (!this.#snapshot.hasVirtualClock && usesClock(text)) throw clockError(request.describe());
     this.#mayHaveKilled = text.includes('pg_terminate_backend');
+    if (backend !== null) this.#timeouts.read(text);
+    if (request.cancels !== undefined) this.#timeouts.isUnpredictable = true;
     this.#server.setTime(clock.epochMs());
     if (replacesClock)
       this.#server.startStatement(backend.pid, session.codec.rollback?.() === null);
@@ -91,16 +121,7 @@ export class Lockstep {
   /** Queues a client's bytes for the next step. Null ends its connection. */
   receive(client: Client, bytes: Buffer | null): void {
     if (this.#running === null || this.#ended.has(client)) return;
-    const { inspector, clock } = this.#running;
-    const host: LinkHost = {
-      kind: this.kind,
-      url: this.#server.url,
-      inspector,
-      nowMs: clock.nowMs,
-      serverMicros: () => this.#server.micros,
-      prepare: (request) => this.#prepare(request, link, clock),
-    };
-    const link: Link = this.#links.get(client) ?? new Link(host, client);
+    const link = this.#links.get(client) ?? new Link(this.#running.host, client);
     this.#links.set(client, link);
     if (bytes === null) link.requests.hasEnded = true;
     else link.requests.push(bytes);
@@ -118,13 +139,11 @@ export class Lockstep {
     const links = [...this.#links.values()];
     this.#server.setTime(clock.epochMs());
     for (const link of links) if (link.mayHaveTimedOut) await link.checkIdleTimeout();
-    const startAny = async (): Promise<boolean> => {
-      for (const link of links) if (await link.startNext()) return true;
-      return false;
-    };
-    await startAny();
-    do await this.#settle(links);
-    while (await startAny());
+    let started = startAny(links);
+    do {
+      await started;
+      await this.#settle(links);
+    } while ((started = startAny(links)) !== null);
     for (const { request, backend, sinceMs } of links) {
       if (request === null) continue;
       if (request.label.startsWith('wait')) throw new UnsupportedError('WAIT for a replica');
@@ -144,14 +163,15 @@ export class Lockstep {
       await this.#collect();
       const blocked = links.filter(({ request }) => request !== null);
       for (const link of blocked.sort((left, right) => left.sinceMs - right.sinceMs))
-        if (await link.resume()) isBusy = true;
+        if (!link.isStuck && (await link.resume())) isBusy = true;
     }
   }
 
   async #collect(): Promise<void> {
     for (const [client, link] of this.#links) {
-      await link.collect(this.#mayHaveKilled);
+      if (this.#mayHaveKilled || link.mayHaveNews) await link.collect(this.#mayHaveKilled);
       if (!link.session.isClosed) continue;
+      if (link.backend !== null) this.#running?.host.waits.forget(link.backend.pid);
       this.#links.delete(client);
       this.#ended.add(client);
       client.onEnd();

@@ -4,7 +4,13 @@ import type { LockInspector } from '#wire';
 import { Alarm, withinTime } from '#wire';
 import { HostError } from '../../../lab/run/system.ts';
 import type { DatabaseKind, Role } from '../definition.ts';
-import { ENGINES, saveRedisUsers, SEED_EXTENSION_UUIDS, SEED_UUIDS } from './engines.ts';
+import {
+  ENGINES,
+  readStoredSql,
+  saveRedisUsers,
+  SEED_EXTENSION_UUIDS,
+  SEED_UUIDS,
+} from './engines.ts';
 import { DatabaseServer } from './server.ts';
 import { REPLACE_CLOCK, rewriteSchema } from './sql-clock.ts';
 import { DEFAULT_WAITS } from '../waits.ts';
@@ -15,6 +21,8 @@ export interface Snapshot {
   readonly hasVirtualClock: boolean;
   /** Whether data or code that `setup` stored may depend on the real clock. */
   readonly storesClockUse: boolean;
+  /** The code that `setup` stored in a simulated PostgreSQL server. It may set timeouts. */
+  readonly storedSql: string;
 }
 
 const DISCONNECT = { pollMs: 10, pollsMax: 500 } as const;
@@ -42,42 +50,51 @@ async function untilDisconnected(kind: DatabaseKind, inspector: LockInspector): 
   }
 }
 
-/** Completes the replacement of PostgreSQL's clock. Resolves to true if a schema still uses the real one. */
-async function rewriteSchemas(server: DatabaseServer, inspector: LockInspector): Promise<boolean> {
-  let usesClock = false;
+/** Returns the stored code of all of PostgreSQL's databases, after completing the replacement of its clock. */
+async function finishSchemas(
+  server: DatabaseServer,
+  inspector: LockInspector,
+  replacesClock: boolean,
+): Promise<string> {
+  const texts: string[] = [];
   for (const [name] of await inspector.read(['select datname from pg_database where datallowconn']))
-    usesClock ||= await server.inDatabase(String(name), async (database) => {
-      // A copy of template0 lacks the replacements.
-      const [found] = await database.read(["select 1 from pg_proc where proname = 'real_now'"]);
-      if (found === undefined) await database.read([REPLACE_CLOCK]);
-      await rewriteSchema(database);
-      return ENGINES.postgres.storesClockUse(database);
+    await server.inDatabase(String(name), async (database) => {
+      if (replacesClock) {
+        // A copy of template0 lacks the replacements.
+        const [found] = await database.read(["select 1 from pg_proc where proname = 'real_now'"]);
+        if (found === undefined) await database.read([REPLACE_CLOCK]);
+        await rewriteSchema(database);
+      }
+      texts.push(await readStoredSql(database));
     });
-  return usesClock;
+  return texts.join('\n');
 }
 
 async function createSnapshot(role: Role, epochMs: number | null): Promise<Snapshot> {
   const kind = role.database as DatabaseKind;
-  const seedsUuids = kind === 'postgres' && epochMs !== null;
+  const isSimulatedPostgres = kind === 'postgres' && epochMs !== null;
   const server = await DatabaseServer.create(kind, epochMs !== null);
   try {
     await server.initialize();
     const inspector = await server.start(epochMs ?? 0);
     const hasVirtualClock = 1000 * (await ENGINES[kind].readClock(inspector)) === epochMs;
-    const replacesClock = seedsUuids && !hasVirtualClock;
+    const replacesClock = isSimulatedPostgres && !hasVirtualClock;
     for (const name of replacesClock ? ['postgres', 'template1'] : [])
       await server.inDatabase(name, (database) => database.read([REPLACE_CLOCK]));
-    if (seedsUuids) await inspector.read([SEED_UUIDS]);
+    if (isSimulatedPostgres) await inspector.read([SEED_UUIDS]);
     await runSetup(role, server.url);
     await untilDisconnected(kind, inspector);
-    if (seedsUuids) await inspector.read([SEED_EXTENSION_UUIDS]);
+    if (isSimulatedPostgres) await inspector.read([SEED_EXTENSION_UUIDS]);
     if (kind === 'redis') await saveRedisUsers(inspector, server.files.data);
+    const storedSql = isSimulatedPostgres
+      ? await finishSchemas(server, inspector, replacesClock)
+      : '';
     const storesClockUse = replacesClock
-      ? await rewriteSchemas(server, inspector)
+      ? ENGINES[kind].usesClock(storedSql)
       : !hasVirtualClock && (await ENGINES[kind].storesClockUse(inspector));
     // After a clean shutdown, PostgreSQL starts without recovery.
     await server.stop(true);
-    return { data: server.files.data, hasVirtualClock, storesClockUse };
+    return { data: server.files.data, hasVirtualClock, storesClockUse, storedSql };
   } finally {
     await server.dispose();
   }
