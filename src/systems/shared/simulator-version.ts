@@ -4,4 +4,4 @@
  * Trace hashes are comparable only within one version. Raise it with every change that gives a scenario
  * another trace.
  */
-export const SIMULATOR_VERSION = 2;
+export const SIMULATOR_VERSION = 3;
