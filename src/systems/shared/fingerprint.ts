@@ -27,3 +27,27 @@ export function fingerprintOf(value: unknown): string {
   const text = textOf(value);
   return text.length > TEXT_MAX ? createHash('sha1').update(text).digest('hex') : text;
 }
+
+/** Deeper values may contain themselves. */
+const COPY_DEPTH_MAX = 8;
+
+/**
+ * Whether two values are equal plain data. It is false if they share an object, because that object may
+ * have changed since the older value was seen.
+ */
+export function isCopyOf(value: unknown, other: unknown, depth = 0): boolean {
+  if (typeof value !== 'object' || value === null) return Object.is(value, other);
+  if (typeof other !== 'object' || other === null || other === value) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype !== Object.prototype && prototype !== Array.prototype) return false;
+  if (prototype !== Object.getPrototypeOf(other) || depth === COPY_DEPTH_MAX) return false;
+  const keys = Object.keys(value);
+  const otherKeys = Object.keys(other);
+  return (
+    keys.length === otherKeys.length &&
+    keys.every(
+      (key, at) =>
+        key === otherKeys[at] && isCopyOf(value[key as never], other[key as never], depth + 1),
+    )
+  );
+}
