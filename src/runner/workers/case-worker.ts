@@ -69,7 +69,7 @@ async function startRunner(task: CaseTask, signal?: AbortSignal): Promise<CaseRu
   const { system: systemArg, cwd, host = 'sim', replicas, limits } = task;
   const system = await loadSystem({ cwd }, systemArg);
   if (task.out !== undefined) saveStartLogsIn(system, task.out);
-  if (isKvpaxosSystem(system)) tuneV8();
+  if (host === 'sim' || isKvpaxosSystem(system)) tuneV8();
   const generator = newGenerator({
     ...limits,
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
