@@ -75,7 +75,8 @@ export class Connections {
     if (this.#isAbandoned) return new Promise(() => undefined);
     if (owner !== OBSERVER) this.requestCount++;
     const abort = rejectOnAbort(signal);
-    const target = { ...node.address, signal, ...this.#shared };
+    // V8 is ten times slower to extend an object that begins with a spread.
+    const target = { signal, ...node.address, ...this.#shared };
     if (this.#definition.connect === undefined) return Promise.race([request(target), abort]);
     const key = `${String(owner)} ${String(node.address.id)}`;
     if (this.#open.get(key)?.group !== node.program.group) this.#close(key);
@@ -84,7 +85,7 @@ export class Connections {
       throw new ConnectFailure(error);
     });
     try {
-      return await Promise.race([request({ ...target, client }), abort]);
+      return await Promise.race([request({ client, ...target }), abort]);
     } catch (error) {
       // The connection may be broken, or may still deliver the response to this request.
       if (!isRefusal(error)) this.#close(key);

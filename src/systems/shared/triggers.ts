@@ -42,7 +42,7 @@ export class Triggers {
     const key = keyOf(event);
     const occurrences = this.#occurrences.get(key) ?? [];
     this.#occurrences.set(key, occurrences);
-    occurrences.push({ ...event, atMs });
+    occurrences.push({ atMs, ...event });
     const waiting = this.#waiting.get(key);
     for (const [action, trigger] of waiting ?? []) {
       if (this.find(trigger) === undefined) continue;

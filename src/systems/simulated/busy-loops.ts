@@ -85,8 +85,8 @@ export class BusyLoops implements LoopWatcher {
   }
 
   onSend(from: Machine, to: number, isRequest: boolean, parts: readonly Buffer[]): number {
-    const peer = this.#environment.machines[to];
-    if (from.id < 0 || peer === undefined || !this.#settings.isWaiting()) return 0;
+    const peer = from.id < 0 || to < 0 ? undefined : this.#environment.machines[to];
+    if (peer === undefined || !this.#settings.isWaiting()) return 0;
     const loop = isRequest ? this.#loopOf(from, peer) : this.#loopOf(peer, from);
     const { known } = loop;
     const message = known && Buffer.concat(parts).toString('latin1').replace(VOLATILE, '');

@@ -113,12 +113,19 @@ async function* ticks(
   }
 }
 
+/** The stack would show only the clock's own frames, and collecting it costs more than the abort. */
+function timeoutReason(): DOMException {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
+  Error.stackTraceLimit = stackTraceLimit;
+  return reason;
+}
+
 function timeoutSignal(clock: VirtualClock, delay: number): unknown {
   if (typeof delay !== 'number' || delay !== delay >>> 0) return NATIVE;
   const controller = new AbortController();
-  const abort = (): void =>
-    controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-  new Timeout(clock, 'signal', abort, delay).unref();
+  new Timeout(clock, 'signal', () => controller.abort(timeoutReason()), delay).unref();
   return controller.signal;
 }
 
