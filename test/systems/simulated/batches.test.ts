@@ -24,3 +24,14 @@ it('fills its batches, however long a simulated process has been up', async () =
   expect(world.steps).toBe(1000);
   expect(batches).toBeLessThan(20);
 });
+
+it('runs the events of the network without immediates of their own', async () => {
+  const world = new World(1, Infinity);
+  for (let atMs = 0; atMs < 1000; atMs++) world.schedule(atMs, null, () => {});
+  let batches = 0;
+  await world.run(
+    () => false,
+    () => batches++,
+  );
+  expect([world.steps, batches]).toEqual([1000, 1]);
+});

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { bothHosts } from './both-hosts.ts';
+import { programWith } from './programs.ts';
 import { interpreter } from './sequences.ts';
 import { scenarioWith } from './systems.ts';
 
@@ -75,4 +76,16 @@ it('the simulated `fetch` closes a silent connection at the times of undici', as
   const { history } = await host.execute(scenarioWith(polls));
   await host.stop();
   expect(history.at(-1)?.output).toEqual(cases.map(([, outcome]) => outcome));
+});
+
+it('a recording names the line of a `fetch` that opens a connection', async () => {
+  const { system } = programWith(
+    "const handle = (key) => void (key === 'x' && fetch(`http://127.0.0.1:${process.argv[2]}/y`))",
+  );
+  const host = await system.start('sim');
+  const reads = [0, 50].map((afterMs) => ({ kind: 'get', key: 'x', afterMs }));
+  const { recording } = await host.execute(scenarioWith(reads), { recording: true });
+  await host.stop();
+  const request = recording?.steps.find(({ label }) => label === 'GET /y');
+  expect(request?.places[0]).toBe('server.cjs:1');
 });

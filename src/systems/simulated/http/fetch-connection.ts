@@ -1,6 +1,7 @@
 // Sends the requests of a simulated `fetch` over pooled connections, with the timeouts of undici. A
 // `net.Socket` and the client of `node:http` would cost as much as the server does.
 
+import { AsyncResource } from 'node:async_hooks';
 import net from 'node:net';
 import process from 'node:process';
 import type { ConnectError } from '../net/connection.ts';
@@ -125,8 +126,10 @@ class Channel {
     const port = Number(url.port || 80);
     this.#caller = caller;
     this.#pool = pool;
+    // A recording takes the place of a request from the context in which it is written.
+    const context = new AsyncResource('SimulatedSocket');
     const connection = Connection.dial(caller, host, { protocol: 'tcp', port }, (error) =>
-      this.#onConnect(error, port),
+      context.runInAsyncScope(() => this.#onConnect(error, port)),
     );
     if (host === 'localhost' && net.getDefaultAutoSelectFamily())
       connection.destinations = [LOOPBACK, '::1'];
