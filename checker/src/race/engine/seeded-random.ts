@@ -86,7 +86,10 @@ export function replaceRandomness(replacements: Replacements): void {
       (original) =>
         ((size: number, done?: (...args: unknown[]) => void) => {
           const world = seededWorld();
-          if (world === undefined) return Reflect.apply(original as never, crypto, [size, done]);
+          // An external simulation has a thread pool, whose job calls this again without `done`.
+          const isJob = done !== undefined && external.source !== null && name === 'randomBytes';
+          if (world === undefined || isJob)
+            return Reflect.apply(original as never, crypto, [size, done]);
           const bytes = Buffer.alloc(size);
           fill(world, bytes);
           if (done === undefined) return bytes;

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import type { ErrorCode } from '../runtime/errors.ts';
-import { codedError, fileError } from '../runtime/errors.ts';
+import { argumentError, codedError, fileError, requireInteger } from '../runtime/errors.ts';
 
 type Done = (error: unknown, result?: unknown) => void;
 
@@ -12,6 +12,8 @@ export function openDirectory(
   path: fs.PathLike,
   options?: fs.OpenDirOptions | BufferEncoding,
 ): object {
+  const { bufferSize = 1 } = Object(options) as fs.OpenDirOptions;
+  requireInteger('options.bufferSize', bufferSize, 2 ** 32 - 1, 1);
   let entries: unknown[] | null;
   try {
     const settings = typeof options === 'string' ? { encoding: options } : options;
@@ -20,23 +22,40 @@ export function openDirectory(
     const { code, errno } = error as NodeJS.ErrnoException;
     throw errno === undefined ? error : fileError(code as ErrorCode, 'opendir', String(path));
   }
-  const readSync = (): unknown => {
+  const take = (): unknown => {
     if (entries === null) throw codedError('ERR_DIR_CLOSED', 'Directory handle was closed');
     return entries.shift() ?? null;
   };
   const dispose = (): void => void (entries = null);
-  const closeSync = (): void => {
-    readSync();
+  const finish = (): void => {
+    take();
     dispose();
   };
   let queue: Promise<unknown> = Promise.resolve();
+  let pendingCalls = 0;
   const inOrder = (action: () => unknown) => (done?: Done) => {
-    const start = (): Promise<unknown> => later(action);
+    if (done !== undefined && typeof done !== 'function')
+      throw argumentError('callback', 'function', done);
+    const start = (): Promise<unknown> =>
+      later(() => {
+        pendingCalls--;
+        return action();
+      });
+    pendingCalls++;
     queue = queue.then(start, start);
     return done === undefined ? queue : void queue.then((result) => done(null, result), done);
   };
-  const read = inOrder(readSync);
-  const close = inOrder(closeSync);
+  const atOnce = (action: () => unknown) => () => {
+    if (pendingCalls === 0) return action();
+    throw codedError(
+      'ERR_DIR_CONCURRENT_OPERATION',
+      'An asynchronous call on the directory is pending',
+    );
+  };
+  const read = inOrder(take);
+  const readSync = atOnce(take);
+  const close = inOrder(finish);
+  const closeSync = atOnce(finish);
   async function* iterate(): AsyncGenerator {
     try {
       for (let entry = await read(); entry !== null; entry = await read()) yield entry;

@@ -1,105 +1,38 @@
 // Simulates `node:fs` by replacing its native binding. A function with a callback calls its synchronous
-// form in a later event. An asynchronous call takes effect when it completes, so a crash can come first.
+// form in a later event.
 
 import fs from 'node:fs';
 import { bindingOf, replaceBinding } from '../runtime/bindings.ts';
 import { argumentError } from '../runtime/errors.ts';
 import { FILE_CALLS, checkArguments } from './calls.ts';
-import {
-  disksChangedBy,
-  hasHadSlowDisk,
-  holdingFile,
-  prepareChange,
-  whenDiskAllows,
-} from './changes.ts';
-import { FIRST_DESCRIPTOR, bytesOf, close, open } from './contents.ts';
+import { disksChangedBy, hasHadSlowDisk, prepareChange } from './changes.ts';
+import { FIRST_DESCRIPTOR, close, open } from './contents.ts';
+import { CHECKED, checkOnly, inMode, mode } from './modes.ts';
 import { openDirectory } from './directory.ts';
 import type { Caller } from './paths.ts';
 import { optionsOf } from './paths.ts';
+import type { Done } from './requests.ts';
+import { CALL_MS, abortErrorOf, later, promiseOf } from './requests.ts';
+import { redirectStreams } from './streams.ts';
 import { replaceWatchers } from './watchers.ts';
+import { readWholeFile, writeWholeFile } from './whole-files.ts';
 import type { Replacement } from '../runtime/patch.ts';
 import { ORIGINAL, forEachName, patch } from '../runtime/patch.ts';
+import { afterPoolJob } from '../runtime/thread-pool.ts';
 import { CLIENT_MACHINE, refuse } from '../process.ts';
+import { outside } from '../world.ts';
 
-type Done = (error: unknown, ...results: unknown[]) => void;
 type Call = (...args: unknown[]) => unknown;
-type Start = (
-  caller: Caller,
-  args: readonly unknown[],
-  done: Done,
-  stack?: readonly string[],
-) => void;
-
-/** The longest durations of a sync and of any other call. */
-const SYNC_MS = 2;
-const CALL_MS = 0.2;
+type Start = (caller: Caller, args: readonly unknown[], done: Done, isPromise?: boolean) => void;
 
 /** Their promise forms would reach native code other than the binding's functions, or take many events. */
 const COMPOSITE = 'readFile writeFile appendFile truncate readdir opendir rm rmdir';
 const WITH_CALLBACK = `${COMPOSITE} access chmod chown close copyFile fchmod fchown fdatasync fstat fsync ftruncate futimes lchown link lstat lutimes mkdir mkdtemp open read readlink readv realpath rename stat statfs symlink unlink utimes write writev`;
 const REFUSED = 'cp cpSync glob globSync openAsBlob openAsBlobSync';
 
-/** These calls change nothing, so no crash point needs their stack. */
-const READS = /^(?:read|[lf]?stat|access|realpath|close)/;
-
 /** The adapter may use descriptors that it opened before the run, such as its real stdout. */
 const isRealDescriptor = ({ machine }: Caller, first: unknown): boolean =>
   machine.id === CLIENT_MACHINE && typeof first === 'number' && first < FIRST_DESCRIPTOR;
-
-const stackFor = ({ machine }: Caller, name: string): readonly string[] =>
-  (READS.test(name) ? undefined : machine.calls?.stack()) ?? [];
-
-interface CallDetails {
-  readonly stack?: readonly string[];
-  /** The call's arguments, which show whether it has to wait for a slow disk. */
-  readonly args?: readonly unknown[];
-}
-
-/** Performs a call in a later event, after the time that a call of this name takes. */
-export function later(
-  caller: Caller,
-  name: string,
-  action: () => unknown,
-  done: Done,
-  { stack = stackFor(caller, name), args = [] }: CallDetails = {},
-): void {
-  const complete = (withFile: (call: () => unknown) => unknown): void => {
-    let outcome: Parameters<Done>;
-    caller.callerStack = stack;
-    try {
-      outcome = [null, withFile(action)];
-    } catch (error) {
-      outcome = [error];
-    }
-    caller.callerStack = undefined;
-    if (!caller.isDead) done(...outcome);
-  };
-  caller.after((0.5 + caller.jitter() / 2) * (name.endsWith('sync') ? SYNC_MS : CALL_MS), () => {
-    const withFile = holdingFile(caller, args[0]);
-    whenDiskAllows(caller, name, args, () => complete(withFile));
-  });
-}
-
-export const promiseOf = (start: (done: Done) => void): Promise<unknown> =>
-  new Promise((resolve, reject) =>
-    start((error, result) => (error === null ? resolve(result) : reject(error as Error))),
-  );
-
-/** With `check`, the binding throws `CHECKED` instead of acting. With `instant`, a promise takes no time. */
-let mode: 'normal' | 'check' | 'instant' = 'normal';
-const CHECKED = new Error('the arguments are valid');
-
-function inMode(wanted: typeof mode, action: () => unknown): unknown {
-  mode = wanted;
-  try {
-    return action();
-  } catch (error) {
-    if (error !== CHECKED) throw error;
-    return undefined;
-  } finally {
-    mode = 'normal';
-  }
-}
 
 function openFileHandle(caller: Caller, path: string, flags: number, permissions: number): object {
   const fd = open(caller, path, flags, permissions);
@@ -156,58 +89,37 @@ function replaceFileBinding(): void {
   });
 }
 
-/** Returns a function that throws once the `signal` option is aborted. */
-function abortCheckOf({ signal }: Readonly<Record<string, unknown>>): () => void {
-  return () => {
-    const { aborted, reason: cause } = optionsOf(signal);
-    if (aborted !== true) return;
-    const error = new Error('The operation was aborted', { cause });
-    throw Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
-  };
+/** Only recent versions of Node.js let a signal end the wait for `stat`, and they call back at once. */
+function canAbortStat(): boolean {
+  let isAborted = false;
+  const options = { bigint: false, signal: AbortSignal.abort() } as const;
+  outside(() => fs.stat('', options, () => void (isAborted = true)));
+  return isAborted;
+}
+
+/** The call itself continues after an abort. */
+function untilAborted(signal: AbortSignal, start: (done: Done) => void, done: Done): void {
+  const onAbort = (): void => done(abortErrorOf(signal));
+  if (signal.aborted) return onAbort();
+  signal.addEventListener('abort', onAbort);
+  start((...outcome) => {
+    signal.removeEventListener('abort', onAbort);
+    if (!signal.aborted) done(...outcome);
+  });
 }
 
 /** Builds an asynchronous function from a synchronous one. Invalid arguments still throw at once. */
 function starterOf(name: string, callSync = Reflect.get(fs, `${name}Sync`) as Call): Start {
-  const { openSync } = fs;
-  return (caller, args, done, stack = stackFor(caller, name)) => {
-    inMode('check', () => callSync(...args));
-    const writes = name === 'writeFile' || name === 'appendFile';
-    const options = optionsOf(args[writes ? 2 : 1]);
-    const throwIfAborted = abortCheckOf(options);
-    const step = (action: () => unknown, next: Done, call = name, callArgs = args): void =>
-      later(
-        caller,
-        call,
-        () => {
-          throwIfAborted();
-          return action();
-        },
-        next,
-        { stack, args: callArgs },
-      );
-    if (!writes) return step(() => callSync(...args), done);
-    const file = args[0];
-    const bytes = bytesOf(args[1] as string, options.encoding);
-    if (typeof file === 'number') return step(() => callSync(file, bytes, options), done);
-    // The file is opened, and possibly emptied, some time before it receives the data.
-    const flag = (options.flag || (name === 'writeFile' ? 'w' : 'a')) as string;
-    step(
-      () => openSync(file as string, flag, options.mode as number),
-      (openError, descriptor) => {
-        if (openError !== null) return done(openError);
-        step(
-          () => callSync(descriptor, bytes, options),
-          (error) => {
-            caller.main.files.delete(descriptor as number);
-            done(error);
-          },
-          name,
-          [descriptor],
-        );
-      },
-      'open',
-      [file, flag],
-    );
+  return (caller, args, done, isPromise = false) => {
+    checkOnly(() => callSync(...args));
+    if (name === 'readFile') return readWholeFile(caller, args, done);
+    if (name === 'writeFile' || name === 'appendFile')
+      return writeWholeFile(caller, name, args, done, isPromise);
+    const start = (next: Done): void =>
+      later(caller, name, () => callSync(...args), next, { args });
+    const signal = name.endsWith('stat') && optionsOf(args[1]).signal;
+    if (signal instanceof AbortSignal && canAbortStat()) untilAborted(signal, start, done);
+    else start(done);
   };
 }
 
@@ -249,15 +161,14 @@ function promiseFormOf(name: string): Replacement {
   return (caller, ...args: unknown[]) => {
     const isStream = writes && typeof args[1] !== 'string' && !ArrayBuffer.isView(args[1]);
     if (isStream || typeof args[0] === 'number' || 'fd' in Object(args[0])) return ORIGINAL;
-    const stack = stackFor(caller, name);
-    const begin = (): Promise<unknown> => promiseOf((done) => start(caller, args, done, stack));
-    return writes ? Promise.resolve().then(begin) : begin();
+    return promiseOf((done) => start(caller, args, done, true));
   };
 }
 
 export function replaceFiles(): void {
   replaceFileBinding();
   replaceWatchers();
+  redirectStreams();
   const refusals = forEachName(REFUSED, (name) => () => refuse(`fs.${name}`));
   patch(fs, {
     ...refusals,
@@ -269,7 +180,7 @@ export function replaceFiles(): void {
       ),
     exists: (caller, path: fs.PathLike, done: (isFound: boolean) => void) =>
       typeof done === 'function'
-        ? void caller.after(CALL_MS, () => done(fs.existsSync(path)))
+        ? afterPoolJob(caller, CALL_MS, () => done(fs.existsSync(path)))
         : ORIGINAL,
   });
   patch(fs.realpath, {

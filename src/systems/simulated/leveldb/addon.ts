@@ -2,7 +2,7 @@
 // leveldown and classic-level 1 pass a callback to each asynchronous function, and later versions
 // expect a promise.
 
-import { promiseOf } from '../fs/files.ts';
+import { promiseOf } from '../fs/requests.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
 import type { Snapshot } from './entries.ts';

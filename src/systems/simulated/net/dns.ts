@@ -7,6 +7,7 @@ import { bindingOf, replaceBinding } from '../runtime/bindings.ts';
 import { LOOPBACK, networkOf } from './network.ts';
 import type { Replacement } from '../runtime/patch.ts';
 import { ORIGINAL, patch } from '../runtime/patch.ts';
+import { afterPoolJob, afterPoolQueue } from '../runtime/thread-pool.ts';
 import { refuse } from '../process.ts';
 import { outside } from '../world.ts';
 
@@ -14,7 +15,7 @@ const LOOKUP_MS = 0.1;
 
 let isInstant = false;
 
-/** The lookups that `action` starts complete in the next tick, and take no virtual time. */
+/** The lookups that `action` starts take no virtual time, unless they have to wait for a thread. */
 export function withInstantLookups<T>(action: () => T): T {
   const previous = isInstant;
   isInstant = true;
@@ -74,8 +75,8 @@ export function replaceDns(): void {
       const address = networkOf(caller).resolveHost(host);
       if (family === 6 && address !== LOOPBACK) refuse(`the IPv6 address of ${host}`);
       const complete = (): void => request.oncomplete(0, [family === 6 ? '::1' : address]);
-      if (isInstant) process.nextTick(complete);
-      else caller.after(LOOKUP_MS, complete);
+      if (isInstant) afterPoolQueue(caller, () => process.nextTick(complete));
+      else afterPoolJob(caller, LOOKUP_MS, complete);
       return 0;
     },
   });

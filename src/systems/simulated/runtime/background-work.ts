@@ -4,6 +4,7 @@ import crypto from 'node:crypto';
 import { allowLongComputation } from '../../object/watchdog.ts';
 import { replaceCompression } from './internals.ts';
 import { ORIGINAL, forEachName, patch } from './patch.ts';
+import { afterPoolJob } from './thread-pool.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
 
@@ -11,12 +12,13 @@ import { refuse } from '../process.ts';
 const JOB_MS = 0.2;
 
 /** These functions are synchronous without their callback. The others have a `Sync` form. */
-const OPTIONAL_CALLBACK = /^(?:sign|verify|diffieHellman|encapsulate|decapsulate)$/;
+const OPTIONAL_CALLBACK = /^(?:sign|verify|diffieHellman|encapsulate|decapsulate|randomBytes)$/;
 
 /** These functions can draw from OpenSSL's random generator, which cannot be seeded. */
 const UNSEEDED =
   /^(?:generate|encapsulate|sign$|createSign|createECDH|\w+DiffieHellman|publicEncrypt|encrypt|wrapKey)/;
 
+/** V8 compiles on threads of its own, which a busy pool does not delay. */
 const later = <T>(process: SimulatedProcess, compute: () => T | Promise<T>): Promise<T> =>
   new Promise<void>((done) => process.after(JOB_MS, done)).then(compute);
 
@@ -34,7 +36,7 @@ function replaceCrypto(): void {
       );
       if (typeof compute !== 'function') refuse(`crypto.${name} with a callback`);
       const done = args.pop() as (error: unknown, ...results: unknown[]) => void;
-      return void process.after(JOB_MS, () => {
+      return afterPoolJob(process, JOB_MS, () => {
         let result: unknown;
         try {
           result = Reflect.apply(compute, crypto, args);
@@ -72,7 +74,7 @@ function replaceWebCrypto(): void {
         const copies = args.map(copyOf);
         let result: Promise<unknown> | undefined;
         process.world.realJobs.push(() => (result = original.apply(this, copies)));
-        return later(process, () => result);
+        return new Promise<void>((done) => afterPoolJob(process, JOB_MS, done)).then(() => result);
       },
     });
   }

@@ -23,8 +23,13 @@ export function fileError(code: ErrorCode, syscall: string, path?: string, dest?
 export const socketError = (code: ErrorCode, syscall: string): Error =>
   Object.assign(new Error(`${syscall} ${code}`), { errno: errnoOf(code), code, syscall });
 
+/** As in Node.js, the error's text includes its code. */
 export const codedError = (code: string, message: string, type = Error): Error =>
-  Object.assign(new type(message), { code });
+  Object.defineProperty(Object.assign(new type(message), { code }), 'toString', {
+    value: () => `${type.name} [${code}]: ${message}`,
+    writable: true,
+    configurable: true,
+  });
 
 export function argumentError(name: string, type: string, value: unknown): Error {
   const received =
@@ -37,11 +42,13 @@ export function argumentError(name: string, type: string, value: unknown): Error
   return codedError('ERR_INVALID_ARG_TYPE', message, TypeError);
 }
 
-/** Throws unless the value is an integer from 0 to `most`. */
-export function requireInteger(name: string, value: unknown, most: number): void {
+/** Throws unless the value is an integer from `least` to `most`. */
+export function requireInteger(name: string, value: unknown, most: number, least = 0): void {
   if (typeof value !== 'number') throw argumentError(name, 'number', value);
-  if (Number.isInteger(value) && value >= 0 && value <= most) return;
-  const range = Number.isInteger(value) ? `>= 0 && <= ${String(most)}` : 'an integer';
+  if (Number.isInteger(value) && value >= least && value <= most) return;
+  const range = Number.isInteger(value)
+    ? `>= ${String(least)} && <= ${String(most)}`
+    : 'an integer';
   const message = `The value of "${name}" is out of range. It must be ${range}. Received ${String(value)}`;
   throw codedError('ERR_OUT_OF_RANGE', message, RangeError);
 }
