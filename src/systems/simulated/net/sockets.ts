@@ -9,7 +9,12 @@ import { tryOr } from '../fs/disk.ts';
 import { replaceDns, withInstantLookups } from './dns.ts';
 import { errnoOf } from '../runtime/errors.ts';
 import { create, existing } from '../fs/paths.ts';
-import { releaseParserAfterRun, stopRealInterval, watchRequests } from '../http/http-server.ts';
+import {
+  lengthOfRead,
+  releaseParserAfterRun,
+  stopRealInterval,
+  watchRequests,
+} from '../http/http-server.ts';
 import { FILE_CONSTANTS } from '../runtime/linux.ts';
 import {
   LOOPBACK,
@@ -20,6 +25,7 @@ import {
   traceCall,
 } from './network.ts';
 import { ORIGINAL, forEachName, patch } from '../runtime/patch.ts';
+import { threadPoolOf } from '../runtime/thread-pool.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { refuse } from '../process.ts';
 import { TcpHandle } from './tcp-handle.ts';
@@ -85,8 +91,9 @@ function replaceConnect(): void {
       if (typeof lookup === 'function')
         normalized[0] = { ...normalized[0], lookup: withOneAddress(process, handle, lookup) };
       withInstantLookups(() => Reflect.apply(connect, this, [normalized]));
+      const waitsForLookup = !path && net.isIP(host ?? '') === 0 && threadPoolOf(process).isBusy;
       // Node.js connects in the next tick, when a refusal could no longer name the caller.
-      if (!(path || lookup || localPort || localAddress || blockList))
+      if (!(path || lookup || localPort || localAddress || blockList || waitsForLookup))
         handle?.dial(host ?? '', Number(port));
       return this;
     },
@@ -140,6 +147,7 @@ function createServerHandle(
     if (socket === undefined) return;
     releaseParserAfterRun(process, socket);
     accepted.onActivity = watchRequests(process, server, socket);
+    accepted.limitRead = (bytes) => lengthOfRead(socket, bytes);
   });
   const handle = {
     fd: -1,
@@ -228,5 +236,12 @@ export function interfacesOf({ machine }: SimulatedProcess): object {
       cidr: `${address}/8`,
     },
   ];
-  return { lo: entry(LOOPBACK, true), eth0: entry(addressOf(machine.id), false) };
+  const ipv6 = {
+    ...entry('::1', true)[0],
+    netmask: 'ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff',
+    family: 'IPv6',
+    cidr: '::1/128',
+    scopeid: 0,
+  };
+  return { lo: [...entry(LOOPBACK, true), ipv6], eth0: entry(addressOf(machine.id), false) };
 }

@@ -38,6 +38,13 @@ const MISSES_RESET = process.version.startsWith('v20.');
 type WriteRequest = NativeRequest | null;
 type WriteResult = number | NativeRequest;
 
+/** Sends a little more than the buffers take, so that the reader has to make room. Returns the rest, or null. */
+function sendPart(connection: Connection, bytes: Buffer): Buffer | null {
+  const count = connection.freeBytes + READ_BYTES_MAX;
+  if (bytes.length > 0) connection.send(bytes.length > count ? bytes.subarray(0, count) : bytes);
+  return bytes.length > count ? bytes.subarray(count) : null;
+}
+
 export class TcpHandle {
   /** The simulator has no descriptors for sockets, like Windows. */
   readonly fd = -1;
@@ -48,6 +55,8 @@ export class TcpHandle {
   onread: (data?: ArrayBufferLike) => Uint8Array | undefined = () => undefined;
   /** Called after each read, and when the handle closes. */
   onActivity: (() => void) | null = null;
+  /** Splits a read, by returning how many of its bytes to deliver first. */
+  limitRead: ((bytes: Buffer) => number) | null = null;
   /** All addresses of the host, if Node.js would try them in turn. */
   candidates: readonly string[] | null = null;
   readonly isPipe: boolean;
@@ -59,12 +68,16 @@ export class TcpHandle {
   #isIpv6 = false;
   /** The data that has arrived, and that the program has not read. */
   readonly #unread: Buffer[] = [];
+  /** The bytes at the start of the unread data that a real socket would have read already. */
+  #takenBytes = 0;
   /** Follows the unread data: `UV_EOF` or an error. Zero if there is nothing more to report. */
   #readStatus = 0;
   #writeStatus = 0;
   #hasPeerEnded = false;
   #hasEnded = false;
   #isReading = false;
+  #hasReadAll = false;
+  #isWriting = false;
   #isClosed = false;
   #hasRef = true;
   #userBuffer: Uint8Array | undefined;
@@ -87,11 +100,18 @@ export class TcpHandle {
   attach(connection: Connection, isIpv6: boolean): void {
     this.#connection = connection;
     this.#isIpv6 = isIpv6;
-    connection.hasRef = this.#hasRef;
+    this.#updateRef();
     connection.keepAlive = () => this.#keepAlive;
-    connection.hasUnread = () => this.#unread.length > 0;
+    connection.hasUnread = () => this.#hasUnread;
     connection.onSegment = (segment) =>
       this.#context.runInAsyncScope(this.#onSegment, this, segment);
+  }
+
+  /** As in libuv, an open socket keeps its process running only while it reads or writes. */
+  #updateRef(): void {
+    if (this.#connection === null) return;
+    const awaitsData = this.#hasRef && this.#isReading && !this.#hasReadAll;
+    this.#connection.hasRef = awaitsData || this.#isWriting;
   }
 
   /** Starts the handshake, unless it has started. */
@@ -185,15 +205,17 @@ export class TcpHandle {
     const [first] = this.#unread;
     const merges = this.#unread.length > 1 && (first?.length ?? 0) < READ_BYTES_MAX;
     const bytes = merges ? Buffer.concat(this.#unread.splice(0)) : this.#unread.shift();
-    const count = Math.min(
-      bytes?.length ?? this.#readStatus,
-      this.#userBuffer?.length ?? READ_BYTES_MAX,
-    );
+    const count = bytes === undefined ? this.#readStatus : this.#lengthOfRead(bytes);
+    if (count < 0) {
+      this.#hasReadAll = true;
+      this.#updateRef();
+    }
     if (bytes === undefined) this.#readStatus = 0;
     else if (count < bytes.length) this.#unread.unshift(bytes.subarray(count));
     this.bytesRead += Math.max(0, count);
     if (bytes !== undefined) this.#userBuffer?.set(bytes.subarray(0, count));
-    if (this.#unread.length === 0 && !this.#connection.isReading) this.#connection.resumeReading();
+    if (this.#unread.length > 0) this.#connection.isReading = false;
+    else if (!this.#connection.isReading) this.#connection.resumeReading();
     if (count !== 0) {
       report('kReadBytesOrError', count);
       report('kArrayBufferOffset', 0);
@@ -208,6 +230,18 @@ export class TcpHandle {
     this.#readLater();
   }
 
+  #lengthOfRead(bytes: Buffer): number {
+    const most = this.#userBuffer?.length ?? READ_BYTES_MAX;
+    const available = bytes.length > most ? bytes.subarray(0, most) : bytes;
+    const count = this.limitRead?.(available) ?? available.length;
+    this.#takenBytes = available.length - count;
+    return count;
+  }
+
+  get #hasUnread(): boolean {
+    return this.#unread.reduce((sum, { length }) => sum + length, 0) > this.#takenBytes;
+  }
+
   /** Like a native handle, it lets the pending ticks run before the next read. */
   #readLater(): void {
     if (this.#unread.length === 0 && this.#readStatus === 0) return;
@@ -216,12 +250,14 @@ export class TcpHandle {
 
   readStart(): number {
     this.#isReading = true;
+    this.#updateRef();
     this.#readLater();
     return 0;
   }
 
   readStop(): number {
     this.#isReading = false;
+    this.#updateRef();
     return 0;
   }
 
@@ -234,8 +270,8 @@ export class TcpHandle {
     if (connection === null || this.#isClosed) return errnoOf('EBADF');
     this.bytesWritten += bytes.length;
     if (this.#writeStatus !== 0) return this.#writeStatus;
-    if (bytes.length > 0) connection.send(bytes);
-    const { isBlocked } = connection;
+    const rest = sendPart(connection, bytes);
+    const isBlocked = rest !== null || connection.isBlocked;
     report('kBytesWritten', 0);
     report('kLastWriteErr', 0);
     report('kLastWriteWasAsync', Number(isBlocked));
@@ -245,13 +281,35 @@ export class TcpHandle {
     const state = Reflect.get(this.owner ?? {}, '_writableState') as { highWaterMark: number };
     const { highWaterMark } = state;
     state.highWaterMark = 1;
-    connection.whenWritable(
-      AsyncResource.bind(() => {
-        state.highWaterMark = highWaterMark;
-        pending.oncomplete(this.#writeStatus || (this.#isClosed ? errnoOf('ECANCELED') : 0));
-      }),
-    );
+    this.#finishWrite(connection, rest, (status) => {
+      state.highWaterMark = highWaterMark;
+      pending.oncomplete(status);
+    });
     return request === null ? pending : 0;
+  }
+
+  /** The data that the buffers have not taken is still in the process, so a close or a crash loses it. */
+  #finishWrite(
+    connection: Connection,
+    unsent: Buffer | null,
+    done: (status: number) => void,
+  ): void {
+    let rest = unsent;
+    const resume = AsyncResource.bind(() => {
+      const status = this.#writeStatus || (this.#isClosed ? errnoOf('ECANCELED') : 0);
+      if (status === 0 && rest !== null) {
+        rest = sendPart(connection, rest);
+        // A write that makes progress does not time out.
+        (this.owner as { _unrefTimer?(): void } | undefined)?._unrefTimer?.();
+        if (rest !== null || connection.isBlocked) return connection.whenWritable(resume);
+      }
+      this.#isWriting = false;
+      this.#updateRef();
+      done(status);
+    });
+    this.#isWriting = true;
+    this.#updateRef();
+    connection.whenWritable(resume);
   }
 
   writeBuffer(request: WriteRequest, bytes: Uint8Array): WriteResult {
@@ -296,7 +354,7 @@ export class TcpHandle {
   }
 
   /** Linux resets a connection that is closed with unread data. */
-  close(done?: () => void, isReset = this.#unread.length > 0): void {
+  close(done?: () => void, isReset = this.#hasUnread): void {
     this.#isClosed = true;
     this.onActivity?.();
     this.#connection?.close(isReset ? 'reset' : this.#hasEnded ? null : 'end');
@@ -330,7 +388,7 @@ export class TcpHandle {
 
   ref(hasRef = true): void {
     this.#hasRef = hasRef;
-    if (this.#connection !== null) this.#connection.hasRef = hasRef;
+    this.#updateRef();
   }
 
   unref(): void {

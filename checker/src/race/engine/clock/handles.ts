@@ -20,10 +20,13 @@ function normalizeDelay(delay: unknown): number {
   return ms >= 1 && ms <= DELAY_MS_MAX ? ms : 1;
 }
 
+/** Unlike a private field, this lets `ref` and `unref` accept any receiver, as in Node.js. */
+const HAS_REF = Symbol('hasRef');
+
 abstract class Handle {
   /** Carries `AsyncLocalStorage` stores from the creator to the callback. */
   readonly #context = new AsyncResource('AsyncTimerResource');
-  #hasRef = true;
+  [HAS_REF] = true;
 
   abstract close(): this;
 
@@ -32,17 +35,17 @@ abstract class Handle {
   }
 
   hasRef(): boolean {
-    return this.#hasRef;
+    return this[HAS_REF];
   }
 
   ref(): this {
-    this.#hasRef = true;
+    this[HAS_REF] = true;
     return this;
   }
 
   /** The timer still fires, as it does in a process that has other work. */
   unref(): this {
-    this.#hasRef = false;
+    this[HAS_REF] = false;
     return this;
   }
 
@@ -53,7 +56,10 @@ abstract class Handle {
 
 export class Timeout extends Handle {
   _destroyed = false;
-  readonly _idleTimeout: number;
+  /** Node's `timers.unenroll` stops an interval by setting this to -1. */
+  _idleTimeout: number;
+  /** The delay after which the timer fires again, or null. */
+  _repeat: number | null;
   readonly #clock: VirtualClock;
   readonly #kind: 'timeout' | 'interval' | 'signal';
   readonly #args: readonly unknown[];
@@ -70,6 +76,7 @@ export class Timeout extends Handle {
   ) {
     super();
     this._idleTimeout = normalizeDelay(delay);
+    this._repeat = kind === 'interval' ? this._idleTimeout : null;
     this.#clock = clock;
     this.#kind = kind;
     this.#callback = callback;
@@ -126,7 +133,10 @@ export class Timeout extends Handle {
     try {
       if (this.#callback !== null) this.invoke(this.#callback, this.#args);
     } finally {
-      if (this.#kind === 'interval') this.#arm(startMs);
+      if (this._repeat && this._idleTimeout !== -1) {
+        this._idleTimeout = this._repeat;
+        this.#arm(startMs);
+      }
       this._destroyed = this.#cancel === undefined;
     }
   }
@@ -143,7 +153,13 @@ export class Immediate extends Handle {
       this.#cancel = undefined;
       this.invoke(callback, args);
     };
-    this.#cancel = clock.schedule({ kind: 'immediate', delayMs: 0, dueMs: clock.now(), fire });
+    this.#cancel = clock.schedule({
+      kind: 'immediate',
+      delayMs: 0,
+      dueMs: clock.now(),
+      fire,
+      hasRef: () => this.hasRef(),
+    });
   }
 
   /**
