@@ -14,17 +14,29 @@ const requireBuiltin = createRequire(import.meta.url);
 
 /** Modules that only compute, or whose I/O other parts of the simulator replace. */
 const WHOLE_MODULES = new Set(
-  `assert assert/strict async_hooks buffer constants crypto dgram diagnostics_channel dns dns/promises events fs
+  `assert assert/strict async_hooks buffer constants dgram diagnostics_channel dns dns/promises events fs
   fs/promises http net path path/posix path/win32 punycode querystring readline readline/promises stream
   stream/consumers stream/promises stream/web string_decoder sys timers timers/promises url util util/types
   _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _stream_duplex
   _stream_passthrough _stream_readable _stream_transform _stream_writable`.split(/\s+/),
 );
 
+/** A later addition could read the real clock or draw real random numbers. */
+const CRYPTO_FUNCTIONS =
+  `Certificate Cipher Cipheriv Decipher Decipheriv DiffieHellman DiffieHellmanGroup ECDH
+  Hash Hmac KeyObject Sign Verify X509Certificate argon2 checkPrime createCipher createCipheriv createDecipher
+  createDecipheriv createDiffieHellman createDiffieHellmanGroup createECDH createHash createHmac createMac
+  createPrivateKey createPublicKey createSecretKey createSign createVerify decapsulate diffieHellman
+  encapsulate generateKey generateKeyPair generatePrime getCipherInfo getCiphers getCurves getDiffieHellman
+  getFips getHashes getMacs getRandomValues hash hkdf parsePKCS12 pbkdf2 privateDecrypt privateEncrypt
+  publicDecrypt publicEncrypt randomBytes randomFill randomInt randomUUID randomUUIDv7 scrypt secureHeapUsed
+  sign timingSafeEqual verify`.split(/\s+/);
+
 /** The functions that work in each other module, and the feature that the rest belong to. */
 const PARTIAL_MODULES: Readonly<Record<string, readonly [works: RegExp, feature?: string]>> = {
   child_process: [/^ChildProcess$/, 'a child process'],
   cluster: [/^(?:Worker|setup\w+)$/, 'a child process'],
+  crypto: [new RegExp(`^(?:${CRYPTO_FUNCTIONS.join('|')})(?:Sync)?$`)],
   http2: [/Settings$|^Http2Server|^(?:connect|createServer)$/],
   https: [/^Agent$/, 'HTTPS'],
   inspector: [/^url$/],
@@ -94,8 +106,11 @@ function bindTo(owner: SimulatedProcess, exports: object): object {
 
 /** Returns the exports of a module that does not depend on the program's settings. */
 export function sharedBuiltin(owner: SimulatedProcess, name: string): object {
-  if (!WHOLE_MODULES.has(name) && !(name in PARTIAL_MODULES))
-    return refusingExports((member) => `${member} of node:${name}`);
+  if (!WHOLE_MODULES.has(name) && !(name in PARTIAL_MODULES)) {
+    const refused = refusingExports((member) => `${member} of node:${name}`);
+    // The exports of this module are a function.
+    return name === 'test' ? Object.setPrototypeOf(() => refuse('node:test'), refused) : refused;
+  }
   const exports = outside(() => requireBuiltin(`node:${name}`) as object);
   outside(() => watchObject(name, () => exports));
   return name === 'fs' || name === 'fs/promises' ? bindTo(owner, exports) : exports;

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
-import type { TransformFailure } from 'esbuild';
+import type { TransformFailure, TransformOptions, TransformResult } from 'esbuild';
 import { transformSync } from 'esbuild';
 import { moduleResolve } from 'import-meta-resolve';
 import { allowLongComputation } from '../../object/watchdog.ts';
@@ -16,27 +16,25 @@ import { toRealPath, toSimulatedPath } from '../fs/host-paths.ts';
 import type { Learned } from '../learned.ts';
 import { selectsBinary } from '../runtime/linux.ts';
 import { mapComment, publishMap, recordCompiled } from '../source-maps.ts';
+import { PLACEHOLDERS, hasPlaceholders, redirectImports, swapPlaceholders } from './rewrite.ts';
 import { project } from './typescript.ts';
 import { outside } from '../world.ts';
 import { currentProcess } from '../process.ts';
 
-/** The variables of a module. `$mport` is as long as `import`, so that positions in the code stay valid. */
-const LOCALS = [
-  'exports',
-  'require',
-  'module',
-  '__filename',
-  '__dirname',
-  'process',
-  'global',
-  'globalThis',
-  '$meta',
-  '$mport',
-] as const;
+const COMMON_LOCALS = ['process', 'global', 'globalThis', '$meta', '$mport'] as const;
+
+/** The variables of each kind of module. The code that esbuild adds to an ES module needs two of CommonJS. */
+const LOCALS = {
+  commonJs: ['exports', 'require', 'module', '__filename', '__dirname', ...COMMON_LOCALS],
+  esModule: ['require', 'module', ...COMMON_LOCALS],
+  swapped: [PLACEHOLDERS.require, PLACEHOLDERS.module, ...COMMON_LOCALS],
+} as const;
+
+type Local = (typeof LOCALS)[keyof typeof LOCALS][number];
 
 export interface CompiledModule {
   readonly source: string;
-  readonly run: (locals: Record<(typeof LOCALS)[number], unknown>) => unknown;
+  readonly run: (locals: Record<(typeof LOCALS.commonJs)[number], unknown>) => unknown;
   /** Whether the file uses `import` or `export`, so that its imports resolve as those of an ES module. */
   readonly isModule: boolean;
   /** Whether Node.js itself would load the file as an ES module. */
@@ -109,23 +107,31 @@ function hideTopLevelAwaits(text: string, { errors }: TransformFailure): string 
 
 /** Reads the source map of a file that another tool has compiled. */
 const inlineMapOf = (file: string, text: string): string =>
-  text.replace(/\n\/\/# sourceMappingURL=(\S+\.map)\s*$/, (comment, name: string) =>
-    tryOr(comment, () => mapComment(readFileSync(resolve(dirname(file), name), 'utf8'))),
+  text.replace(
+    /\n\/\/# sourceMappingURL=(\S+\.map)(?=\s*(?:export \{\};)?$)/,
+    (comment, name: string) =>
+      tryOr(comment, () => mapComment(readFileSync(resolve(dirname(file), name), 'utf8'))),
   );
+
+/** A `typescript` module has the variables of CommonJS, as on real processes. A `native` one has none. */
+type Kind = 'native' | 'typescript' | 'script';
+
+/** `await using` cannot be hidden, so it first becomes ordinary code with `await`. */
+const AWAIT_USING = /\bawait\s+using\b/;
 
 function toCommonJs(
   file: string,
   text: string,
-  isModule: boolean,
+  kind: Kind,
   isAsync = false,
 ): { readonly code: string; readonly isAsync: boolean } {
-  const transform = (input: string, sourcesContent: boolean): { code: string; map: string } =>
+  const transform = (input: string, overrides: TransformOptions = {}): TransformResult =>
     transformSync(input, {
       format: 'cjs',
       platform: 'neutral',
       target: `node${process.versions.node}`,
       sourcemap: true,
-      sourcesContent,
+      sourcesContent: false,
       logLevel: 'silent',
       logLimit: 0,
       supported: { 'dynamic-import': true },
@@ -133,12 +139,13 @@ function toCommonJs(
       tsconfigRaw: { compilerOptions: project.compilerOptionsOf(file) },
       // esbuild would rename the inner class of `let A = class A {}`.
       keepNames: /\b(\w+) = (?:\w+ = )?class \1\b/.test(text),
-      define: { 'import.meta': '$meta' },
-      banner: `${isModule ? "'use strict';" : ''}${isAsync ? 'return (async () => {' : ''}`,
+      define: { 'import.meta': '$meta', ...(kind === 'native' && PLACEHOLDERS) },
+      banner: `${kind === 'script' ? '' : "'use strict';"}${isAsync ? 'return (async () => {' : ''}`,
       footer: isAsync ? '})();' : '',
+      ...overrides,
     });
   try {
-    const { code: emitted, map } = transform(text, false);
+    const { code: emitted, map } = transform(text);
     const code = project.applyInterop(file, emitted);
     recordCompiled(file, map);
     const restored = code
@@ -148,7 +155,7 @@ function toCommonJs(
       code: publishMap(
         file,
         isAsync ? restored : code,
-        () => transform(inlineMapOf(file, text), true).map,
+        () => transform(inlineMapOf(file, text), { sourcesContent: true }).map,
       ),
       isAsync,
     };
@@ -156,40 +163,34 @@ function toCommonJs(
     const hidden =
       'errors' in Object(error) ? hideTopLevelAwaits(text, error as TransformFailure) : null;
     if (hidden === null) throw new SyntaxError(`${file}: ${(error as Error).message}`);
-    return toCommonJs(file, hidden, isModule, true);
+    if (isAsync || !AWAIT_USING.test(text)) return toCommonJs(file, hidden, kind, true);
+    const lowered = transform(text, {
+      format: 'esm',
+      supported: { using: false },
+      sourcemap: 'inline',
+      define: {},
+      banner: '',
+    });
+    return toCommonJs(file, lowered.code, kind, true);
   }
 }
-
-/** Matches `import(` outside strings and comments, except after a regular expression that contains a quote. */
-const DYNAMIC_IMPORT =
-  /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|(?<![\w$.#`])(import)(?=\s*\((?![^()]*\)\s*\{))/g;
-
-/** Libraries write this to hide an `import()` from compilers. */
-const HIDDEN_IMPORT =
-  /(?:new )?\bFunction\(\s*(['"])(\w+)\1,\s*['"`]return import\(\2\);?['"`],?\s*\)/g;
-
-const redirectImports = (code: string): string =>
-  /import\s*\(/.test(code)
-    ? code
-        .replace(HIDDEN_IMPORT, (call) => `$mport${call.slice('$mport'.length).replace(/./g, ' ')}`)
-        .replace(DYNAMIC_IMPORT, (token, keyword?: string) =>
-          keyword === undefined ? token : '$mport',
-        )
-    : code;
 
 /** The code gets no header, so that debuggers and coverage tools see its own positions. */
 function toFunction(
   filename: string,
   code: string,
-  names: readonly (typeof LOCALS)[number][] = LOCALS,
+  names: readonly Local[] = LOCALS.commonJs,
 ): CompiledModule['run'] {
   try {
     const body = redirectImports(code);
     const run = compileFunction(body, names, { filename });
+    const keys = names.map((name) =>
+      name === PLACEHOLDERS.require ? 'require' : name === PLACEHOLDERS.module ? 'module' : name,
+    );
     return (locals) =>
       (currentProcess()?.environment.recorder?.code.probed(filename, body, names) ?? run).apply(
         locals.exports,
-        names.map((name) => locals[name]),
+        keys.map((key) => locals[key]),
       );
   } catch (error) {
     const others = names.filter(
@@ -221,11 +222,12 @@ function compileFile(file: string, source: string): Omit<CompiledModule, 'select
   if (run !== null) return { ...plain, run };
   const isModule =
     isNativeModule || (!file.endsWith('.cts') && /^\s*(?:import|export)\b/m.test(text));
-  const { code, isAsync } = toCommonJs(
-    file,
-    emitted ? emitted.code + mapComment(emitted.map) : text,
-    isModule,
-  );
+  const isNative = isModule && !project.isTypeScript(file);
+  const input = emitted ? emitted.code + mapComment(emitted.map) : text;
+  // Without an export, esbuild would take a file that mentions `module` for CommonJS.
+  const { code, isAsync } = isNative
+    ? toCommonJs(file, `${input}\nexport {};`, 'native')
+    : toCommonJs(file, input, isModule ? 'typescript' : 'script');
   // An ES module may define its own `require` and `module`, which esbuild then renames.
   const imports = [
     ...code.matchAll(/^(?:var \w+ = |__reExport\(\w+, )?(?:__toESM\()?require\("(.+?)"\)/gm),
@@ -236,7 +238,10 @@ function compileFile(file: string, source: string): Omit<CompiledModule, 'select
     isNativeModule,
     isAsync,
     imports: isModule ? imports : [],
-    run: toFunction(file, code),
+    run:
+      isNative && hasPlaceholders(code)
+        ? toFunction(file, swapPlaceholders(code), LOCALS.swapped)
+        : toFunction(file, code, isNative ? LOCALS.esModule : LOCALS.commonJs),
   };
 }
 

@@ -10,6 +10,7 @@ import { sharedBuiltin } from './builtins.ts';
 import type { CompiledModule } from './compile.ts';
 import { compileModule, resolveModule } from './compile.ts';
 import { isDirectory, tryOr } from '../fs/disk.ts';
+import { useForStreams } from '../fs/streams.ts';
 import { applyStartupVariables } from '../runtime/environment-variables.ts';
 import { createGlobalObject } from '../runtime/global-object.ts';
 import type { Globals } from '../runtime/globals.ts';
@@ -20,6 +21,7 @@ import { createModuleClass } from './module-class.ts';
 import type { SimulatedProcess } from '../process.ts';
 import type { Learned } from '../learned.ts';
 import { simulatedNodeSqlite } from '../sqlite/node.ts';
+import { threadPoolOf } from '../runtime/thread-pool.ts';
 import type { ThreadData } from '../runtime/threads.ts';
 import { threadExports } from '../runtime/threads.ts';
 import { project } from './typescript.ts';
@@ -117,8 +119,11 @@ export class ModuleLoader {
 
   #builtin(specifier: string): unknown {
     const name = specifier.replace(/^node:/, '');
-    if (!this.#builtins.has(name))
-      this.#builtins.set(name, asOnLinux(name, this.#createBuiltin(name)));
+    if (!this.#builtins.has(name)) {
+      const exports = asOnLinux(name, this.#createBuiltin(name));
+      this.#builtins.set(name, exports);
+      if (name === 'fs') useForStreams(this.#process, exports);
+    }
     return this.#builtins.get(name);
   }
 
@@ -262,20 +267,32 @@ export class ModuleLoader {
     return needsAwait.get(compiled) === true;
   }
 
-  /** Evaluates a module after its imports, waiting for each top-level `await` on the way. */
+  /**
+   * Evaluates a module after its imports. While one import waits in a top-level `await`, the next ones
+   * already run. Returns a promise if the module has to wait.
+   */
   #evaluateInOrder(file: string, importers: readonly string[]): Promise<unknown> | undefined {
     if (importers.includes(file)) return undefined;
     if (!this.#isAsyncGraph(file)) return void this.#load(file, null);
+    if (this.#evaluations.has(file)) return this.#evaluations.get(file);
+    let settle: (result: unknown) => void = () => undefined;
+    const evaluation = new Promise((resolve) => (settle = resolve));
+    this.#evaluations.set(file, evaluation);
+    // Only the first of several failed imports is reported.
+    evaluation.catch(() => undefined);
     const { _cache: cache } = this.#Module;
     const evaluate = async (): Promise<void> => {
-      for (const name of compileModule(this.#learned, file).imports.filter(
-        (specifier) => !isBuiltin(specifier),
-      ))
-        await this.#evaluateInOrder(this.#resolve(name, file, true), [...importers, file]);
+      const waits = compileModule(this.#learned, file)
+        .imports.filter((specifier) => !isBuiltin(specifier))
+        .flatMap(
+          (name) =>
+            this.#evaluateInOrder(this.#resolve(name, file, true), [...importers, file]) ?? [],
+        );
+      if (waits.length > 0) await Promise.all(waits);
       if (!(file in cache)) await this.#run((cache[file] = new this.#Module(file, null)));
     };
-    if (!this.#evaluations.has(file)) this.#evaluations.set(file, Promise.resolve().then(evaluate));
-    return this.#evaluations.get(file);
+    settle(evaluate());
+    return evaluation;
   }
 
   /** Runs the program's main file. */
@@ -285,7 +302,13 @@ export class ModuleLoader {
       this.#load(this.#resolve(name, parent, false), null);
     const owner = this.#process;
     const file = this.#resolve(this.#entry, this.#entry, false);
-    if (!this.#isModule(file)) return void this.#load(file, null);
+    if (!this.#isModule(file)) {
+      // A CommonJS program runs before the event loop starts.
+      owner.isPastImmediates = true;
+      return void this.#load(file, null);
+    }
+    // Node.js 20 reads ES modules through the thread pool, so they cannot change its size.
+    if (process.version.startsWith('v20.')) threadPoolOf(owner);
     // Node.js awaits the main ES module, so `unhandledRejection` listeners never see its failure.
     owner.isLoading = true;
     void new Promise((done) => done(this.#evaluateInOrder(file, [])))
