@@ -45,6 +45,17 @@ describe('a server that listens on its own entry in the list of peers', () => {
     expect(await read(system, 'live')).toBe(true);
   });
 
+  it.each(['SCHED_RR', 'SCHED_NONE'])('may be a worker of node:cluster with %s', async (policy) => {
+    const primary = `
+      const cluster = require('cluster');
+      cluster.schedulingPolicy = cluster.${policy};
+      if (cluster.isPrimary) return cluster.fork();`;
+    const files = { 'own.cjs': primary + server };
+    expect(await read(systemWith(files, { nodes: 2, node, network: 'proxies' }), 'live')).toBe(
+      true,
+    );
+  });
+
   it('is still cut off by a partition', async () => {
     const system = systemWith({ 'own.cjs': server }, { nodes: 2, node, network: 'proxies' });
     const shape = { kind: 'isolate', target: 1 };
