@@ -11,7 +11,7 @@ const DEPENDS_ON_NODE =
  * exist on only one version.
  */
 const RUNS_ON_BOTH =
-  /clocks|heap-flags|race\/(environment|real|services\/connections)\.|simulated\/(confinement|conformance|differential|http2|sqlite|websocket)\./;
+  /clocks|heap-flags|race\/(environment|real|services\/connections)\.|simulated\/(confinement|conformance|differential|generated-programs|http2|like-node|sqlite|websocket)\./;
 
 /**
  * Returns whether a file of the integration tier belongs to a share: `oldest`, `newest`, or `repeated`

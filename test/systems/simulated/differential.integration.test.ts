@@ -9,9 +9,10 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
-import { ENDINGS, LISTENERS, endReally, endSimulated } from './endings.ts';
+import { ENDINGS, LISTENERS } from './endings.ts';
 import { programWith } from './programs.ts';
 import { PEER_SEQUENCE, SEQUENCES, interpreter } from './sequences.ts';
+import { endReally, endSimulated } from './single-process.ts';
 import { scenarioWith } from './systems.ts';
 
 let real: RunningSystem;
@@ -185,6 +186,7 @@ it.each(Object.entries(ENDINGS))(
     const name = /\brequire\(/.test(source) ? 'main.cjs' : 'main.mjs';
     write('failing.mjs', 'await 0; throw new Error("fatal")');
     write(name, `${LISTENERS};${source}`);
-    expect(await endSimulated(join(cwd, name))).toEqual(endReally(join(cwd, name)));
+    const launch = { file: join(cwd, name) };
+    expect(await endSimulated(launch)).toEqual(endReally(launch));
   },
 );

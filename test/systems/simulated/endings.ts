@@ -1,13 +1,4 @@
-// Runs programs that end in different ways, as real processes and in the simulator.
-
-import { spawnSync } from 'node:child_process';
-import { constants } from 'node:os';
-import { Disk } from '../../../src/systems/simulated/fs/disk.ts';
-import { Learned } from '../../../src/systems/simulated/learned.ts';
-import { ModuleLoader } from '../../../src/systems/simulated/loader/modules.ts';
-import { SimulatedProcess } from '../../../src/systems/simulated/process.ts';
-import { createGlobals } from '../../../src/systems/simulated/runtime/globals.ts';
-import { simulate } from '../../../src/systems/simulated/simulate.ts';
+// Programs that end in different ways.
 
 export const LISTENERS = `
   const log = (...args) => console.log(args.map((arg) => arg?.code ?? arg?.message ?? arg).join());
@@ -23,6 +14,20 @@ export const ENDINGS: Readonly<Record<string, string>> = {
   'its last timer': 'later(); setTimeout(fail, 5000).unref(); process.exitCode = 3',
   'closing its last port':
     "const { port1 } = new MessageChannel(); port1.on('message', log); later(() => port1.close()).unref()",
+  'an unreferenced immediate at its start': "require('fs'); setImmediate(fail).unref()",
+  'an unreferenced immediate in an immediate': 'setImmediate(() => setImmediate(fail).unref())',
+  'an unreferenced immediate in a file callback':
+    "require('fs').stat('.', () => setImmediate(() => log('ran')).unref())",
+  'the end of a socket whose data it never reads': `
+    const { connect, createServer } = require('net');
+    const server = createServer(() => server.close()).listen(0, '127.0.0.1', () =>
+      connect(server.address().port, '127.0.0.1').end('unread').unref())`,
+  'closing an HTTP/2 session': `
+    const { connect, createServer } = require('http2');
+    const server = createServer((_, response) => response.end()).listen(0, '127.0.0.1', () => {
+      const session = connect('http://127.0.0.1:' + server.address().port);
+      session.request().resume().on('end', () => [session, server].map((each) => each.close()));
+    })`,
   'more work in beforeExit': "process.once('beforeExit', () => later())",
   // The code that `exit` listeners see depends on the version of Node.js.
   'a top-level await that never settles': 'console.log = () => {}; await new Promise(() => {})',
@@ -47,37 +52,3 @@ export const ENDINGS: Readonly<Record<string, string>> = {
   'handling a signal': "on('SIGINT'); later(() => later()); process.kill(process.pid, 2)",
   SIGKILL: "later(); process.kill(process.pid, 'SIGKILL')",
 };
-
-interface Ending {
-  readonly output: string;
-  readonly code: number | string;
-}
-
-export function endReally(file: string): Ending {
-  const { stdout, stderr, status, signal } = spawnSync(process.execPath, [file], {
-    encoding: 'utf8',
-  });
-  const code = signal === null ? Number(status) : 128 + constants.signals[signal];
-  return { output: stdout, code: stderr.includes('Error: fatal') ? 'uncaught' : code };
-}
-
-export async function endSimulated(file: string): Promise<Ending> {
-  let [output, code] = ['', 'running' as Ending['code']];
-  const options = { seed: 1, learned: new Learned(), cwd: '.', stepsMax: 1000, journal: null };
-  await simulate({ ...options, audits: false, onUncaught: () => undefined }, (environment) => {
-    const machine = { id: 0, name: 'n0', disk: new Disk(), skews: new Set<never>(), starts: 0 };
-    environment.machines.push(machine);
-    const owner = new SimulatedProcess(environment, machine);
-    const onExit = (result: Ending['code']): void => {
-      if (!owner.isDead) code = result;
-      owner.kill();
-    };
-    owner.print = (_, text) => void (output += owner.isDead ? '' : text);
-    const onFatal = (error: unknown): void =>
-      onExit(/fatal/.test(String(error)) ? 'uncaught' : String(error));
-    const globals = createGlobals(owner, { argv: [], env: environment.variables, onExit, onFatal });
-    owner.after(0, () => new ModuleLoader(owner, globals, file).start());
-    return new Promise((resume) => setTimeout(resume, 10_000));
-  });
-  return { output, code };
-}

@@ -1,0 +1,40 @@
+// Runs generated programs as real processes, and looks for a seed that gives each real outcome in the simulator.
+
+// @module-tag sampled
+
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { runs } from '../../../checker/test/trust/runs.ts';
+import type { Program } from './generated-programs.ts';
+import { PROGRAMS } from './generated-programs.ts';
+import { programWith } from './programs.ts';
+import type { Ending, Launch } from './single-process.ts';
+import { endReally, endSimulated } from './single-process.ts';
+
+/** The rarest order of three calls has a chance of about one in six. */
+const SEEDS_MAX = 100;
+
+const linesOf = ({ output, code }: Ending): string[] => [...output.split('\n'), String(code)];
+
+async function expectSimulated(launch: Launch, real: Ending, seeds: number): Promise<void> {
+  let simulated = await endSimulated(launch);
+  for (let seed = 2; seed <= seeds && simulated.output !== real.output; seed++)
+    simulated = await endSimulated(launch, { seed });
+  expect(linesOf(simulated)).toEqual(linesOf(real));
+}
+
+it('the simulator can produce the real outcome of a generated program', async () => {
+  const { cwd } = programWith('');
+  const property = fc.asyncProperty(PROGRAMS, async ({ threads, hasRace, steps }: Program) => {
+    const launch = {
+      file: join(import.meta.dirname, 'fixtures/generated-program.cjs'),
+      args: [cwd, JSON.stringify(steps)],
+      env: { UV_THREADPOOL_SIZE: String(threads) },
+    };
+    const real = endReally(launch);
+    expect(real.code).toBe(0);
+    await expectSimulated(launch, real, hasRace ? SEEDS_MAX : 1);
+  });
+  await fc.assert(property, { numRuns: runs(1000, 80) });
+}, 1_800_000);
