@@ -57,18 +57,22 @@ describe('on a disk that takes a second for each change', () => {
     const main = `
       const server = net.createServer((socket) => socket.end());
       const port = await listen(server);
+      const web = http.createServer((_, response) => response.end());
+      const webPort = await listen(web);
       const file = await fs.promises.open(dir + '/a', 'w');
       for (let count = 0; count < ${String(syncs)}; count++) file.sync();
       log(...(await Promise.all([
         () => fs.promises.readFile(process.argv[1]),
         () => dns.promises.lookup('localhost'),
         () => once(net.connect(port, 'localhost'), 'close'),
+        () => fetch('http://localhost:' + webPort).then((response) => response.text()),
         () => promisify(crypto.scrypt)('a', 'b', 8, { N: 2 }),
         () => crypto.subtle.digest('SHA-256', Buffer.alloc(1)),
         () => promisify(zlib.gzip)('a'),
       ].map((action) => seconds(action)))));
-      server.close();`;
-    expect(await onSlowDisk(main)).toEqual(Array(6).fill(delay));
+      server.close();
+      web.close();`;
+    expect(await onSlowDisk(main)).toEqual(Array(7).fill(delay));
   });
 
   it('a deadline during `open` leaves an empty file', async () => {

@@ -10,6 +10,7 @@ import { LOOPBACK } from '../net/network.ts';
 import type { Segment } from '../net/packets.ts';
 import type { SimulatedProcess } from '../process.ts';
 import { socketError } from '../runtime/errors.ts';
+import { afterPoolQueue } from '../runtime/thread-pool.ts';
 import type { Event } from '../world.ts';
 import type { BodySource } from './fetch-body.ts';
 import { IncomingBody } from './fetch-body.ts';
@@ -128,9 +129,12 @@ class Channel {
     this.#pool = pool;
     // A recording takes the place of a request from the context in which it is written.
     const context = new AsyncResource('SimulatedSocket');
-    const connection = Connection.dial(caller, host, { protocol: 'tcp', port }, (error) =>
-      context.runInAsyncScope(() => this.#onConnect(error, port)),
-    );
+    const connection = Connection.dial(caller, host, { protocol: 'tcp', port }, (error) => {
+      const proceed = (): void => context.runInAsyncScope(() => this.#onConnect(error, port));
+      // A name needs a lookup, and so a thread of the pool.
+      if (net.isIP(host) === 0) afterPoolQueue(caller, proceed);
+      else proceed();
+    });
     if (host === 'localhost' && net.getDefaultAutoSelectFamily())
       connection.destinations = [LOOPBACK, '::1'];
     connection.keepAlive = () => TCP_KEEP_ALIVE;
