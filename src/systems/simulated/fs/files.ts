@@ -161,7 +161,9 @@ function promiseFormOf(name: string): Replacement {
   return (caller, ...args: unknown[]) => {
     const isStream = writes && typeof args[1] !== 'string' && !ArrayBuffer.isView(args[1]);
     if (isStream || typeof args[0] === 'number' || 'fd' in Object(args[0])) return ORIGINAL;
-    return promiseOf((done) => start(caller, args, done, true));
+    const result = promiseOf((done) => start(caller, args, done, true));
+    // Node's `appendFile` is an async function that returns the promise of `writeFile`, and so settles later.
+    return name === 'appendFile' ? new Promise((resolve) => resolve(result)) : result;
   };
 }
 
