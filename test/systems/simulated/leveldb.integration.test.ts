@@ -108,7 +108,8 @@ async function readAfter(fault: object, sync: boolean) {
   const operations = [
     { kind: 'append', key: 'x', value: 'a' },
     { kind: 'append', key: 'x', value: 'b', afterMs: 200 },
-    { kind: 'get', key: 'x', afterMs: 3000 },
+    // By then, `fetch` has closed the idle connection, which a power loss would leave half open.
+    { kind: 'get', key: 'x', afterMs: 4000 },
   ];
   const faults = [{ target: 0, atMs: 500, forMs: 100, ...fault } as Fault];
   const { history, failures, faultPeriods } = await withSystem(system, 'sim', (running) =>
