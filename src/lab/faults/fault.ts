@@ -77,7 +77,7 @@ export type Trigger = { readonly fromMs?: number } &
         readonly field: string;
         readonly nth: number;
         readonly replica?: number;
-        /** Counts only the changes to this JSON value. Default: any value. */
+        /** Counts a change only if the field's new value is this JSON value. Default: any value. */
         readonly to?: unknown;
       }
   );

@@ -98,7 +98,7 @@ export const triggerSchema = z
         replica: triggerReplica,
         to: z
           .exactOptional(z.unknown())
-          .describe('Count only the changes to this value. Default: any value.'),
+          .describe('Count a change only if this is the new value. Default: any value.'),
         fromMs,
       })
       .describe("For servers: a field of a node's `state` differs from its previous sample."),

@@ -38,7 +38,7 @@ export class PollSignal {
     if (isInUse || ++this.#polls >= POLLS_MAX) this.retire();
   }
 
-  /** Lets the current signal abort after one more timeout, which ends what its polls have left running. */
+  /** Aborts the current signal after one more timeout, to stop any work that outlives its polls. */
   retire(): void {
     const controller = this.#controller;
     this.#controller = null;

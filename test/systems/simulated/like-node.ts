@@ -47,7 +47,7 @@ const FILES: Readonly<Record<string, Sample>> = {
       zlib.createGzip().write('a', () => log('gzip'));
       dns.lookup('localhost', () => log('lookup'));`,
   },
-  'an abort leaves what the calls before it have done': {
+  'an abort keeps the effects of earlier calls': {
     main: `
       for (const write of [promisify(fs.writeFile), fs.promises.writeFile, fs.promises.appendFile])
         for (const flush of [false, true]) for (const isEarly of [false, true]) {

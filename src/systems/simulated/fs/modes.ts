@@ -1,4 +1,4 @@
-// Changes for one call what the functions of the simulated `fs` binding do.
+// Sets the mode of the simulated `fs` binding for the duration of one call.
 
 /** With `check`, the binding throws `CHECKED` instead of acting. With `instant`, a promise takes no time. */
 export let mode: 'normal' | 'check' | 'instant' = 'normal';
