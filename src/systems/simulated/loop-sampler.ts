@@ -2,10 +2,10 @@
 // the stacks at which the node creates promises count too.
 
 import { promiseHooks } from 'node:v8';
-import { placeOf } from './call-sites.ts';
+import { isProgramFile, placeOf } from './call-sites.ts';
 import type { Environment, Machine } from './process.ts';
 import { currentProcess } from './process.ts';
-import { captureFrames, isCompiled } from './source-maps.ts';
+import { captureFrames } from './source-maps.ts';
 
 /** Stacks are slow, so only this many iterations get them. */
 const ITERATIONS = 12;
@@ -59,7 +59,7 @@ export class LoopSampler {
     if (currentProcess()?.machine !== this.#machine) return;
     const calls = captureFrames(STACK_DEPTH).flatMap((frame) => {
       const file = frame.getFileName() ?? '';
-      if (!isCompiled(file) || file.endsWith('undici.cjs')) return [];
+      if (!isProgramFile(file)) return [];
       const place = placeOf(frame, file, this.#environment);
       return { place, text: `${frame.getFunctionName() || 'a function'} (${place})` };
     });

@@ -52,15 +52,14 @@ export function publishMap(file: string, code: string, createMap: () => string):
   return debuggerUrl() === undefined ? code : code + mapComment(JSON.stringify(withUrls()));
 }
 
-const keepFrames = (_: Error, frames: NodeJS.CallSite[]): unknown => frames;
+const keepFrames = (_: Error, frames: NodeJS.CallSite[]): unknown => frames.slice(1);
 
+/** Returns the caller's innermost frames. `Error.captureStackTrace` would take up to three times as long. */
 export function captureFrames(depth: number): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
-  const holder = { stack: [] as NodeJS.CallSite[] };
-  Error.stackTraceLimit = depth;
+  Error.stackTraceLimit = depth + 1;
   Error.prepareStackTrace = keepFrames;
-  Error.captureStackTrace(holder, captureFrames);
-  const { stack } = holder;
+  const stack = new Error().stack as unknown as NodeJS.CallSite[];
   Error.stackTraceLimit = stackTraceLimit;
   Error.prepareStackTrace = prepareStackTrace;
   return stack;
