@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { count } from '../lab/scenario/schema-parts.ts';
+import { threadDumpsSchema } from './threads.ts';
 
 export const nonNegativeNumber = (description: string): z.ZodNumber =>
   z.number().min(0).describe(description);
@@ -79,6 +80,7 @@ export const findingSchema = z.strictObject({
     ),
   rate: rateSchema.optional(),
   parting: divergenceSchema,
+  threadDumps: threadDumpsSchema,
   errors: z
     .array(
       z.strictObject({

@@ -19,6 +19,7 @@ import { count } from '../lab/scenario/schema-parts.ts';
 import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { traceHashSchema, verdictSchema } from '../lab/scenario/schema.ts';
 import { migrateCampaign } from './migrations.ts';
+import { threadDumpsSchema } from './threads.ts';
 
 const host = z.enum(['sim', 'zeromq', 'live']);
 
@@ -271,6 +272,7 @@ export const replaySchema = z
     signature: z.string().optional().describe('Failure signature, if it differs from `anomaly`.'),
     unapplied: unappliedSchema.optional(),
     nearby: nearbySchema.optional(),
+    threadDumps: threadDumpsSchema,
   })
   .meta({ title: 'linlab replay' });
 

@@ -20,6 +20,7 @@ import { systemScenarioSchema } from './system-scenario.ts';
 import { anyEventSchema } from './event.ts';
 import { causeSchema, leaderChangeSchema } from './cause.ts';
 import { withoutSecrets } from '../lab/run/secrets.ts';
+import { threadDumpsSchema } from './threads.ts';
 
 const locationFields = {
   replica: z
@@ -307,6 +308,7 @@ export const createRunSchema = <
     loggedErrors: z
       .exactOptional(z.array(loggedErrorSchema))
       .describe('Errors that the nodes logged before a stall or an exit.'),
+    threadDumps: threadDumpsSchema,
     isLogCut: z
       .exactOptional(z.literal(true))
       .describe('The log was truncated to the lines closest to the violation.'),

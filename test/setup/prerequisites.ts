@@ -34,6 +34,7 @@ const PREREQUISITES = {
   fuse: ['a writable /dev/fuse', succeeds('unshare', '-Urm', 'test', '-w', '/dev/fuse')],
   git: ['git', succeeds('git', '--version')],
   go: ['Go', succeeds('go', 'version')],
+  jdk: ['a Java Development Kit', succeeds('javac', '-version')],
   mariadb: ['MariaDB', succeeds('mariadb', '--version')],
   mongodb: ['MongoDB (mongod)', succeeds('mongod', '--version')],
   namespaces: ['user namespaces (unshare)', succeeds('unshare', '-Urmn', 'true')],

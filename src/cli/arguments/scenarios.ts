@@ -60,7 +60,7 @@ function addReplay(program: Command, context: Context): void {
     .option('--report <file>', 'also write an HTML report of the run')
     .option(
       '--logs',
-      "also print the nodes' output, their messages and a longer story; with --json, only the output, to stderr",
+      "also print the nodes' output and thread dumps, their messages and a longer story; with --json, only the output and the dumps, to stderr",
     )
     .addOption(
       timesFlag(

@@ -30,7 +30,7 @@ import type { Budget } from '../arguments/flags.ts';
 import { selectHost } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
 import { print, printJson, printStderr, warnNoEffect } from '../io/io.ts';
-import { logLines } from '../output/log-lines.ts';
+import { dumpLines, logLines } from '../output/log-lines.ts';
 import { messageLines } from '../output/message-lines.ts';
 import { detectFileKind, loadScenario, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { describeNearby } from '../output/nearby.ts';
@@ -72,7 +72,7 @@ interface Replay {
 function replayOutput(
   record: RunRecord,
   { expected }: Scenario,
-  { nearby, unapplied }: ReplayResult,
+  { nearby, unapplied, record: { threadDumps } }: ReplayResult,
 ): ReplayOutput {
   const { verdict, anomaly, signature } = record.judgement;
   const matches = expected === undefined ? null : describeMismatches(expected, record).length === 0;
@@ -95,6 +95,7 @@ function replayOutput(
     ...(isHashSkipped ? { hashCompared: false } : {}),
     ...(unapplied.length === 0 ? {} : { unapplied: [...unapplied] }),
     ...(nearby === null ? {} : { nearby }),
+    ...(threadDumps && { threadDumps }),
   };
 }
 
@@ -288,8 +289,9 @@ async function finishReplay(replay: Replay, result: ReplayResult): Promise<Repla
           updated,
           failure === null ? result : { ...result, unapplied: [] },
         );
-  for (const line of flags.logs === true ? logLines(displayedRun, result.output) : [])
-    (flags.json === true ? printStderr : print)(io, line);
+  if (flags.logs === true)
+    for (const line of [...logLines(displayedRun, result.output), ...dumpLines(displayedRun)])
+      (flags.json === true ? printStderr : print)(io, line);
   if (flags.json === true) printJson(io, flags.times === undefined ? output : { ...output, rate });
   else {
     printReplay(replay, displayedRun, updated ?? displayedRun.scenario);

@@ -26,6 +26,8 @@ import type { NarratedRun } from './narrator.ts';
 import { memberCounts } from './scenario-size.ts';
 import { shortenNarrative, skipPrelude } from './shorten.ts';
 import { summarizeVerdict } from './summary.ts';
+import type { Quote } from './threads.ts';
+import { quoteThreads } from './threads.ts';
 import { splitExplanation } from './transactions.ts';
 
 export interface Account {
@@ -48,12 +50,9 @@ export interface Account {
   readonly coverage: readonly Evidence[];
   /** The states that violate an invariant. */
   readonly states: StateTable | null;
-  readonly errors: readonly QuotedError[];
-}
-
-export interface QuotedError {
-  readonly caption: string;
-  readonly lines: readonly string[];
+  readonly errors: readonly Quote[];
+  /** The places at which the threads of real servers waited after a stall. */
+  readonly threads: readonly Quote[];
 }
 
 /** A story of this many lines leaves room for the rest of an account on one screen. */
@@ -215,10 +214,7 @@ function storyOf(record: NarratedRun, linesMax: number): readonly Line[] {
   return shortenNarrative(skipPrelude(lines, isAboutValues), linesMax);
 }
 
-function quoteError(
-  record: NarratedRun,
-  { replica, atMs, count, lines }: LoggedError,
-): QuotedError {
+function quoteError(record: NarratedRun, { replica, atMs, count, lines }: LoggedError): Quote {
   const when = count === 1 ? 'at' : `${count.toLocaleString('en')} times, first at`;
   return {
     caption: `${nodeName(record, replica)} logged this error ${when} ${formatTime(atMs)}`,
@@ -264,5 +260,6 @@ export function accountOf(record: NarratedRun, linesMax = STORY_LINES_MAX): Acco
     coverage: coverageOf(record),
     states: (failure?.kind === 'invariant' && failure.states) || null,
     errors: (record.loggedErrors ?? []).map((error) => quoteError(record, error)),
+    threads: quoteThreads(record),
   };
 }

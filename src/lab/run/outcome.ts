@@ -13,6 +13,7 @@ import type { Guarantee } from '../scenario/guarantee.ts';
 import type { RunPurpose } from './purpose.ts';
 import type { Recording } from './recording.ts';
 import type { CrashOrigin } from './signature.ts';
+import type { ThreadDump } from './thread-dump.ts';
 
 /**
  * The names of the coverage points that runs report. A system declares its own names here and in
@@ -258,6 +259,8 @@ export interface RunOutcome<Op extends Operation = Operation, Output = unknown>
    * override that reproduces it. Null unless `RunOptions.deviations` is set.
    */
   readonly deviations: readonly Override[] | null;
+  /** The threads of real servers, if the run has stalled. */
+  readonly threadDumps?: readonly ThreadDump[];
   /** The logs and data directories of servers, if the run has failed and `keepsFiles` was set. */
   readonly nodeFiles?: readonly NodeFile[];
   /** Measurements and files to save with the campaign. Default: none. */

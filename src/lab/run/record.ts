@@ -19,6 +19,7 @@ import { versionOf } from './system.ts';
 import { periodsWithEffect, unusedOverrides } from './unapplied.ts';
 import type { Cause } from './cause.ts';
 import { maskNodeFile } from './secrets.ts';
+import type { ThreadDump } from './thread-dump.ts';
 
 /** The file format tag for runs of systems other than kvpaxos. See `SYSTEM_SCENARIO_FORMAT`. */
 export const SYSTEM_RUN_FORMAT = 'linlab/system-run@1';
@@ -67,6 +68,8 @@ export interface RunRecord extends RunLog, Observations {
   readonly cause?: Cause;
   /** The errors that the nodes logged before a stall or an exit. They come from the whole log. */
   readonly loggedErrors?: readonly LoggedError[];
+  /** The threads of real servers, if the run's result is a stall or is unknown. */
+  readonly threadDumps?: readonly ThreadDump[];
   /** The logs and data of servers. A campaign saves them as files, apart from the record. */
   readonly nodeFiles?: readonly NodeFile[];
 }
@@ -116,6 +119,8 @@ export function runRecord(
   const judged = { history, failures, judgement };
   const violatedMs = violatedMsOf(judged);
   const loggedErrors = selectLoggedErrors(outcome, reportedFailureOf(judged));
+  const { threadDumps } = outcome;
+  const mayBeStall = judgement.anomaly === 'liveness' || judgement.verdict === 'unknown';
   return {
     format: formatFor(scenario),
     ...environment,
@@ -140,6 +145,7 @@ export function runRecord(
     ...observationsOf(outcome),
     ...truncateRunLog(outcome, violatedMs),
     ...(loggedErrors.length > 0 && { loggedErrors }),
+    ...(threadDumps && mayBeStall && { threadDumps }),
   };
 }
 

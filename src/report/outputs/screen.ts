@@ -154,10 +154,12 @@ export function formatScreen(record: NarratedRun, options: ScreenOptions = {}): 
   const sections = [
     hasVerdict ? verdictLines(record, account, remark, width, block) : [],
     storyLines(account, block),
-    account.errors.flatMap(({ caption, lines }) => [
-      ...block(INDENT, `${caption}:`),
-      ...lines.map((line) => INDENT + INDENT + line),
-    ]),
+    ...[account.errors, account.threads].map((quotes) =>
+      quotes.flatMap(({ caption, lines }) => [
+        ...block(INDENT, caption + (lines.length > 0 ? ':' : '')),
+        ...lines.map((line) => INDENT + INDENT + line),
+      ]),
+    ),
     [
       ...(hasVerdict ? evidenceLines(record, account.evidence, width, block) : []),
       ...notes.flatMap((note) => block(INDENT, note)),

@@ -1,6 +1,6 @@
-// Renders the states, the logged errors and the start commands of a run's servers.
+// Renders the states, the quoted output and the start commands of a run's servers.
 
-import type { QuotedError } from '../../lab/narrative/account.ts';
+import type { Quote } from '../../lab/narrative/threads.ts';
 import { nodeName } from '../../lab/narrative/names.ts';
 import type { StateTable } from '../../lab/run/observations.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
@@ -44,16 +44,16 @@ export function renderStates(states: StateTable | null): Markup {
   </table>`;
 }
 
-export function renderLoggedErrors(errors: readonly QuotedError[]): Markup {
-  if (errors.length === 0) return NOTHING;
-  const figures = errors.map(
+export function renderQuotes(heading: string, quotes: readonly Quote[]): Markup {
+  if (quotes.length === 0) return NOTHING;
+  const figures = quotes.map(
     ({ caption, lines }) =>
       html`<figure class="listing">
         <figcaption>${escapeInvisible(caption)}</figcaption>
-        <pre>${lines.join('\n')}</pre>
+        ${lines.length === 0 ? NOTHING : html`<pre>${lines.join('\n')}</pre>`}
       </figure>`,
   );
-  return html`<h2>Logged errors</h2>
+  return html`<h2>${heading}</h2>
     ${figures}`;
 }
 

@@ -29,7 +29,7 @@ import { renderAccount } from './account.ts';
 import { violatedMsOf } from '../../lab/run/violation-time.ts';
 import type { SavedNodeFile } from './node-files.ts';
 import { renderNodeFiles } from './node-files.ts';
-import { renderLoggedErrors, renderPrograms, renderStates } from './observations.ts';
+import { renderQuotes, renderPrograms, renderStates } from './observations.ts';
 import { linkTo, storyLinker } from '../view/story-links.ts';
 
 /** Information that a run report displays in addition to the run record. */
@@ -410,7 +410,11 @@ export function runSection(
   const account = accountOf(record, isFailure ? undefined : PASS_STORY_LINES);
   const below = html`<h2>Reproduce</h2>
     ${commandBox(extra.command)} ${renderNodeFiles(extra.nodeFiles)} ${renderPrograms(record)}`;
-  const beside = html`${renderLoggedErrors(account.errors)}${ruleMarkup(record, extra, views, run)}`;
+  const quotes = [
+    renderQuotes('Logged errors', account.errors),
+    renderQuotes('Waiting threads', account.threads),
+  ];
+  const beside = html`${quotes}${ruleMarkup(record, extra, views, run)}`;
   const linkOf = storyLinker(view, run);
   const markup = html`<header class="verdict ${record.judgement.verdict}">
       ${verdictMarkup(record, account, headingLevel)} ${renderBudgetAdvice(record, extra.command)}

@@ -215,7 +215,7 @@ function hostErrorOutputs(
 /** Converts a campaign's findings to their JSON output form. */
 export function findingOutputs(io: Workspace, folder: CampaignFolder): FindingOutput[] {
   return folder.findings.map((finding, index) => {
-    const { system, host } = finding.record;
+    const { system, host, threadDumps } = finding.record;
     return {
       signature: finding.signature,
       ...(finding.originalSignature && { originalSignature: finding.originalSignature }),
@@ -230,6 +230,7 @@ export function findingOutputs(io: Workspace, folder: CampaignFolder): FindingOu
       confirmed: finding.confirmed,
       ...(finding.rate === null ? {} : { rate: finding.rate }),
       ...(finding.parting === null ? {} : { parting: finding.parting }),
+      ...(threadDumps && { threadDumps }),
       ...(finding.errors && { errors: [...finding.errors] }),
     };
   });

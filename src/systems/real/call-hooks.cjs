@@ -191,7 +191,14 @@ function reportCrash(error) {
   attempt(() => fs.writeFileSync(join(folder, 'crashed'), String(error?.stack ?? error)));
 }
 
+/** A thread dump opens the inspector, whose default port may be in use. */
+function letInspectorChoosePort() {
+  const options = `${process.execArgv.join(' ')} ${process.env.NODE_OPTIONS}`;
+  if (!/--inspect|--debug-port/.test(options)) process.debugPort = 0;
+}
+
 if (folder !== undefined) {
+  if (isMainThread) letInspectorChoosePort();
   if (isMainThread) process.on('uncaughtExceptionMonitor', reportCrash);
   attempt(() => fs.appendFileSync(join(folder, 'seen'), ''));
   hookFileHandles();

@@ -2,6 +2,7 @@
 
 import { readlinkSync } from 'node:fs';
 import type { NodeFile } from '../../lab/run/outcome.ts';
+import { THREADS_SUFFIX } from '../../lab/run/thread-dump.ts';
 import { listFiles, readUsedBytes } from './data-directory.ts';
 import type { RunningNode } from './platform.ts';
 
@@ -37,10 +38,12 @@ function dataOf({ name, dir }: RunningNode): NodeFile[] {
 /** Never throws, because missing evidence must not hide the failure. */
 export const copyNodeFiles = (nodes: readonly RunningNode[]): NodeFile[] =>
   nodes.flatMap((node) => {
-    const log = textFile(`${node.name}.log`, node.program.outputLog.whole);
+    const { whole, threads } = node.program.outputLog;
+    const logs = [textFile(`${node.name}.log`, whole)];
+    if (threads !== '') logs.push(textFile(node.name + THREADS_SUFFIX, threads));
     try {
-      return [log, ...dataOf(node)];
+      return [...logs, ...dataOf(node)];
     } catch (error) {
-      return [log, textFile(`${node.name}.omitted.txt`, `${String(error)}\n`)];
+      return [...logs, textFile(`${node.name}.omitted.txt`, `${String(error)}\n`)];
     }
   });

@@ -23,6 +23,10 @@ export class OutputLog {
   #whole = '';
   lines: OutputLine[] = [];
   isTruncated = false;
+  /** Receives the output in place of the log, once linlab has asked for a thread dump. */
+  divert: ((text: string) => void) | null = null;
+  /** The thread dumps of the program's processes. */
+  threads = '';
   /** The incomplete last line of each stream. */
   readonly #partialLines = new WeakMap<object, string>();
 
@@ -37,6 +41,7 @@ export class OutputLog {
   }
 
   append(stream: object, text: string): void {
+    if (this.divert !== null) return this.divert(text);
     this.#whole += text;
     if (this.#whole.length > 2 * WHOLE_MAX) this.#whole = this.whole;
     const [last = '', ...completeLines] = ((this.#partialLines.get(stream) ?? '') + text)

@@ -331,6 +331,13 @@ export const WAITS = {
     atLimit: 'linlab continues.',
     ms: () => SECOND,
   },
+  threadDump: {
+    phase: 'stop',
+    subject: 'a real process to dump its threads after a stall',
+    formula: 'Fixed',
+    atLimit: 'The finding lacks that dump.',
+    ms: () => 5 * SECOND,
+  },
   teardown: {
     phase: 'stop',
     subject: '`teardown`',

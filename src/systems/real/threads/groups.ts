@@ -1,0 +1,80 @@
+// Reduces the stacks of a node to the few that a reader needs. Its patterns only order the groups.
+
+import { readFileSync, statSync } from 'node:fs';
+import { isAbsolute, relative, resolve } from 'node:path';
+import type { QuotedFrame, ThreadGroup } from '../../../lab/run/thread-dump.ts';
+import type { Frame, Owner, Stack } from './stacks.ts';
+
+const LIMITS = { groups: 20, frames: 4, characters: 100, sourceBytes: 2 ** 22 } as const;
+
+const BLOCKED =
+  /semacquire|sync\.\w*Mutex|chan send|nil chan|no cases|BLOCKED|lock[(:;]|acquire|^running/i;
+
+/** A healthy server has threads in these waits too. */
+const IDLE =
+  /IO wait|accept|sleep|serve|\brun(?:_forever|_until_complete)?\b|\bselect\b|TIMED_WAITING/i;
+
+/** A large server has dozens of background loops, which must not displace a waiting request. */
+const HANDLER = /ServeHTTP|handleStream|rpc\.\(\*service\)|handle_one_request|doFilter/;
+
+interface RankedGroup {
+  readonly group: ThreadGroup;
+  readonly rank: number;
+}
+
+function rankOf({ state = '', call = '', frames }: ThreadGroup, stack: readonly Frame[]): number {
+  const wait = `${state} ${call} ${frames[0]?.code ?? ''}`;
+  if (BLOCKED.test(wait)) return 0;
+  if (stack.some(({ name }) => HANDLER.test(name))) return 1;
+  return IDLE.test(wait) ? 3 : 2;
+}
+
+/** The sources of an installed program may be on another machine. */
+function codeAt(file: string, line: number): Pick<QuotedFrame, 'code'> {
+  try {
+    const stats = statSync(file);
+    if (!stats.isFile() || stats.size > LIMITS.sourceBytes) return {};
+    const code = readFileSync(file, 'utf8').split('\n')[line - 1]?.trim() ?? '';
+    // A line is left out rather than cut, because only a whole secret can be masked.
+    return code === '' || code.length > LIMITS.characters ? {} : { code };
+  } catch {
+    return {};
+  }
+}
+
+function quote({ name, file, line }: Frame, cwd: string): QuotedFrame {
+  const inside = isAbsolute(file) ? relative(cwd, file) : file;
+  const path = inside.startsWith('..') ? file : inside;
+  const place = line === 0 ? path : `${path}:${String(line)}`;
+  return { name, place, ...codeAt(resolve(cwd, file), line) };
+}
+
+function groupsIn(stacks: readonly Stack[], owner: Owner, cwd: string): RankedGroup[] {
+  const groups = new Map<string, RankedGroup>();
+  for (const { kind, state, frames } of stacks) {
+    const own = frames.filter((frame) => frame.owner === owner).slice(0, LIMITS.frames);
+    if (own[0] === undefined) continue;
+    const callee = frames[frames.indexOf(own[0]) - 1]?.name ?? '';
+    // The state of a goroutine says more than a function such as `runtime.chansend1`.
+    const call = /^runtime\.|^a function$/.test(callee) ? '' : callee;
+    const key = JSON.stringify([kind, state, call, own]);
+    const group = groups.get(key)?.group ?? {
+      kind,
+      count: 0,
+      ...(state && { state }),
+      ...(call && { call }),
+      frames: own.map((frame) => quote(frame, cwd)),
+    };
+    groups.set(key, { group: { ...group, count: group.count + 1 }, rank: rankOf(group, frames) });
+  }
+  return [...groups.values()];
+}
+
+/** Among equal ranks, small groups come first, because many threads usually wait for one. */
+export function groupStacks(stacks: readonly Stack[], cwd: string): ThreadGroup[] {
+  const own = groupsIn(stacks, 'user', cwd);
+  return (own.length > 0 ? own : groupsIn(stacks, 'library', cwd))
+    .sort((left, right) => left.rank - right.rank || left.group.count - right.group.count)
+    .slice(0, LIMITS.groups)
+    .map(({ group }) => group);
+}
