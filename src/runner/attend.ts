@@ -1,10 +1,10 @@
 // Follows runs outside of a campaign's cases, such as a replay: it shows that they are alive, names their
-// long waits, and ends them soon after an interrupt.
+// long waits and their first suspected stall, and ends them soon after an interrupt.
 
 import timers from 'node:timers';
 import { formatDuration } from '../base/numbers.ts';
 import { Deadline } from '../lab/campaign/execution/deadline.ts';
-import type { Attention } from '../lab/run/watch.ts';
+import type { Attention, EarlyResult, WatchOptions } from '../lab/run/watch.ts';
 
 /** The longest time without output. */
 export const SILENCE_MS_MAX = 10_000;
@@ -21,7 +21,7 @@ export interface Attendance {
 
 export async function attend<T>(
   { activity, print, interrupt = new AbortController().signal }: Attendance,
-  work: (attention: Attention) => Promise<T>,
+  work: (attention: Attention & Pick<WatchOptions, 'onEarlyResult'>) => Promise<T>,
 ): Promise<T> {
   const deadline = new Deadline(interrupt);
   let waiting: string | null = null;
@@ -35,8 +35,14 @@ export async function attend<T>(
     if (waiting === null && phrase !== null) print(`the run ${phrase}`);
     waiting = phrase;
   };
+  let hasSuspected = false;
+  const onEarlyResult = ({ judgement }: EarlyResult): void => {
+    if (hasSuspected || judgement.signature !== null) return;
+    hasSuspected = true;
+    print(judgement.explanation);
+  };
   try {
-    return await work({ signal: deadline.runSignal, onWait });
+    return await work({ signal: deadline.runSignal, onWait, onEarlyResult });
   } finally {
     clearRealInterval(timer);
     deadline.dispose();

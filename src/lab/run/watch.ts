@@ -23,7 +23,7 @@ export interface EarlyResult {
 }
 
 export interface WatchOptions extends RunOptions, Attention {
-  /** Called at most once with a violation, and once with a suspected stall, if the run continues. */
+  /** Called at most once with a violation, and once with a suspected stall. */
   readonly onEarlyResult?: ((result: EarlyResult) => void) | undefined;
 }
 
@@ -88,7 +88,7 @@ export const asSearches = (
 });
 
 /** Applies `attention` to every start and every run of a system. */
-export const withAttention = (system: SystemUnderTest, attention: Attention): SystemUnderTest =>
+export const withAttention = (system: SystemUnderTest, attention: WatchOptions): SystemUnderTest =>
   withStart(system, async (host, request) =>
-    withRunOptions(await system.start(host, { ...request, ...attention }), attention),
+    withRunOptions(await system.start(host, { ...request, ...attentionOf(attention) }), attention),
   );

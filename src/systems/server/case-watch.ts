@@ -11,6 +11,7 @@ import type { ServerOutcome } from './dead-nodes.ts';
 import { describeUnfinishedRun } from './describe-run.ts';
 import type { Run } from './run-state.ts';
 import type { Stall } from './stalls.ts';
+import { CHEAP_WAIT_STEPS } from './stalls.ts';
 import { Interruption } from './waiter.ts';
 
 /** A check during a run must not disturb it. The verdict after the run has the whole budget. */
@@ -18,9 +19,6 @@ const STATES_MAX = 20_000;
 
 /** The pause between two checks of the history is at least this long, and this share of the run so far. */
 const CHECK_PAUSE = { minMs: 2000, share: { live: 0.1, sim: 1 } } as const;
-
-/** The simulator completes a wait of fewer steps in about a second, so a suspicion would save nothing. */
-const CHEAP_WAIT_STEPS = 40_000;
 
 /** Ends a run early, with these additions to its outcome so far. */
 export class EarlyEnd extends Interruption {
@@ -32,12 +30,29 @@ export class EarlyEnd extends Interruption {
   }
 }
 
+export const suspect = (detail: string): string => `a stall is suspected: ${detail}`;
+
+/** Announces a run's first suspicion. A run with a short wait is itself only a guess, and announces none. */
+export function announceStall(run: Run, suspicion: string): void {
+  const { options, behavior } = run;
+  if (run.hasAnnouncedStall || behavior.patience === 'short' || !options.onEarlyResult) return;
+  run.hasAnnouncedStall = true;
+  const judgement = {
+    verdict: 'unknown',
+    anomaly: null,
+    signature: null,
+    explanation: suspicion,
+    core: [],
+    witness: null,
+  } as const;
+  options.onEarlyResult({ outcome: describeUnfinishedRun(run, suspicion), judgement });
+}
+
 export class CaseWatch {
   /** Describes the stall that the latest inspection suspected, or is null. */
   suspicion: string | null = null;
   readonly #run: Run;
   #hasViolation = false;
-  #hasAnnouncedStall = false;
   #nextCheckMs: number = CHECK_PAUSE.minMs;
   #checkedEvents = 0;
   /** The current stall, and the simulator's step count when it was noticed. */
@@ -60,7 +75,7 @@ export class CaseWatch {
           })
         : null;
     const stall = stalls.find(Math.round(atMs), faults.effects.supervisors, faults.isDisturbing);
-    this.suspicion = stall && `a stall is suspected: ${stall.failure.detail}`;
+    this.suspicion = stall && suspect(stall.failure.detail);
     return stall && this.#onStall(stall, this.suspicion as string);
   }
 
@@ -106,7 +121,10 @@ export class CaseWatch {
     }
   }
 
-  #onStall({ sinceMs, failure, isRejection }: Stall, suspicion: string): EarlyEnd | null {
+  #onStall(
+    { sinceMs, sinceSteps, failure, isRejection }: Stall,
+    suspicion: string,
+  ): EarlyEnd | null {
     const { scenario, cluster, options, behavior, answers } = this.#run;
     if (behavior.patience === 'short') {
       const kind = answers.awaited;
@@ -117,22 +135,11 @@ export class CaseWatch {
           : { failures: [failure] };
       return new EarlyEnd(suspicion, { ...guess, mayCatchUp: true, mayBeDamaged: true });
     }
-    if (this.#stall?.sinceMs !== sinceMs) this.#stall = { sinceMs, steps: cluster.steps };
+    if (this.#stall?.sinceMs !== sinceMs)
+      this.#stall = { sinceMs, steps: sinceSteps ?? cluster.steps };
     if (cluster.isSimulated && cluster.steps - this.#stall.steps < CHEAP_WAIT_STEPS) return null;
-    if (behavior.endsAtSuspicion && options.isRepeatable)
-      return new EarlyEnd(suspicion, { isSuspected: true });
-    if (this.#hasAnnouncedStall || options.onEarlyResult === undefined) return null;
-    this.#hasAnnouncedStall = true;
-    const outcome = describeUnfinishedRun(this.#run, suspicion);
-    const judgement = {
-      verdict: 'unknown',
-      anomaly: null,
-      signature: null,
-      explanation: suspicion,
-      core: [],
-      witness: null,
-    } as const;
-    options.onEarlyResult({ outcome, judgement });
-    return null;
+    announceStall(this.#run, suspicion);
+    const mayEnd = behavior.endsAtSuspicion && options.isRepeatable;
+    return mayEnd ? new EarlyEnd(suspicion, { isSuspected: true }) : null;
   }
 }

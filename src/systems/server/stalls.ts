@@ -19,6 +19,26 @@ export interface Stall {
   readonly failure: RunFailure;
   /** Whether a probe was rejected, for which the adapter may be to blame. */
   readonly isRejection: boolean;
+  /** The simulator's step count at `sinceMs`, if those steps are the reason for the suspicion. */
+  readonly sinceSteps?: number;
+}
+
+/** The simulator completes a wait of fewer steps within seconds, so a suspicion would save nothing. */
+export const CHEAP_WAIT_STEPS = 40_000;
+
+/** The clients' operations of one kind since the last one that succeeded. */
+interface Backlog {
+  readonly sinceMs: number;
+  readonly call: Call;
+  hasTimedOut: boolean;
+  /** The start of the period whose steps count. It has no fault, and is no longer than the usual wait. */
+  window: { readonly ms: number; readonly steps: number };
+}
+
+/** Requests that have not succeeded for any length of time. `sinceMs` identifies them while that lasts. */
+export interface Unanswered {
+  readonly sinceMs: number;
+  readonly detail: string;
 }
 
 /** The attempts of one node's probes since its last answer. Times are those of the waiter. */
@@ -39,6 +59,9 @@ export class StallDetector {
   readonly #silences = new Map<number, Silence>();
   /** The time since which each node has been starting while no fault was active. */
   readonly #startingSinceMs = new Map<number, number>();
+  readonly #backlogs = new Map<string, Backlog>();
+  /** The number of the clients' operations that are in progress, by their kind. */
+  readonly #pending = new Map<string, number>();
   #expected: Expected = 'nothing';
 
   constructor(cluster: Cluster, stallMs: number, isRead: (call: Call) => boolean) {
@@ -70,6 +93,48 @@ export class StallDetector {
     };
   }
 
+  /** Records an operation of a client. Call the returned function with its outcome. */
+  onOperation(call: Call): (outcome: CallOutcome) => void {
+    const { kind } = call.operation;
+    const { waiter, steps } = this.#cluster;
+    const ms = waiter.nowMs();
+    if (!this.#backlogs.has(kind))
+      this.#backlogs.set(kind, { sinceMs: ms, call, hasTimedOut: false, window: { ms, steps } });
+    const count = (change: number): void =>
+      void this.#pending.set(kind, (this.#pending.get(kind) ?? 0) + change);
+    count(1);
+    return (outcome) => {
+      count(-1);
+      const backlog = this.#backlogs.get(kind);
+      if (outcome.type === 'ok') this.#backlogs.delete(kind);
+      else if (backlog && hasTimedOut(outcome)) backlog.hasTimedOut = true;
+    };
+  }
+
+  /** Lists the requests that the run is waiting for. This changes nothing, so it may be called at any time. */
+  unanswered(): Unanswered[] {
+    const probes = [...this.#silences].map(([node, { sinceMs, call }]) => ({
+      sinceMs,
+      detail: `${formatOperationCall(call.operation)} at ${this.#cluster.nodeAt(node).name} has not succeeded for ${this.#since(sinceMs)}`,
+    }));
+    return [...probes, ...this.#activeBacklogs().map((backlog) => this.#describe(backlog))];
+  }
+
+  #since(ms: number): string {
+    return roundedDuration(this.#cluster.waiter.nowMs() - ms);
+  }
+
+  #activeBacklogs(): Backlog[] {
+    return [...this.#backlogs].flatMap(([kind, backlog]) =>
+      this.#pending.get(kind) ? backlog : [],
+    );
+  }
+
+  #describe({ sinceMs, call: { operation } }: Backlog): Unanswered {
+    const detail = `no ${operation.kind} has succeeded for ${this.#since(sinceMs)}, starting with ${formatOperationCall(operation)}`;
+    return { sinceMs, detail };
+  }
+
   /** Returns the time for which the probes of a node have been failing, up to now. */
   silentMs(node: number): number {
     const nowMs = this.#cluster.waiter.nowMs();
@@ -78,7 +143,31 @@ export class StallDetector {
 
   /** Call this about once a second. `atMs` is the time of the run. */
   find(atMs: number, supervisors: readonly Supervisor[], hasActiveFaults: boolean): Stall | null {
-    return this.#findFailedRestart(atMs, supervisors, hasActiveFaults) ?? this.#findSilence(atMs);
+    return (
+      this.#findFailedRestart(atMs, supervisors, hasActiveFaults) ??
+      this.#findSilence(atMs) ??
+      this.#findBusyBacklog(atMs, hasActiveFaults)
+    );
+  }
+
+  /** Nodes that are busy and answer nothing would use up the simulator's steps before the final checks. */
+  #findBusyBacklog(atMs: number, hasActiveFaults: boolean): Stall | null {
+    const { waiter, steps } = this.#cluster;
+    const ms = waiter.nowMs();
+    for (const backlog of this.#activeBacklogs()) {
+      const { window } = backlog;
+      if (hasActiveFaults || ms - window.ms > this.#stallMs) backlog.window = { ms, steps };
+      else if (backlog.hasTimedOut && steps - window.steps >= CHEAP_WAIT_STEPS) {
+        const { sinceMs, detail } = this.#describe(backlog);
+        const failure = {
+          kind: 'liveness',
+          atMs,
+          detail: `${detail}, and the nodes are busy`,
+        } as const;
+        return { sinceMs, failure, isRejection: false, sinceSteps: window.steps };
+      }
+    }
+    return null;
   }
 
   #findSilence(atMs: number): Stall | null {

@@ -25,7 +25,7 @@ async function quoteStall(command: string): Promise<string> {
     .join('\n');
 }
 
-describe.concurrent.skipIf(missing('proc'))('the account of a stall', () => {
+describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true }, () => {
   it('quotes the loop of a Node.js server', async () => {
     expect(await quoteStall('node server.mjs {port} spin')).toContain(
       '1 thread [running]\n  spin (server.mjs:9): for (;;);\n  answer (server.mjs:16)',

@@ -21,6 +21,7 @@ async function countSent({ isSimulated = false, faultEndsMs = 0 }) {
       },
     },
     clock: { nowMs: () => nowMs },
+    stalls: { onOperation: () => () => undefined },
     onResponse: () => undefined,
     isUnderFault: () => nowMs < faultEndsMs,
     idlePeriods: new Set(),

@@ -1,0 +1,39 @@
+// Announces requests that stay unanswered while the simulation uses much CPU time. Virtual time and steps say
+// little about that, because a step may cost anything. Measured time differs between runs, so this only
+// announces, and the run continues unchanged.
+
+import process from 'node:process';
+import timers from 'node:timers';
+import { announceStall, suspect } from '../server/case-watch.ts';
+import { TICK_MS } from '../server/platform.ts';
+import type { Run } from '../server/run-state.ts';
+
+/** Captured before virtual time replaces the timer functions. */
+const { setInterval: setRealInterval, clearInterval: clearRealInterval } = timers;
+
+const SILENT_CPU_MS = 6000;
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/** Call this outside of the simulation. `runOf` returns null until the run has started. Returns a function that stops it. */
+export function watchCostlyStalls(runOf: () => Run | null): () => void {
+  /** The CPU time at which each of the unanswered requests was first seen, by its `sinceMs`. */
+  let firstSeen = new Map<number, number>();
+  const timer = setRealInterval(() => {
+    const run = runOf();
+    if (run === null) return;
+    const nowMs = cpuMs();
+    const unanswered = run.stalls.unanswered();
+    firstSeen = new Map(
+      unanswered.map(({ sinceMs }) => [sinceMs, firstSeen.get(sinceMs) ?? nowMs]),
+    );
+    const costly = unanswered.find(
+      ({ sinceMs }) => nowMs - (firstSeen.get(sinceMs) ?? nowMs) >= SILENT_CPU_MS,
+    );
+    if (costly) announceStall(run, suspect(`${costly.detail}, and the nodes are busy`));
+  }, TICK_MS).unref();
+  return () => clearRealInterval(timer);
+}
