@@ -38,7 +38,8 @@ export function quoteThreads(record: RunRecord): Quote[] {
     quotes.set(key, { names, dump });
   }
   return [...quotes.values()].map(({ names, dump }) => {
-    const [nodes, file] = [joinWithAnd(names), String(names[0]) + THREADS_SUFFIX];
+    const nodes = joinWithAnd(names);
+    const file = String(names[0]) + THREADS_SUFFIX;
     const lines = dumpLines(dump);
     const notes = dump.notes.join(' ');
     if (lines.length === 0)
