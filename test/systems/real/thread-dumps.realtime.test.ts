@@ -64,7 +64,7 @@ it.skipIf(missing('proc', 'go'))(
     onTestFinished(cli.clear);
     const file = cli.write('stall.json', JSON.stringify(WRITE));
     const replay = (...flags: string[]) =>
-      cli.run('replay', file, '--system', `${cwd}/system.ts`, ...flags);
+      cli.run('replay', file, '--system', `${cwd}-go.ts`, ...flags);
     const [json, text] = await Promise.all([
       replay('--json', '--logs', '--report', 'report.html'),
       replay('--times', '2'),
