@@ -59,7 +59,12 @@ export const system = defineSystem({
   network: process.env['NAMESPACES'] === '1' ? 'namespaces' : 'proxies',
   command: ({ id, dir, url, host, ports, nodes }) => {
     const peers = nodes.map(peerUrlOf);
+    // New members that start at the same moment wait two seconds for each other's answers.
+    const delay = existsSync(`${dir}/data`)
+      ? []
+      : ['sh', '-c', `sleep 0.${String(id)}; exec "$@"`, '-'];
     return [
+      ...delay,
       ...['etcd', '--name', `n${String(id)}`, '--data-dir', `${dir}/data`],
       ...['--listen-client-urls', url, '--advertise-client-urls', url],
       ...['--listen-peer-urls', peerUrlOf({ host, ports })],
