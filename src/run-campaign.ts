@@ -48,6 +48,7 @@ const OPTIONS: OptionRules<CampaignOptions> = {
   statesMax: orNull(POSITIVE_INTEGER),
   allowInconclusive: BOOLEAN,
   shrink: BOOLEAN,
+  clustersMax: POSITIVE_INTEGER,
   signal: true,
   onProgress: FUNCTION,
   onFailure: FUNCTION,

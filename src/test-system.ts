@@ -89,6 +89,8 @@ export interface TestOptions {
    * another limit for those schedules. Default: none.
    */
   readonly replay?: string | undefined;
+  /** On real processes, the maximum number of clusters that run cases at once. Fewer run if the CPU is busy or if they share state. Default: `8`. */
+  readonly clustersMax?: number | undefined;
   /** Stops the campaign within a few seconds. The promise then rejects. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -133,6 +135,7 @@ const optionRules = ({ hosts }: SystemUnderTest): OptionRules<TestOptions> => ({
   strategies: listFrom(CAMPAIGN_STRATEGIES),
   guarantees: listFrom(ALL_GUARANTEES),
   shrink: BOOLEAN,
+  clustersMax: POSITIVE_INTEGER,
   allowInconclusive: BOOLEAN,
   out: PATH,
   replay: PATH,
@@ -366,6 +369,7 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
         secondsMax: seconds,
         untilPlan: options.until === 'plan',
         findingsMax: 1,
+        clustersMax: options.clustersMax,
         limits: {
           ...(faults && { faults: faults.filter((kind: string) => kind !== 'none') }),
           ...(strategies && { strategies }),

@@ -182,7 +182,7 @@ export const servePortFlag = (): Option =>
 export const workersFlag = (): Option =>
   new Option(
     '--workers <n>',
-    'number of worker processes (default: one per CPU in the simulator; 1 on other hosts and for short campaigns)',
+    'number of worker processes (default: one per CPU for a long simulated campaign, otherwise 1, which runs as many real clusters as the idle CPU allows; --workers 1 runs one)',
   ).argParser(wholeNumber(1, 1024));
 
 /**

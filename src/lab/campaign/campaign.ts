@@ -25,6 +25,8 @@ import {
 import type { BatchResult } from './execution/batch.ts';
 import type { BatchSettings, BatchWatch } from './execution/execute-batch.ts';
 import { mergeSum, sumOfBrokenCase } from './execution/batch.ts';
+import { ClusterPool } from './execution/cluster-pool.ts';
+import { withRecheck } from './findings/recheck.ts';
 import { Deadline, deadlineSecondsOf } from './execution/deadline.ts';
 import { enabledFaults, missingFaults, newExtraQueue } from './execution/extra-cases.ts';
 import { faultGaps } from './fault-gaps.ts';
@@ -126,10 +128,39 @@ interface CampaignContext extends ExaminerContext {
   readonly backend: Backend;
   readonly queue: BatchQueue;
   readonly examiner: Examiner;
+  /** The pool behind `backend`, if the cases may run on several clusters in this process. */
+  readonly pool: ClusterPool | null;
+}
+
+/** Counts a batch and examines its failures. Returns false if later batches must not count. */
+async function processBatch(
+  context: CampaignContext,
+  next: PendingBatch,
+  batch: BatchResult,
+  takeHint: ReturnType<typeof newHintFilter>,
+): Promise<boolean> {
+  const { request, queue, generator, tally, examiner, reporter } = context;
+  tally.lastCaseAt = performance.now();
+  const result = await examiner.open(next, batch);
+  const unfinished = result.undecided.filter(isUnfinishedCase);
+  // A resumed campaign runs an unfinished case again.
+  if (unfinished.length > 0) tally.finalState ??= frozenCheckpointOf(tally);
+  tally.unfinished.push(...unfinished.map((each) => each.case));
+  recordBatch(tally, generator, request, next, result);
+  reserveTime(context, next);
+  const hint = takeHint(result.waitHint);
+  if (hint !== undefined) reporter.report('running', hint);
+  if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
+  if (result.example !== undefined) request.onExample?.(result.example);
+  await examiner.finish(result);
+  queue.dequeue();
+  tally.examiningMs += performance.now() - tally.lastCaseAt;
+  tally.lastCaseAt = performance.now();
+  return result.sum.cases === next.cases.length || unfinished.length > 0;
 }
 
 async function runCases(context: CampaignContext): Promise<void> {
-  const { request, backend, queue, generator, tally, examiner, reporter } = context;
+  const { request, backend, pool, queue, tally, reporter } = context;
   let lastYieldAt = performance.now();
   const takeHint = newHintFilter(request.system, request.guarantees);
   reporter.enter('running');
@@ -141,23 +172,12 @@ async function runCases(context: CampaignContext): Promise<void> {
     // The totals must cover consecutive cases without gaps, so ignore all batches after a canceled
     // one.
     if (next === null || batch === null || batch.sum.cases === 0) return;
-    tally.lastCaseAt = performance.now();
-    const result = await examiner.open(next, batch);
-    const unfinished = result.undecided.filter(isUnfinishedCase);
-    // A resumed campaign runs an unfinished case again.
-    if (unfinished.length > 0) tally.finalState ??= frozenCheckpointOf(tally);
-    tally.unfinished.push(...unfinished.map((each) => each.case));
-    recordBatch(tally, generator, request, next, result);
-    reserveTime(context, next);
-    const hint = takeHint(result.waitHint);
-    if (hint !== undefined) reporter.report('running', hint);
-    if (result.artifacts !== undefined) request.onArtifacts?.(result.artifacts);
-    if (result.example !== undefined) request.onExample?.(result.example);
-    await examiner.finish(result);
-    queue.dequeue();
-    tally.examiningMs += performance.now() - tally.lastCaseAt;
-    tally.lastCaseAt = performance.now();
-    if (result.sum.cases < next.cases.length && unfinished.length === 0) return;
+    const count = (result: BatchResult): Promise<boolean> =>
+      processBatch(context, next, result, takeHint);
+    const mayContinue = await (pool
+      ? withRecheck(context, pool, next, batch, count)
+      : count(batch));
+    if (!mayContinue) return;
     if (performance.now() - lastYieldAt > YIELD_INTERVAL_MS) {
       reporter.report('running');
       request.onState?.(checkpointOf(tally));
@@ -191,7 +211,16 @@ function batchSettingsOf(
   return { generator, seed, guarantees, statesMax, shouldStop, watch };
 }
 
-function backendFor(context: ExaminerContext, examiner: Examiner): Backend {
+function poolFor(context: ExaminerContext, examiner: Examiner): ClusterPool | null {
+  const { request, hosts, tally, reporter } = context;
+  const { system, host, backend, clustersMax } = request;
+  if (backend || clustersMax === 1 || !capabilitiesOf(system, host).allowsClusters) return null;
+  const batch = batchSettingsOf(context, examiner, () => false);
+  const onHint = (hint: string): void => reporter.report('running', hint);
+  return new ClusterPool({ hosts, batch, limits: request, tally, onHint });
+}
+
+function backendFor(context: ExaminerContext, examiner: Examiner, pool: Backend | null): Backend {
   const { request, hosts, generator, tally, deadline } = context;
   const { system, host, seed, guarantees, statesMax, untilPlan: endsWithPlan = false } = request;
   const { planner, observations } = tally;
@@ -204,7 +233,7 @@ function backendFor(context: ExaminerContext, examiner: Examiner): Backend {
   const isLive = host === 'live';
   const backend = given
     ? withBatchDeadline(given, deadline, { generator, seed, guarantees, statesMax, isLive })
-    : localBackend(hosts.running, settings, size);
+    : (pool ?? localBackend(hosts.running, settings, size));
   if (planner === null) return backend;
   return new PlannedBackend({
     backend,
@@ -232,7 +261,7 @@ async function runExtraCases(context: ExaminerContext, examiner: Examiner): Prom
   );
   const onStart = (): void => deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
   const queue = newExtraQueue({ backend, generator, seed, shard, tally, signal, onStart });
-  await runCases({ ...context, backend, queue, examiner });
+  await runCases({ ...context, backend, pool: null, queue, examiner });
 }
 
 async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tally> {
@@ -244,12 +273,15 @@ async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tall
   const tally = (reporter.tally = newTally(before, noveltySearchFor(request, generator), planner));
   const context = { ...started, tally };
   const examiner = new Examiner(context);
-  const backend = backendFor(context, examiner);
+  const pool = poolFor(context, examiner);
+  const backend = backendFor(context, examiner, pool);
   const queue = newBatchQueue({ ...request, signal: deadline.signal }, backend, tally);
+  if (pool) pool.onGrowth = () => void queue.first();
   const cleanup = withdrawAtEnd(request, backend, tally);
   try {
-    await runCases({ ...context, backend, queue, examiner });
+    await runCases({ ...context, backend, pool, queue, examiner });
     queue.end();
+    await pool?.stop();
     if (request.awaitsFaults) await runExtraCases(context, examiner);
   } finally {
     queue.end();

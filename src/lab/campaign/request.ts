@@ -71,6 +71,11 @@ export interface CampaignRequest extends FailureListener, RunnerOptions {
    * campaign still reruns it to check that it reproduces. Default: `true`.
    */
   readonly shrink?: boolean | undefined;
+  /**
+   * On real processes, the maximum number of clusters that run cases at once. Fewer run if the CPU is busy
+   * or if they share state. Default: `8`.
+   */
+  readonly clustersMax?: number | undefined;
   /** Ends the campaign within a few seconds. A case that does not finish by then has no verdict. */
   readonly signal: AbortSignal;
   /** Called periodically, and when the campaign enters a new phase. */

@@ -6,6 +6,8 @@ import type { Attention } from './watch.ts';
 export interface StartRequest extends Attention {
   /** Stops the processes and the adapter before any such change. Default: `false`. */
   readonly isConfined?: boolean;
+  /** Distinguishes the instances that run at the same time. Default: `0`. */
+  readonly clusterNumber?: number;
 }
 
 /** The code of the `HostError` with which a confined system then rejects. */

@@ -25,6 +25,10 @@ export interface EarlyResult {
 export interface WatchOptions extends RunOptions, Attention {
   /** Called at most once with a violation, and once with a suspected stall, if the run continues. */
   readonly onEarlyResult?: ((result: EarlyResult) => void) | undefined;
+  /** Asks real servers for `outsideResources`. Default: `false`. */
+  readonly inspectsNodes?: boolean;
+  /** Uses the same keys on every cluster, in place of keys that only this run has. Default: `false`. */
+  readonly isTrial?: boolean;
 }
 
 /** The fields of an outcome that tell how its waits have ended. They are never saved. */
@@ -39,6 +43,8 @@ export interface WatchedOutcome extends RunOutcome {
   readonly hasShortenedFault?: true;
   /** The part of `steps` that the wait for `quietMs` took. Default: `0`. */
   readonly quietSteps?: number;
+  /** Describes each file, port and server outside the cluster that its nodes use. Absent if that is unknown. */
+  readonly outsideResources?: readonly string[] | undefined;
 }
 
 /** The `undecided` of an outcome with `hasSkippedWaits`. A saved run has only this. */

@@ -73,6 +73,7 @@ export interface CampaignConfig
       | 'allowInconclusive'
       | 'shrink'
       | 'examineSeconds'
+      | 'clustersMax'
       | 'signal'
     > {
   /** Identifies the campaign uniquely across machines. A resumed campaign keeps its ID. */
@@ -347,6 +348,7 @@ async function runCases(
       system: makeInterruptible(system),
       secondsMax: secondsMax === null ? null : secondsMax * ownShare - spentMs / 1000,
       examineSeconds: config.examineSeconds,
+      clustersMax: config.clustersMax,
       limits: limitsOf(config),
       leftOut: config.leftOut,
       backend,

@@ -3,6 +3,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { StartRequest } from '../../lab/run/confinement.ts';
 import type { SavesStartLogs } from '../../lab/run/start-logs.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { HostError, withStart } from '../../lab/run/system.ts';
@@ -90,9 +91,11 @@ function newLogSaver(parent: () => string): (error: unknown) => never {
 export function withStartLogs(system: SystemUnderTest): SystemUnderTest & SavesStartLogs {
   let folder: string | null = null;
   const parent = (): string => folder ?? tmpdir();
-  const logged = withStart(system, async (...args) => {
+  const logged = withStart(system, async (host, request: StartRequest = {}) => {
+    // The errors of a further cluster are never reported.
+    if (request.clusterNumber) return system.start(host, request);
     const save = newLogSaver(parent);
-    const running = await system.start(...args).catch(save);
+    const running = await system.start(host, request).catch(save);
     return { stop: () => running.stop(), execute: (...run) => running.execute(...run).catch(save) };
   });
   const impossible = system.impossible?.bind(system);

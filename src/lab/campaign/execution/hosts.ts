@@ -14,7 +14,7 @@ export interface StartedHosts {
   /** The instance for shrinking: the simulator if it can stand in for the host, otherwise `running`. */
   readonly sim: RunningSystem;
   /** Starts a further instance, which the caller must stop. `live` is confined unless it runs the cases. */
-  readonly start: (host: HostName) => Promise<RunningSystem>;
+  readonly start: (host: HostName, request?: StartRequest) => Promise<RunningSystem>;
   /** Runs a scenario over ZeroMQ. */
   readonly confirm: (scenario: Scenario) => Promise<RunOutcome>;
   stop(): Promise<void>;
@@ -27,8 +27,9 @@ export async function startHosts(
   attention: Attention = {},
   wrap = (running: RunningSystem): RunningSystem => running,
 ): Promise<StartedHosts> {
-  const start = async (name: HostName): Promise<RunningSystem> => {
-    const request: StartRequest = { ...attention, isConfined: name === 'live' && host !== 'live' };
+  const start = async (name: HostName, given?: StartRequest): Promise<RunningSystem> => {
+    const isConfined = name === 'live' && host !== 'live';
+    const request: StartRequest = { ...attention, ...given, isConfined };
     return withRunOptions(await system.start(name, request), attention);
   };
   const running = wrap(await start(host));
