@@ -87,10 +87,19 @@ export function describeCrashPoint({ reply, ...site }: CrashPoint): string {
   return `the ${call ?? 'call'} at ${place}${callers.length === 0 ? '' : ` (called from ${callers.join(', ')})`}`;
 }
 
-const momentOf = ({ point: at }: { readonly point?: CrashPoint }, { nameOf } = REPLICAS): string =>
+/** A pause cannot interrupt a callback. The program awaits a reply or a statement, so those are exact. */
+export function describeMoment(kind: string, at: CrashPoint): string {
+  const isLate = kind === 'pause' && !at.reply && !at.stack?.[0]?.endsWith('`');
+  return `${isLate ? 'after the callback that made' : 'just after'} ${describeCrashPoint(at)}`;
+}
+
+const momentOf = (
+  { kind, point: at }: { readonly kind: string; readonly point?: CrashPoint },
+  { nameOf } = REPLICAS,
+): string =>
   at === undefined
     ? ''
-    : `${at.firstStart ? ' in its first start,' : ''} just after ${describeCrashPoint(at)}${at.node === undefined ? '' : ` on ${nameOf(at.node)}`}`;
+    : `${at.firstStart ? ' in its first start,' : ''} ${describeMoment(kind, at)}${at.node === undefined ? '' : ` on ${nameOf(at.node)}`}`;
 
 /** Lets a fault of the network wait for a call of any node. */
 const withNetworkPoint = <Kind extends 'partition' | 'client-link'>(

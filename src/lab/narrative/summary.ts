@@ -4,7 +4,7 @@ import { checkOperations, operationsOf, kvModel } from 'linlab/porcupine';
 import { classifyKv } from 'linlab/porcupine/internal';
 import type { Operation, KvInput, KvOutput } from 'linlab/porcupine';
 import { CRASH_KINDS, cutsPower, hangsDisk, slowsDisk } from '../faults/fault.ts';
-import { describeCrashPoint } from '../faults/server-faults.ts';
+import { describeMoment } from '../faults/server-faults.ts';
 import { findWrongResponse } from '../run/wrong-response.ts';
 import { reportedFailureOf, violatedMsOf } from '../run/violation-time.ts';
 import type { NarratedRun } from './narrator.ts';
@@ -344,7 +344,7 @@ export function summarizeVerdict(record: NarratedRun): string {
   const crashes = causes.flatMap(({ fault, point, replica }) => {
     const planned = record.scenario.faults[fault];
     const kind = planned?.kind ?? '';
-    const moment = point === undefined ? '' : ` just after ${describeCrashPoint(point)}`;
+    const moment = point === undefined ? '' : ` ${describeMoment(kind, point)}`;
     if (moment === '' && kind !== 'power-loss') return [];
     if (kind !== 'pause' && !CRASH_KINDS.some((crash) => crash === kind)) return [];
     const node = nodeName(record, replica ?? 0);

@@ -1,4 +1,4 @@
-// Tests how files, reports, the shrinker and systems without a data directory treat `diskMs`.
+// Tests the options of a pause in files, reports, the shrinker and systems without a data directory.
 
 import { describe, expect, it } from 'vitest';
 import { system as cache } from '../../../examples/cache.ts';
@@ -27,6 +27,21 @@ function recordOf(diskMs: number): RunRecord {
   const environment = { system: 'store', host: 'live', protocolVersion: 1 } as const;
   return runRecord(environment, scenarioOf(diskMs), outcome, checkRun(outcome));
 }
+
+it.each([
+  [
+    { call: 'write', stack: ['store.js:7'] },
+    'after the callback that made the write at store.js:7',
+  ],
+  [{ call: 'send', stack: ['store.js:7'], reply: true }, 'just after the reply to the send'],
+  [{ call: 'send', stack: ['`COMMIT`'] }, 'just after `COMMIT`'],
+] as const)('a story says when a pause at the point %j starts', (point, text) => {
+  const record = recordOf(1);
+  const scenario = { ...record.scenario, faults: [{ ...PAUSE, point }] };
+  const faultPeriods = [{ fault: 0, replica: 0, fromMs: 10, toMs: 2010, point }];
+  const story = narrateRun({ ...record, scenario, faultPeriods }).join(' ');
+  expect(story).toContain(`n0 is paused ${text}`);
+});
 
 describe('a pause with `diskMs`', () => {
   it('survives in a scenario file, which requires a positive number', () => {
