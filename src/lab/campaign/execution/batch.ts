@@ -243,7 +243,11 @@ function sumOfCase(index: number, { outcome, judgement }: CheckedRun): CaseStati
     ...EMPTY_SUM,
     cases: 1,
     operations: outcome.history.filter(({ type }) => type === 'invoke').length,
-    virtualMs: outcome.virtualMs,
+    // The outcome's own time ends with the clients, before the final waits and reads.
+    virtualMs: Math.max(
+      outcome.virtualMs + (outcome.waitedMs ?? 0),
+      outcome.history.at(-1)?.time ?? 0,
+    ),
     verdicts: { ...EMPTY_SUM.verdicts, [judgement.verdict]: 1 },
     kept: guaranteeCountsOf(judgement),
     coverage,
