@@ -33,12 +33,12 @@ const PROCESSES_MAX = 4;
 
 function hasStalled(outcome: ServerOutcome, { stalls, faults }: Run): boolean {
   const { failures, deadNode, unanswered, stalledTurn, mayBeDamaged, undecided } = outcome;
-  return (
-    [...failures, deadNode?.failure].some((failure) => failure?.kind === 'liveness') ||
-    (unanswered ?? stalledTurn ?? mayBeDamaged) !== undefined ||
-    // The campaign's deadline or an interrupt may have ended the wait.
-    (undecided !== undefined && stalls.find(0, faults.effects.supervisors, false) !== null)
-  );
+  if (failures.some(({ kind }) => kind === 'liveness')) return true;
+  if ((unanswered ?? stalledTurn ?? mayBeDamaged) !== undefined) return true;
+  if (undecided === undefined) return false;
+  // A restart may hang, and the campaign's deadline or an interrupt may have ended the wait.
+  const { supervisors } = faults.effects;
+  return deadNode?.failure.kind === 'liveness' || stalls.find(0, supervisors, false) !== null;
 }
 
 /**
@@ -152,6 +152,7 @@ export async function runWithThreadDumps(
     },
   });
   if (!hasProc || run === null || isGuess(options) || !hasStalled(outcome, run)) return outcome;
-  const threadDumps = await dumpThreads(run);
+  // Missing evidence must not hide the failure.
+  const threadDumps = await dumpThreads(run).catch(() => []);
   return threadDumps.length === 0 ? outcome : { ...outcome, threadDumps };
 }
