@@ -11,7 +11,8 @@ import type { Run } from '../server/run-state.ts';
 /** Captured before virtual time replaces the timer functions. */
 const { setInterval: setRealInterval, clearInterval: clearRealInterval } = timers;
 
-const SILENT_CPU_MS = 6000;
+/** A fault explains the silence of a correct system, so that gets longer. */
+const SILENT_CPU_MS = { withoutFault: 3000, always: 8000 } as const;
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
@@ -22,6 +23,7 @@ function cpuMs(): number {
 export function watchCostlyStalls(runOf: () => Run | null): () => void {
   /** The CPU time at which each of the unanswered requests was first seen, by its `sinceMs`. */
   let firstSeen = new Map<number, number>();
+  let faultSeenMs = 0;
   const timer = setRealInterval(() => {
     const run = runOf();
     if (run === null) return;
@@ -30,8 +32,11 @@ export function watchCostlyStalls(runOf: () => Run | null): () => void {
     firstSeen = new Map(
       unanswered.map(({ sinceMs }) => [sinceMs, firstSeen.get(sinceMs) ?? nowMs]),
     );
+    if (run.faults.isDisturbing) faultSeenMs = nowMs;
+    const isCalm = nowMs - faultSeenMs >= SILENT_CPU_MS.withoutFault;
+    const limitMs = SILENT_CPU_MS[isCalm ? 'withoutFault' : 'always'];
     const costly = unanswered.find(
-      ({ sinceMs }) => nowMs - (firstSeen.get(sinceMs) ?? nowMs) >= SILENT_CPU_MS,
+      ({ sinceMs }) => nowMs - (firstSeen.get(sinceMs) ?? nowMs) >= limitMs,
     );
     if (costly) announceStall(run, suspect(`${costly.detail}, and the nodes are busy`));
   }, TICK_MS).unref();
