@@ -24,6 +24,8 @@ export interface Line {
    */
   readonly isFailure: boolean;
   readonly isFault?: true;
+  /** Marks an operation on a key that none of the conflicting operations uses. */
+  readonly isUnrelated?: boolean;
   /** Marks incorrect behavior that may cause a failure much later. */
   readonly isClue?: true;
   /** Absent for a line that stands for omitted ones. */
@@ -229,6 +231,9 @@ export function formatEventLines(
   const invocations = record.history.flatMap(({ type }, index) => (type === 'invoke' ? index : []));
   const positions = new Map(invocations.map((index, position) => [index, position]));
   const stall = new Set(findStall(record, operations).flat());
+  const keys = new Set([...core].map(({ input }) => input.key));
+  const isUnrelated = ({ input: { key } }: RunOperation): boolean =>
+    typeof key === 'string' && keys.size > 0 && !keys.has(undefined) && !keys.has(key);
   const folded = new Set([...repeats.values()].flat());
   const shown = events.filter((event) => event.kind === 'other' || !folded.has(event.operation));
   return pairAdjacentEvents(shown, attempts).map(({ moment: event, end }) => {
@@ -247,6 +252,7 @@ export function formatEventLines(
       process: event.operation.process,
       isImportant: isCore || stall.has(event.operation),
       isFailure: isCore && isEnd,
+      isUnrelated: isUnrelated(event.operation),
     };
   });
 }

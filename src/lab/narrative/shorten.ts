@@ -39,6 +39,7 @@ const EPILOGUE_MAX = 4;
 /**
  * Keeps at most `max` lines, plus one line for each gap. The failure, its clues and a few faults
  * come first, and then other important lines. Within each priority, the lines closest to the last failure are kept.
+ * Unrelated operations appear only if all lines fit.
  */
 export function shortenNarrative(lines: readonly Line[], max: number): Line[] {
   const failureIndex = lines.findLastIndex(({ isFailure }) => isFailure);
@@ -50,7 +51,11 @@ export function shortenNarrative(lines: readonly Line[], max: number): Line[] {
     Number(isImportant) +
     Number(isFailure || isClue === true || (hasFewFaults && isFault === true));
   const ranked = candidates
-    .map((line, index) => ({ rank: rankOf(line), index, distance: Math.abs(anchor - index) }))
+    .flatMap((line, index) =>
+      line.isUnrelated && !line.isImportant && candidates.length > max
+        ? []
+        : { rank: rankOf(line), index, distance: Math.abs(anchor - index) },
+    )
     .sort((left, right) => right.rank - left.rank || left.distance - right.distance);
   const kept = new Set(ranked.slice(0, max).map(({ index }) => index));
   const result = keepLines(candidates, (_, index) => kept.has(index));

@@ -118,6 +118,22 @@ it('does not call failed writes of different values a repetition', () => {
   expect(narrateRun(recordOf(writes)).join('\n')).toContain('(3 more with other arguments end');
 });
 
+it.each([
+  [3, true],
+  [100, false],
+])('with %i writes to another key, a story shows them: %s', (length, isShown) => {
+  const others = Array.from({ length }, (_, nth): Step => ['put', `other ${nth}`]);
+  const steps: Step[] = [['put', '1.'], ['put', '2.'], ['put', '3.'], ...others, ['get', '1.']];
+  const history = recordOf(steps).history.map((event) =>
+    JSON.stringify(event).includes('other')
+      ? { ...event, input: { ...event.input, key: 'y' } }
+      : event,
+  );
+  const text = narrateRun(recordOf([], { history })).join('\n');
+  expect(text).toMatch(/put x = "1\."[^]*put x = "2\."[^]*put x = "3\."[^]*get x/);
+  expect(text.includes('put y')).toBe(isShown);
+});
+
 it('shows where a stalled run stopped, and folds the retries of its final readers', () => {
   const retries = Array.from({ length: 300 }, (_, nth): Step => [
     'get',
