@@ -5,8 +5,8 @@ import type { LockInspector, Received, Request, Response } from '#wire';
 import { Alarm, encodeCommand, encodeMessage, Reader, SocketClient, splitMessages } from '#wire';
 import type { DatabaseKind } from '../definition.ts';
 import { Backend } from './backend.ts';
+import type { ClockFile } from './clock-file.ts';
 import { ENGINES } from './engines.ts';
-import type { PostgresClock } from './postgres-clock.ts';
 import { PASSWORD } from './url.ts';
 
 /** A simulated client. It is told about everything in the order in which the server did it. */
@@ -23,7 +23,8 @@ export interface LinkHost {
   readonly kind: DatabaseKind;
   readonly url: URL;
   readonly inspector: LockInspector;
-  readonly postgresClock: PostgresClock | null;
+  /** Null if the server's timeouts follow the real clock. */
+  readonly timers: ClockFile | null;
   /** Returns the virtual time, which clock faults do not affect. */
   nowMs(): number;
   /** Sets the server's clock, and returns the bytes to send. Throws if the request cannot run in virtual time. */
@@ -107,7 +108,7 @@ export class Link {
 
   /** Must be called whenever a PostgreSQL session has run, before the time changes. */
   #readTimer(): void {
-    const delayMs = this.backend && this.#host.postgresClock?.takeTimerMs(this.backend.pid);
+    const delayMs = this.backend && this.#host.timers?.takeTimerMs(this.backend.pid);
     if (delayMs) this.#timerMs = this.#host.nowMs() + delayMs;
   }
 

@@ -58,7 +58,7 @@ export class Lockstep {
 
   /** A run's first start restores the state after `setup`. A later one recovers from the files. */
   async start(clock: Clock, isFirst: boolean): Promise<void> {
-    const { data, storesClockUse } = this.#snapshot;
+    const { data, hasVirtualClock, storesClockUse } = this.#snapshot;
     if (storesClockUse) throw clockError('the result of `setup`');
     await this.#server.stop();
     this.#links.clear();
@@ -68,7 +68,7 @@ export class Lockstep {
       kind: this.kind,
       url: this.#server.url,
       inspector,
-      postgresClock: this.#server.postgresClock,
+      timers: hasVirtualClock ? this.#server.clock : null,
       nowMs: clock.nowMs,
       prepare: (request, link) => this.#prepare(request, link, clock),
     };
@@ -100,7 +100,7 @@ export class Lockstep {
       if (pattern.test(text)) throw new UnsupportedError(feature);
     if (!this.#snapshot.hasVirtualClock && usesClock(text)) throw clockError(request.describe());
     this.#mayHaveKilled = text.includes('pg_terminate_backend');
-    this.#server.setTime(clock.epochMs());
+    this.#server.clock.setTime(clock.epochMs());
     if (replacesClock)
       this.#server.startStatement(backend.pid, session.codec.rollback?.() === null);
     return request.blocking?.bytes ?? bytes;
@@ -127,7 +127,7 @@ export class Lockstep {
     const links = [...this.#links.values()];
     // A new request sets the time itself.
     if (links.some(({ request, isTimerDue }) => request !== null || isTimerDue))
-      this.#server.setTime(clock.epochMs());
+      this.#server.clock.setTime(clock.epochMs());
     for (const link of links) if (link.request === null && link.isTimerDue) await link.wake();
     let started = startAny(links);
     do {

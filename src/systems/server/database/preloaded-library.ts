@@ -1,7 +1,7 @@
 // Builds the shared library that a simulated PostgreSQL server preloads, so that users need no compiler.
 // Its functions replace those of libc, and share a file with linlab as their standard input.
 //
-//   int gettimeofday(struct timeval *now, void *zone) { return pread(0, now, 16, 0) - 16; }
+//   int gettimeofday(struct timeval *now, void *zone) { return pread(0, now, 16, 32) - 16; }
 //   int setitimer(int which, const struct itimerval *value, struct itimerval *old) {
 //     return pwrite(0, value, 32, 32 * getpid()) - 32;
 //   }
@@ -24,7 +24,7 @@ const X64: Target['code'] = {
     '4889fe', // mov rsi, rdi
     '31ff', // xor edi, edi
     'ba10000000', // mov edx, 16
-    '4531d2', // xor r10d, r10d
+    '41ba20000000', // mov r10d, 32
     'b811000000', // mov eax, SYS_pread64
     '0f05', // syscall
     '83e810', // sub eax, 16
@@ -53,7 +53,7 @@ const ARM64: Target['code'] = {
     'e10300aa', // mov x1, x0
     '000080d2', // mov x0, 0
     '020280d2', // mov x2, 16
-    '030080d2', // mov x3, 0
+    '030480d2', // mov x3, 32
     '680880d2', // mov x8, SYS_pread64
     '010000d4', // svc 0
     '004000d1', // sub x0, x0, 16

@@ -70,7 +70,7 @@ async function createSnapshot(role: Role, epochMs: number | null): Promise<Snaps
     await server.initialize();
     const inspector = await server.start(epochMs ?? 0);
     const clockMs = 1000 * (await ENGINES[kind].readClock(inspector));
-    const hasVirtualClock = clockMs === epochMs && server.postgresClock?.isRecording !== false;
+    const hasVirtualClock = clockMs === epochMs && (kind === 'redis' || server.clock.hasTimers);
     const replacesClock = isSimulatedPostgres && !hasVirtualClock;
     for (const name of replacesClock ? ['postgres', 'template1'] : [])
       await server.inDatabase(name, (database) => database.read([REPLACE_CLOCK]));

@@ -6,7 +6,7 @@ import type { LockInspector } from '#wire';
 import { encodeMessage } from '#wire';
 
 /** The length of a timestamp in a clock file. A session's file has two: its statement's and its transaction's. */
-export const TIMESTAMP_BYTES = 26;
+const TIMESTAMP_BYTES = 26;
 
 const readFile = (path: string, nth: number): string =>
   `pg_read_file(${path}, ${String(nth * TIMESTAMP_BYTES)}, ${String(TIMESTAMP_BYTES)}, true)`;
