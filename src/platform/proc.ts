@@ -1,6 +1,6 @@
 // Reads /proc, where any entry may vanish or be unreadable. Paths are relative to /proc.
 
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from 'node:fs';
 
 function orElse<T>(fallback: T, read: () => T): T {
   try {
@@ -12,6 +12,27 @@ function orElse<T>(fallback: T, read: () => T): T {
 
 export const readProc = (path: string): string =>
   orElse('', () => readFileSync(`/proc/${path}`, 'utf8'));
+
+/** An open file, for frequent reads. Each read returns the start of its current contents. */
+export class ProcFile {
+  static readonly #buffer = Buffer.alloc(4096);
+  readonly #file: number;
+
+  /** Throws if the entry does not exist. */
+  constructor(path: string) {
+    this.#file = openSync(`/proc/${path}`, 'r');
+  }
+
+  /** Throws if the process is gone. */
+  read(): string {
+    const bytes = readSync(this.#file, ProcFile.#buffer, 0, ProcFile.#buffer.length, 0);
+    return ProcFile.#buffer.toString('latin1', 0, bytes);
+  }
+
+  close(): void {
+    closeSync(this.#file);
+  }
+}
 
 export const listProc = (path: string): string[] => orElse([], () => readdirSync(`/proc/${path}`));
 

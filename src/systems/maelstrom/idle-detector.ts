@@ -3,6 +3,7 @@
 
 import { closeSync, existsSync, opendirSync, openSync, readdirSync, readSync } from 'node:fs';
 import { hasProc } from '../../platform/host.ts';
+import { ProcFile } from '../../platform/proc.ts';
 
 /**
  * The numbers of the blocking system calls on one architecture, and the positions of their timeout
@@ -103,25 +104,6 @@ function timeoutOf(pid: number, line: string, syscalls: BlockingSyscalls): numbe
   const time = readTime(pid, args[address] ?? '0');
   const isAbsolute = call === syscalls.clockSleep && Number(args[1]) === TIMER_ABSTIME;
   return isAbsolute ? time - monotonicMs() : time;
-}
-
-/** An open /proc file of a thread. Each read returns the current contents. */
-class ProcFile {
-  static readonly #buffer = Buffer.alloc(256);
-  readonly #file: number;
-
-  constructor(path: string) {
-    this.#file = openSync(path, 'r');
-  }
-
-  read(): string {
-    const bytes = readSync(this.#file, ProcFile.#buffer, 0, ProcFile.#buffer.length, 0);
-    return ProcFile.#buffer.toString('latin1', 0, bytes);
-  }
-
-  close(): void {
-    closeSync(this.#file);
-  }
 }
 
 interface Thread {
@@ -302,9 +284,9 @@ export class IdleDetector {
   #thread(pid: number, id: string): Thread {
     let thread = this.#threads.get(id);
     if (thread === undefined) {
-      const directory = `/proc/${String(pid)}/task/${id}`;
+      const directory = `${String(pid)}/task/${id}`;
       const openFile = (name: string): ProcFile => new ProcFile(`${directory}/${name}`);
-      const children = existsSync(`${directory}/children`) ? openFile('children') : null;
+      const children = existsSync(`/proc/${directory}/children`) ? openFile('children') : null;
       const files = {
         syscall: openFile('syscall'),
         state: openFile('stat'),

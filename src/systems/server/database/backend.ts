@@ -2,7 +2,7 @@
 
 import { Alarm } from '#wire';
 import { hasProc } from '../../../platform/host.ts';
-import { readProc } from '../../../platform/proc.ts';
+import { ProcFile } from '../../../platform/proc.ts';
 
 /** A wake-up usually takes less than the shortest timer, so the first pauses block the thread instead. */
 const PAUSE_MS = { first: 0.1, timer: 1 } as const;
@@ -10,6 +10,7 @@ const NEVER_NOTIFIED = new Int32Array(new SharedArrayBuffer(4));
 
 export class Backend {
   readonly pid: number;
+  #status: ProcFile | null = null;
 
   constructor(pid: number) {
     this.pid = pid;
@@ -23,8 +24,17 @@ export class Backend {
     }
   }
 
+  /** Returns an empty text if the process is gone. */
+  #readStatus(): string {
+    try {
+      return (this.#status ??= new ProcFile(`${String(this.pid)}/status`)).read();
+    } catch {
+      return '';
+    }
+  }
+
   #readState(): string {
-    return /\) (\w) /.exec(readProc(`${String(this.pid)}/stat`))?.[1] ?? 'X';
+    return /\nState:\s*(\w)/.exec(this.#readStatus())?.[1] ?? 'X';
   }
 
   get isRunning(): boolean {
@@ -55,7 +65,7 @@ export class Backend {
    * signals a waiting session to grant it a lock, to cancel its statement and to terminate it.
    */
   hasSignal(): boolean | null {
-    const pending = /\nShdPnd:\s*(\w+)/.exec(readProc(`${String(this.pid)}/status`))?.[1];
+    const pending = /\nShdPnd:\s*(\w+)/.exec(this.#readStatus())?.[1];
     return pending === undefined ? null : /[^0]/.test(pending);
   }
 
@@ -67,5 +77,11 @@ export class Backend {
     this.signal('SIGALRM');
     this.signal('SIGCONT');
     return this.untilAsleep();
+  }
+
+  /** Must be called when the session has ended. */
+  release(): void {
+    this.#status?.close();
+    this.#status = null;
   }
 }

@@ -61,7 +61,7 @@ export class Lockstep {
     const { data, hasVirtualClock, storesClockUse } = this.#snapshot;
     if (storesClockUse) throw clockError('the result of `setup`');
     await this.#server.stop();
-    this.#links.clear();
+    this.#forgetLinks();
     if (isFirst) this.#server.files.restore(data);
     const inspector = await this.#server.start(clock.epochMs());
     const host: LinkHost = {
@@ -88,7 +88,13 @@ export class Lockstep {
 
   async close(): Promise<void> {
     await this.#server.dispose();
+    this.#forgetLinks();
     await this.#server.files.watchdog.finish();
+  }
+
+  #forgetLinks(): void {
+    for (const { backend } of this.#links.values()) backend?.release();
+    this.#links.clear();
   }
 
   #prepare(request: Received<Request>, { backend, session }: Link, clock: Clock): Buffer {
@@ -161,6 +167,7 @@ export class Lockstep {
     for (const [client, link] of this.#links) {
       if (this.#mayHaveKilled || link.mayHaveNews) await link.collect(this.#mayHaveKilled);
       if (!link.session.isClosed) continue;
+      link.backend?.release();
       this.#links.delete(client);
       this.#ended.add(client);
       client.onEnd();
