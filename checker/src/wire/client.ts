@@ -21,6 +21,9 @@ interface Endpoint {
   readonly isLocal?: boolean;
 }
 
+/** Plain sockets bypass Node's streams and read into this buffer, whose bytes a link copies at once. */
+const READ_BUFFER = new Uint8Array(2 ** 16);
+
 /** These sockets are never intercepted. */
 export const ownSockets = new WeakSet<net.Socket>();
 
@@ -79,19 +82,28 @@ export class SocketClient implements Client {
         this.#onMessage(message);
       },
     );
-    this.#socket = this.#listen(new net.Socket()).setNoDelay().connect({ host, port });
+    const callback = (length: number): boolean => {
+      this.#receive(READ_BUFFER.subarray(0, length));
+      return true;
+    };
+    const options: net.SocketConstructorOpts & net.ConnectOpts = {
+      onread: { buffer: READ_BUFFER, callback },
+    };
+    this.#socket = this.#listen(new net.Socket(options)).setNoDelay().connect({ host, port });
+  }
+
+  #receive(chunk: Uint8Array): void {
+    try {
+      this.link.receive(chunk);
+    } catch {
+      this.#fail('it does not respond in this protocol');
+    }
   }
 
   #listen(socket: net.Socket): net.Socket {
     ownSockets.add(socket);
     return socket
-      .on('data', (chunk) => {
-        try {
-          this.link.receive(chunk);
-        } catch {
-          this.#fail('it does not respond in this protocol');
-        }
-      })
+      .on('data', (chunk) => this.#receive(chunk))
       .on('error', (error: NodeJS.ErrnoException) =>
         this.#fail(error.message || String(error.code)),
       )
