@@ -99,7 +99,8 @@ export class Link {
     }
     this.request = request;
     this.sinceMs = this.#host.nowMs();
-    this.#response = session.link.send(request, bytes).finally(() => this.#alarm.wake());
+    this.#response = session.link.send(request, bytes);
+    void this.#response.then(() => this.#alarm.wake());
     if (session.link.isWaiting && request.blocking === undefined)
       await this.#alarm.sleep(SUSPECT_MS);
     await this.#follow(request);

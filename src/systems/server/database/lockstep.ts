@@ -1,8 +1,9 @@
 // Runs a real database server in lockstep with a simulation. Only one request runs at a time, and each step
 // lasts until the server has nothing left to do.
 
+import { clearTimeout, setTimeout } from 'node:timers';
 import type { Received, Request } from '#wire';
-import { UnsupportedError, withinTime } from '#wire';
+import { UnsupportedError } from '#wire';
 import type { DatabaseKind, Role } from '../definition.ts';
 import { ENGINES } from './engines.ts';
 import type { Client, LinkHost } from './link.ts';
@@ -36,6 +37,9 @@ function startAny(links: readonly Link[]): Promise<void> | null {
   return null;
 }
 
+const isUnsettled = ({ request, session, mayHaveNews }: Link): boolean =>
+  request !== null || session.isClosed || mayHaveNews;
+
 export class Lockstep {
   readonly kind: DatabaseKind;
   readonly #server: DatabaseServer;
@@ -44,6 +48,12 @@ export class Lockstep {
   readonly #ended = new WeakSet<Client>();
   #running: { readonly host: LinkHost; readonly clock: Clock } | null = null;
   #mayHaveKilled = false;
+  #failStep: (error: Error) => void = () => undefined;
+  /** Each step restarts this timer, which costs much less than a new one. */
+  readonly #stallTimer = setTimeout(
+    () => this.#failStep(new Error('a statement ran for a minute of real time')),
+    DEFAULT_WAITS.database,
+  ).unref();
 
   private constructor(server: DatabaseServer, snapshot: Snapshot) {
     this.kind = server.files.kind;
@@ -87,6 +97,7 @@ export class Lockstep {
   }
 
   async close(): Promise<void> {
+    clearTimeout(this.#stallTimer);
     await this.#server.dispose();
     this.#forgetLinks();
     await this.#server.files.watchdog.finish();
@@ -122,14 +133,16 @@ export class Lockstep {
   }
 
   /** Resolves to the virtual time of the next step, if no request arrives before it. */
-  async step(): Promise<number> {
-    if (this.#running === null) return Infinity;
-    const stall = (): Error => new Error('a statement ran for a minute of real time');
-    await withinTime(this.#run(this.#running.clock), DEFAULT_WAITS.database, stall);
-    return Math.min(...[...this.#links.values()].map(({ dueMs }) => dueMs));
+  step(): Promise<number> {
+    return new Promise((resolve, reject) => {
+      if (this.#running === null) return resolve(Infinity);
+      this.#failStep = reject;
+      this.#stallTimer.refresh();
+      this.#run(this.#running.clock).then(resolve, reject);
+    });
   }
 
-  async #run(clock: Clock): Promise<void> {
+  async #run(clock: Clock): Promise<number> {
     const links = [...this.#links.values()];
     // A new request sets the time itself.
     if (links.some(({ request, isTimerDue }) => request !== null || isTimerDue))
@@ -138,7 +151,7 @@ export class Lockstep {
     let started = startAny(links);
     do {
       await started;
-      await this.#settle(links);
+      if (this.#mayHaveKilled || links.some(isUnsettled)) await this.#settle(links);
     } while ((started = startAny(links)) !== null);
     for (const { request, backend, sinceMs } of links) {
       if (request === null) continue;
@@ -150,6 +163,9 @@ export class Lockstep {
       )
         throw clockError('the deadlock check of a long lock wait');
     }
+    let dueMs = Infinity;
+    for (const link of this.#links.values()) dueMs = Math.min(dueMs, link.dueMs);
+    return dueMs;
   }
 
   /** Resumes the blocked requests, oldest first, until none gets any further. */
