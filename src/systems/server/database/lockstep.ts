@@ -1,8 +1,9 @@
 // Runs a real database server in lockstep with a simulation. Only one request runs at a time, and each step
 // lasts until the server has nothing left to do.
 
+import { clearTimeout, setTimeout } from 'node:timers';
 import type { Received, Request } from '#wire';
-import { UnsupportedError, withinTime } from '#wire';
+import { UnsupportedError } from '#wire';
 import type { DatabaseKind, Role } from '../definition.ts';
 import { ENGINES } from './engines.ts';
 import type { Client, LinkHost } from './link.ts';
@@ -36,6 +37,9 @@ function startAny(links: readonly Link[]): Promise<void> | null {
   return null;
 }
 
+const isUnsettled = ({ request, session, mayHaveNews }: Link): boolean =>
+  request !== null || session.isClosed || mayHaveNews;
+
 export class Lockstep {
   readonly kind: DatabaseKind;
   readonly #server: DatabaseServer;
@@ -44,6 +48,12 @@ export class Lockstep {
   readonly #ended = new WeakSet<Client>();
   #running: { readonly host: LinkHost; readonly clock: Clock } | null = null;
   #mayHaveKilled = false;
+  #failStep: (error: Error) => void = () => undefined;
+  /** Each step restarts this timer, which costs much less than a new one. */
+  readonly #stallTimer = setTimeout(
+    () => this.#failStep(new Error('a statement ran for a minute of real time')),
+    DEFAULT_WAITS.database,
+  ).unref();
 
   private constructor(server: DatabaseServer, snapshot: Snapshot) {
     this.kind = server.files.kind;
@@ -58,17 +68,17 @@ export class Lockstep {
 
   /** A run's first start restores the state after `setup`. A later one recovers from the files. */
   async start(clock: Clock, isFirst: boolean): Promise<void> {
-    const { data, storesClockUse } = this.#snapshot;
+    const { data, hasVirtualClock, storesClockUse } = this.#snapshot;
     if (storesClockUse) throw clockError('the result of `setup`');
     await this.#server.stop();
-    this.#links.clear();
+    this.#forgetLinks();
     if (isFirst) this.#server.files.restore(data);
     const inspector = await this.#server.start(clock.epochMs());
     const host: LinkHost = {
       kind: this.kind,
       url: this.#server.url,
       inspector,
-      postgresClock: this.#server.postgresClock,
+      timers: hasVirtualClock ? this.#server.clock : null,
       nowMs: clock.nowMs,
       prepare: (request, link) => this.#prepare(request, link, clock),
     };
@@ -87,8 +97,15 @@ export class Lockstep {
   }
 
   async close(): Promise<void> {
+    clearTimeout(this.#stallTimer);
     await this.#server.dispose();
+    this.#forgetLinks();
     await this.#server.files.watchdog.finish();
+  }
+
+  #forgetLinks(): void {
+    for (const { backend } of this.#links.values()) backend?.release();
+    this.#links.clear();
   }
 
   #prepare(request: Received<Request>, { backend, session }: Link, clock: Clock): Buffer {
@@ -100,7 +117,7 @@ export class Lockstep {
       if (pattern.test(text)) throw new UnsupportedError(feature);
     if (!this.#snapshot.hasVirtualClock && usesClock(text)) throw clockError(request.describe());
     this.#mayHaveKilled = text.includes('pg_terminate_backend');
-    this.#server.setTime(clock.epochMs());
+    this.#server.clock.setTime(clock.epochMs());
     if (replacesClock)
       this.#server.startStatement(backend.pid, session.codec.rollback?.() === null);
     return request.blocking?.bytes ?? bytes;
@@ -116,23 +133,25 @@ export class Lockstep {
   }
 
   /** Resolves to the virtual time of the next step, if no request arrives before it. */
-  async step(): Promise<number> {
-    if (this.#running === null) return Infinity;
-    const stall = (): Error => new Error('a statement ran for a minute of real time');
-    await withinTime(this.#run(this.#running.clock), DEFAULT_WAITS.database, stall);
-    return Math.min(...[...this.#links.values()].map(({ dueMs }) => dueMs));
+  step(): Promise<number> {
+    return new Promise((resolve, reject) => {
+      if (this.#running === null) return resolve(Infinity);
+      this.#failStep = reject;
+      this.#stallTimer.refresh();
+      this.#run(this.#running.clock).then(resolve, reject);
+    });
   }
 
-  async #run(clock: Clock): Promise<void> {
+  async #run(clock: Clock): Promise<number> {
     const links = [...this.#links.values()];
     // A new request sets the time itself.
     if (links.some(({ request, isTimerDue }) => request !== null || isTimerDue))
-      this.#server.setTime(clock.epochMs());
+      this.#server.clock.setTime(clock.epochMs());
     for (const link of links) if (link.request === null && link.isTimerDue) await link.wake();
     let started = startAny(links);
     do {
       await started;
-      await this.#settle(links);
+      if (this.#mayHaveKilled || links.some(isUnsettled)) await this.#settle(links);
     } while ((started = startAny(links)) !== null);
     for (const { request, backend, sinceMs } of links) {
       if (request === null) continue;
@@ -144,6 +163,9 @@ export class Lockstep {
       )
         throw clockError('the deadlock check of a long lock wait');
     }
+    let dueMs = Infinity;
+    for (const link of this.#links.values()) dueMs = Math.min(dueMs, link.dueMs);
+    return dueMs;
   }
 
   /** Resumes the blocked requests, oldest first, until none gets any further. */
@@ -161,6 +183,7 @@ export class Lockstep {
     for (const [client, link] of this.#links) {
       if (this.#mayHaveKilled || link.mayHaveNews) await link.collect(this.#mayHaveKilled);
       if (!link.session.isClosed) continue;
+      link.backend?.release();
       this.#links.delete(client);
       this.#ended.add(client);
       client.onEnd();
