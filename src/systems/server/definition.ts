@@ -10,6 +10,7 @@ import { kindsWith } from '../../lab/faults/traits.ts';
 export interface NodeAddress {
   /** The node's zero-based ID. */
   readonly id: number;
+  /** A loopback address, or that of the node's own network namespace. */
   readonly host: string;
   /** The node's first port. */
   readonly port: number;
