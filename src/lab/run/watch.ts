@@ -57,8 +57,16 @@ export const isSuspected = (outcome: WatchedOutcome): boolean => outcome.isSuspe
 /** The reason of a signal that has aborted at a campaign's deadline. */
 export const AT_DEADLINE = 'deadline';
 
+/** The reason of a signal that has aborted because another case needs the machine to itself. */
+export const FOR_ANOTHER_CASE = 'another-case';
+
+const STOP_CAUSES = new Map<unknown, string>([
+  [AT_DEADLINE, "at the campaign's deadline"],
+  [FOR_ANOTHER_CASE, 'so that another case could run alone'],
+]);
+
 export const describeStop = ({ reason }: AbortSignal): string =>
-  `the run was stopped ${reason === AT_DEADLINE ? "at the campaign's deadline" : 'by an interrupt'}`;
+  `the run was stopped ${STOP_CAUSES.get(reason) ?? 'by an interrupt'}`;
 
 /** Marks the outcome of a run that `signal` has ended. No other run can repeat its trace. */
 export const asUnfinished = (

@@ -41,8 +41,8 @@ export interface TargetNode extends NodeAddress {
   /** Aborts when the request times out. Pass this signal to your client library. */
   readonly signal: AbortSignal;
   /**
-   * A name such as `run3` that no earlier run on these servers had. Add it to the names of queues or
-   * tables. `command` and `ready` do not receive it, and `setup` receives that of the first run.
+   * A name such as `run3` that no earlier run on these servers had, and no concurrent run has. Add it to
+   * the names of queues or tables. `command` and `ready` do not receive it, and `setup` receives that of the first run.
    */
   readonly runId?: string;
 }

@@ -27,7 +27,7 @@ function start(
   const changes = changesFor(seen);
   const system = serverSystem({
     ...STORE,
-    timeoutMs: 30_000,
+    timeoutMs: 15_000,
     ...changes,
     setup(nodes) {
       seen.upMax = Math.max(seen.upMax, ++seen.up);
@@ -110,6 +110,19 @@ it('counts the run alone if a case has no verdict beside another cluster', async
         ...operation,
         key: `${String(node.runId)}${String(operation['key'])}`,
       }),
+  }));
+  expect(result.verdicts.linearizable).toBe(12);
+  expect(result.hints).toContain('runs again alone');
+});
+
+it('passes if the clusters stall only while another one is up', async () => {
+  const result = await start((seen) => ({
+    // A stall is suspected after twice this time.
+    timeoutMs: 2500,
+    async perform(node, operation) {
+      if (seen.up > 1 && !String(operation['key']).startsWith('run0-')) throw new Error('too slow');
+      return STORE.perform(node, operation);
+    },
   }));
   expect(result.verdicts.linearizable).toBe(12);
   expect(result.hints).toContain('runs again alone');

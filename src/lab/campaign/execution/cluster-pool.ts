@@ -6,6 +6,7 @@ import { setMaxListeners } from 'node:events';
 import type { Plan } from '../../generate/generate.ts';
 import type { RunningSystem } from '../../run/system.ts';
 import type { WatchedOutcome, WatchOptions } from '../../run/watch.ts';
+import { FOR_ANOTHER_CASE } from '../../run/watch.ts';
 import type { CampaignRequest } from '../request.ts';
 import type { Tally } from '../statistics/tally.ts';
 import type { Backend } from './backend.ts';
@@ -59,6 +60,8 @@ export class ClusterPool implements Backend {
   readonly #work = new Set<Promise<unknown>>();
   /** The cases that have run while another cluster was up. */
   readonly #accompanied = new Set<number>();
+  /** Each ends one case that runs in company. */
+  readonly #cases = new Set<AbortController>();
   readonly #stopping = new AbortController();
   readonly #signal: AbortSignal;
   readonly #timer: NodeJS.Timeout;
@@ -69,7 +72,8 @@ export class ClusterPool implements Backend {
   /** True from the start of a second cluster until all clusters have stopped. */
   #hasCompany = false;
   #isStarting = false;
-  #hasInspected = false;
+  /** The resources that a second cluster would share. Undefined until a run has shown them. */
+  #outside: readonly string[] | undefined;
   #hasPassedTrial = false;
   /** Pending while the clusters stop. */
   #separation: Promise<void> | null = null;
@@ -143,38 +147,46 @@ export class ClusterPool implements Backend {
   ): Promise<BatchResult> {
     try {
       // The start of a second cluster must not disturb a case that counts as having run alone.
-      if (!this.#hasCompany && this.#hasInspected && this.#mayGrow) await this.#addSecond();
-      if (!this.#hasCompany)
-        return await executeBatch(this.#inspecting(running), this.#settings.batch, cases, plans);
-      for (const index of cases) this.#accompanied.add(index);
-      return await executeBatch(running, this.#settingsInCompany(), cases, plans);
+      if (!this.#hasCompany && this.#outside && this.#mayGrow) await this.#addSecond();
+      if (this.#hasCompany) return await this.#runInCompany(running, cases, plans);
+      return await executeBatch(this.#inspecting(running), this.#settings.batch, cases, plans);
     } finally {
       this.#release(running);
     }
   }
 
-  /** A violation is not announced yet. A suspected stall gets the rest of its wait without other clusters. */
-  #settingsInCompany(): BatchSettings {
+  /** Announces no violation. A suspected stall ends the other cases, and gets the rest of its wait alone. */
+  #runInCompany(
+    running: RunningSystem,
+    cases: readonly number[],
+    plans: readonly Plan[] | null,
+  ): Promise<BatchResult> {
     const { batch } = this.#settings;
+    const own = new AbortController();
     const onEarlyResult: BatchWatch['onEarlyResult'] = (early) => {
       if (early.judged.judgement.signature !== null) return;
+      for (const other of this.#cases) if (other !== own) other.abort(FOR_ANOTHER_CASE);
       void this.#backOff();
       batch.watch.onEarlyResult(early);
     };
-    return { ...batch, watch: { ...batch.watch, signal: this.#signal, onEarlyResult } };
+    const signal = AbortSignal.any([this.#signal, own.signal]);
+    const watch = { ...batch.watch, signal, onEarlyResult };
+    for (const index of cases) this.#accompanied.add(index);
+    this.#cases.add(own);
+    return executeBatch(running, { ...batch, watch }, cases, plans).finally(() =>
+      this.#cases.delete(own),
+    );
   }
 
-  /** Keeps the pool at one cluster if a run shows a resource that a second cluster would share. */
+  /** Lets each run show the outside resources, until one has been found or a trial has passed. */
   #inspecting(running: RunningSystem): RunningSystem {
-    if (this.#ceiling === 1 || this.#hasPassedTrial) return running;
+    if (this.#outside?.length || this.#ceiling === 1 || this.#hasPassedTrial) return running;
     return {
       stop: () => running.stop(),
       execute: async (scenario, given) => {
         const options: WatchOptions = { ...given, inspectsNodes: true };
         const outcome: WatchedOutcome = await running.execute(scenario, options);
-        const { outsideResources } = outcome;
-        this.#hasInspected ||= outsideResources !== undefined;
-        if (outsideResources?.[0] !== undefined) this.#stayAlone(outsideResources[0]);
+        this.#outside = outcome.outsideResources ?? this.#outside;
         return outcome;
       },
     };
@@ -211,6 +223,8 @@ export class ClusterPool implements Backend {
 
   async #addSecond(): Promise<void> {
     const { hosts, batch, limits, onHint } = this.#settings;
+    const [shared] = this.#outside ?? [];
+    if (shared !== undefined) return this.#stayAlone(shared);
     const overdue = new AbortController();
     const msMax = Math.min(1000 * TRIAL_SHARE * (limits.secondsMax ?? Infinity), TIMER_MS_MAX);
     const timer = setTimeout(() => overdue.abort(), msMax);

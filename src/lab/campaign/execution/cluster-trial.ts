@@ -78,8 +78,14 @@ export async function findDisturbance(trial: Trial): Promise<string | null> {
     scenario: Scenario,
   ): Promise<string | null> => {
     const outcome = await running.execute(scenario, options);
-    const { verdict, explanation } = checkVerdict(outcome, guarantees, sessionMapping(scenario));
-    if (verdict === 'violation' || verdict === 'unknown') return explanation;
+    const { verdict, anomaly, explanation } = checkVerdict(
+      outcome,
+      guarantees,
+      sessionMapping(scenario),
+    );
+    const cluster = running === first ? 'the first one' : 'after writes to the first one, it';
+    if (verdict === 'violation') return `${cluster} showed the anomaly ${String(anomaly)}`;
+    if (verdict === 'unknown') return explanation;
     const hasRun = outcome.history.some(({ type, process }) => type === 'ok' && process === 0);
     return outcome.uncaughtError ?? (hasRun ? null : 'no operation succeeded');
   };

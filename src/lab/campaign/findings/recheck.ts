@@ -60,7 +60,7 @@ async function recheck(
   });
   const failed = batch.failing[0]?.judged;
   if (signal.aborted) return failed ? asUndecided(batch, index, failed, 0) : batch;
-  const hint = `case ${String(index)} did not pass beside other clusters, so it runs again alone`;
+  const hint = `case ${String(index)} has not passed beside other clusters, so it runs again alone`;
   reporter.report('running', hint);
   if (!failed) return runAlone();
   // The deadline allows for one full wait for a stall, which the case has used up.
