@@ -34,12 +34,8 @@ function usableCores(): number {
   return Math.min(availableParallelism(), quota > 0 && period > 0 ? quota / period : Infinity);
 }
 
-function busyMsOfMachine(): number {
-  return cpus().reduce(
-    (sum, { times }) => sum + times.user + times.nice + times.sys + times.irq,
-    0,
-  );
-}
+/** Some sandboxes report no CPU times, and therefore never seem idle. */
+const idleMsOfMachine = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
 /** Node.js knows a container's memory limit from version 20.13. */
 function freeBytes(): number {
@@ -48,13 +44,12 @@ function freeBytes(): number {
 
 /** Returns a function that rates the time since its previous call, given the number of running clusters. */
 export function newLoadMeter(): (clusters: number) => Load {
-  const cores = usableCores();
-  let before = { busyMs: busyMsOfMachine(), loop: performance.eventLoopUtilization() };
+  const foreignCores = Math.max(0, cpus().length - usableCores());
+  let before = { idleMs: idleMsOfMachine(), loop: performance.eventLoopUtilization() };
   return (clusters) => {
-    const now = { busyMs: busyMsOfMachine(), loop: performance.eventLoopUtilization() };
+    const now = { idleMs: idleMsOfMachine(), loop: performance.eventLoopUtilization() };
     const { active, idle, utilization } = performance.eventLoopUtilization(now.loop, before.loop);
-    // Some sandboxes report no CPU times at all.
-    const idleCores = now.busyMs > 0 ? cores - (now.busyMs - before.busyMs) / (active + idle) : 0;
+    const idleCores = (now.idleMs - before.idleMs) / (active + idle) - foreignCores;
     before = now;
     if (idleCores < IDLE_CORES.excessive || utilization > LOOP_SHARE.excessive) return 'excessive';
     const hasRoom =
