@@ -88,18 +88,19 @@ export function describeCrashPoint({ reply, ...site }: CrashPoint): string {
 }
 
 /** A pause cannot interrupt a callback. The program awaits a reply or a statement, so those are exact. */
-export function describeMoment(kind: string, at: CrashPoint): string {
-  const isLate = kind === 'pause' && !at.reply && !at.stack?.[0]?.endsWith('`');
+export function describeMoment(at: CrashPoint, isPause: boolean): string {
+  const isLate = isPause && !at.reply && !at.stack?.[0]?.endsWith('`');
   return `${isLate ? 'after the callback that made' : 'just after'} ${describeCrashPoint(at)}`;
 }
 
 const momentOf = (
-  { kind, point: at }: { readonly kind: string; readonly point?: CrashPoint },
+  { point: at }: { readonly point?: CrashPoint },
   { nameOf } = REPLICAS,
+  isPause = false,
 ): string =>
   at === undefined
     ? ''
-    : `${at.firstStart ? ' in its first start,' : ''} ${describeMoment(kind, at)}${at.node === undefined ? '' : ` on ${nameOf(at.node)}`}`;
+    : `${at.firstStart ? ' in its first start,' : ''} ${describeMoment(at, isPause)}${at.node === undefined ? '' : ` on ${nameOf(at.node)}`}`;
 
 /** Lets a fault of the network wait for a call of any node. */
 const withNetworkPoint = <Kind extends 'partition' | 'client-link'>(
@@ -152,7 +153,7 @@ const drop: FaultDescriptor<'drop'> = {
 };
 
 const pauseMomentOf = (fault: Faults['pause']): string =>
-  fault.statement ? ` just after ${fault.statement}` : momentOf(fault);
+  fault.statement ? ` just after ${fault.statement}` : momentOf(fault, REPLICAS, true);
 
 /** An ordinary pause needs no special disk, and a hang does not depend on the number of calls. */
 function simplerPauses({ diskMs, ...pause }: Faults['pause']): Faults['pause'][] {

@@ -344,7 +344,7 @@ export function summarizeVerdict(record: NarratedRun): string {
   const crashes = causes.flatMap(({ fault, point, replica }) => {
     const planned = record.scenario.faults[fault];
     const kind = planned?.kind ?? '';
-    const moment = point === undefined ? '' : ` ${describeMoment(kind, point)}`;
+    const moment = point === undefined ? '' : ` ${describeMoment(point, kind === 'pause')}`;
     if (moment === '' && kind !== 'power-loss') return [];
     if (kind !== 'pause' && !CRASH_KINDS.some((crash) => crash === kind)) return [];
     const node = nodeName(record, replica ?? 0);
