@@ -21,6 +21,7 @@ import type {
   DropOrDelayFault,
   ClusterLayout,
   Network,
+  OwnDelay,
 } from '../server/network.ts';
 import { addressesOf, affectsLink, resetsOnLoss } from '../server/network.ts';
 import { acceptsConnections, HOST } from '../../platform/ports.ts';
@@ -58,7 +59,7 @@ const RETRANSMIT_MS = 200;
 const RETRANSMITS_MAX = 3;
 
 /**
- * After a new connection is reset, further connections wait this long. Partitioned nodes reconnect
+ * A partition resets new connections together, after up to this long. Partitioned nodes reconnect
  * in a loop, and finding the node that opened each connection takes milliseconds.
  */
 const RECONNECT_BACKOFF_MS = 50;
@@ -120,6 +121,7 @@ export const proxiedPortsOf = (
 export class ProxyNetwork implements Network {
   /** Returns a tap for a new connection to a node, if it needs one. */
   readonly #tapFor: ((node: number) => Tap | undefined) | undefined;
+  ownDelay: OwnDelay = { connections: 0, ms: 0 };
   readonly addresses: readonly NodeAddress[];
   readonly peerAddresses: readonly NodeAddress[];
   readonly #layout: ClusterLayout;
@@ -135,7 +137,7 @@ export class ProxyNetwork implements Network {
   #lastLookup: Promise<void> = Promise.resolve();
   /** The lookup that waits for the current one to finish. */
   #nextLookup: Promise<void> | null = null;
-  /** Pending during the backoff that follows the reset of a new connection. */
+  /** Pending while new connections wait for their reset. */
   #backoff: Promise<void> | null = null;
 
   constructor(
@@ -236,7 +238,7 @@ export class ProxyNetwork implements Network {
   }
 
   async #startForwarding(connection: ProxyConnection): Promise<void> {
-    if (this.#backoff !== null) await this.#backoff;
+    const acceptedMs = performance.now();
     const tap = this.#tapFor?.(connection.route.node);
     if (tap || this.#partitions.size + this.#linkFaults.size > 0) await this.#identify();
     if (!this.#connections.has(connection)) return;
@@ -259,9 +261,15 @@ export class ProxyNetwork implements Network {
       policyOf(() => [connection.caller, route.node], true),
       policyOf(() => [route.node, connection.caller]),
     );
-    this.#refresh([connection]);
-    if (this.#connections.has(connection)) return;
-    this.#backoff ??= wait(RECONNECT_BACKOFF_MS).then(() => void (this.#backoff = null));
+    const partitions = this.#partitionsAcross(connection);
+    if (partitions.length === 0 && connection.caller !== null) {
+      const { connections, ms } = this.ownDelay;
+      this.ownDelay = { connections: connections + 1, ms: ms + performance.now() - acceptedMs };
+    }
+    this.#recordEffects(connection);
+    if (partitions.some(({ resetsConnections }) => resetsConnections))
+      await (this.#backoff ??= wait(RECONNECT_BACKOFF_MS).then(() => void (this.#backoff = null)));
+    if (this.#connections.has(connection)) this.#refresh([connection]);
   }
 
   prepareForFaults(): Promise<void> {
@@ -301,6 +309,10 @@ export class ProxyNetwork implements Network {
     const fromIndex = this.#layout.scenarioIndexOf(from);
     const toIndex = this.#layout.scenarioIndexOf(to);
     return [...this.#partitions.values()].filter(({ isCut }) => isCut(fromIndex, toIndex));
+  }
+
+  #partitionsAcross({ caller, route: { node } }: ProxyConnection): NetworkPartition[] {
+    return [...this.#partitionsOn([caller, node]), ...this.#partitionsOn([node, caller])];
   }
 
   /** Returns whether a fault loses the next chunk on a link, together with its connection. */
@@ -415,11 +427,7 @@ export class ProxyNetwork implements Network {
 
   #refresh(connections: Iterable<ProxyConnection> = this.#connections): void {
     for (const connection of connections) {
-      const { caller, route } = connection;
-      const partitions = [
-        ...this.#partitionsOn([caller, route.node]),
-        ...this.#partitionsOn([route.node, caller]),
-      ];
+      const partitions = this.#partitionsAcross(connection);
       this.#recordEffects(connection);
       if (partitions.some(({ resetsConnections }) => resetsConnections)) connection.relay.reset();
       else connection.relay.flush();

@@ -23,7 +23,12 @@ export type DropOrDelayFault = Extract<LinkFault, { readonly kind: 'drop' | 'del
 export type SlowPeers = readonly (string | number)[];
 
 /** The network of a cluster. Faults are identified by their index in the scenario. */
+/** The new connections that no partition has cut, and the total time that linlab took to identify their callers. */
+export type OwnDelay = Readonly<Record<'connections' | 'ms', number>>;
+
 export interface Network {
+  /** The totals since the start. Absent if the network adds no delay of its own. */
+  readonly ownDelay?: OwnDelay;
   /** Ends the random delays of the scenario's noise. */
   endNoise?(): void;
   /** The addresses that nodes listen on and clients connect to. */

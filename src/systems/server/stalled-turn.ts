@@ -87,7 +87,8 @@ export async function judgeStalledTurn(
     return turn < restsFromTurn ? runRested(turn) : run;
   };
   const control = await runRested(stalledTurn.turn);
-  if (control.stalledTurn) return { ...outcome, failures: [failure] };
+  if (control.stalledTurn && control.undecided === undefined)
+    return { ...outcome, failures: [failure] };
   const problem =
     control.failures[0]?.detail ??
     control.undecided ??

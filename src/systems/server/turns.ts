@@ -15,6 +15,7 @@ import type { ServerOutcome } from './dead-nodes.ts';
 import type { ProcessDefinition } from './definition.ts';
 import type { SupportedFault } from './fault-effects.ts';
 import type { FaultInjector } from './faults.ts';
+import type { OwnDelay } from './network.ts';
 import type { StallDetector } from './stalls.ts';
 import type { Waits } from './waits.ts';
 import { statesTolerance } from './waits.ts';
@@ -22,6 +23,17 @@ import { FIRST_PROBE_PROCESS } from '../../lab/scenario/size.ts';
 
 export const hasTurns = ({ faults }: Scenario): boolean =>
   faults.some((fault) => turnOf(fault) !== undefined);
+
+/** A cluster that connects for each message may fail its elections if linlab delays them by this much. */
+const OWN_DELAY_MAX = { meanMs: 25, connections: 10 } as const;
+
+/** Returns why a stall between two readings is no evidence, or null. */
+function describeOwnDelay(before?: OwnDelay, after?: OwnDelay): string | null {
+  const connections = (after?.connections ?? 0) - (before?.connections ?? 0);
+  const meanMs = ((after?.ms ?? 0) - (before?.ms ?? 0)) / connections;
+  if (connections < OWN_DELAY_MAX.connections || meanMs < OWN_DELAY_MAX.meanMs) return null;
+  return `linlab's proxies may be the cause, because they delayed each new connection between the other nodes by about ${formatDuration(Math.round(meanMs))}. Set \`network: 'namespaces'\`, or run fewer clusters`;
+}
 
 interface TurnParts {
   readonly definition: ProcessDefinition;
@@ -67,7 +79,9 @@ export class Turns {
     const failures = new Set([...absent.map((node) => cluster.nodeAt(node)), ...unrecovered]).size;
     const mustServe = hasOneRole && failures <= toleratedFailures;
     this.#parts.stalls.expect(mustServe ? 'all' : 'nothing');
+    const { ownDelay } = cluster.network;
     const failed = await this.#probe(absent, ['read', 'write']);
+    const doubt = describeOwnDelay(ownDelay, cluster.network.ownDelay);
     this.#parts.stalls.expect('nothing');
     // Any cluster serves without its spares.
     const lacksMember = !absent.every((node) => cluster.isSpare(node));
@@ -87,7 +101,9 @@ export class Turns {
       ? `without ${names}`
       : `during a lasting ${joinWithAnd(kinds)} fault on ${names}`;
     const detail = `the cluster stopped serving ${state}, although \`toleratedFailures\` is ${String(toleratedFailures)}: ${this.#describe(failed)}`;
-    if (mustServe) this.#stall = { turn, failure: { kind: 'liveness', atMs, detail } };
+    if (!mustServe) return;
+    this.#stall = { turn, failure: { kind: 'liveness', atMs, detail } };
+    if (doubt !== null) this.outcome = { undecided: `${detail}. ${doubt}` };
   }
 
   /** A full queue or a held lock rejects a write however many nodes are up. */
@@ -133,7 +149,7 @@ export class Turns {
       await this.finishTurn(turn);
       await faults.effects.untilRecovered();
     }
-    if (this.#stall) this.outcome = { stalledTurn: this.#stall };
+    if (this.#stall) this.outcome = { ...this.outcome, stalledTurn: this.#stall };
     if (isStated || this.#indispensable.size < cluster.memberCount) return;
     const remedy =
       'If it must tolerate that, add `toleratedFailures: 1` to the definition. If it needs all nodes, add `toleratedFailures: 0`';

@@ -46,9 +46,12 @@ it.skipIf(shouldSkip).each([true, false])(
   async (resets) => {
     expect(await ping(0, 1)).toBe('pong');
     await cluster.network.partition(7, { isCut: isolated, resetsConnections: resets });
+    const before = cluster.network.ownDelay ?? { connections: NaN, ms: NaN };
     const responses = await Promise.all([ping(0, 1), ping(1, 0), ping(1, 2), ping(2, 1)]);
     expect(responses).toStrictEqual(['unreachable', 'unreachable', 'pong', 'pong']);
     expect(cluster.network.sawTraffic(7)).toBe(true);
+    expect(cluster.network.ownDelay?.connections).toBe(before.connections + 2);
+    expect(cluster.network.ownDelay?.ms).toBeGreaterThan(before.ms);
     await cluster.network.heal(7);
     expect(await ping(0, 1)).toBe('pong');
   },
