@@ -50,7 +50,7 @@ const SCHEMAS = {
 };
 
 /** These schemas contain the same parts many times, so they refer to definitions. The others stay readable. */
-const REPETITIVE = ['run', 'system-run', 'campaign', 'watch'];
+const REPETITIVE = ['run', 'system-run', 'trace', 'campaign', 'watch'];
 
 /** Returns the text of each JSON Schema, keyed by file name, such as `scenario.schema.json`. */
 export function publishedSchemas(): ReadonlyMap<string, string> {
