@@ -1,9 +1,9 @@
 // Tests that linlab still reproduces a saved failure after an unrelated code change shifts its
 // timing. linlab does this by trying small variations of the saved schedule ("nearby" schedules).
 
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { mkdirSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { parseCampaign, parseReplay } from '../../src/schemas/output.ts';
 import { createCliHarness } from './cli-harness.ts';
 
@@ -53,6 +53,20 @@ describe('replaying a saved failure after its timing has changed', () => {
       expect([code, cli.read(FILE)]).toEqual([1, savedScenario]);
     },
   );
+
+  it('keeps a failing variation whose run cannot be repeated', async () => {
+    cli.write(
+      'unhashed.mts',
+      `import { intercept } from '${join(import.meta.dirname, '../lab/campaign/map-system.ts')}';
+      import { system as shifted } from './shifted.mts';
+      export const system = intercept(shifted, async (scenario, execute) => ({ ...(await execute(scenario)), traceHash: null }));`,
+    );
+    const { stdout } = await replay('unhashed');
+    const copy = resolve(cli.folder, /is saved as (.*bug\.yaml)/.exec(stdout)?.[1] ?? 'none/none');
+    onTestFinished(() => rmSync(dirname(copy), { recursive: true, force: true }));
+    const { code } = await cli.run('replay', copy, ...systemFlags('shifted'), '--exact');
+    expect([code, cli.read(FILE)]).toEqual([1, savedScenario]);
+  });
 
   it("reports the saved schedule's result in the top-level JSON fields and that of its variations in `nearby`", async () => {
     const exact = parseReplay((await replay('shifted', '--exact', '--json')).stdout, 'stdout');

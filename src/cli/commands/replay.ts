@@ -1,6 +1,8 @@
 // `linlab replay` runs a saved scenario again and checks the result.
 
-import { resolve } from 'node:path';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
 import { pluralize } from '../../base/numbers.ts';
 import { withAttention } from '../../lab/run/watch.ts';
 import { attend } from '../../runner/attend.ts';
@@ -198,12 +200,21 @@ async function checkFlags(replay: Replay): Promise<void> {
   }
 }
 
-async function printNearby(replay: Replay, { nearby, unapplied }: ReplayResult): Promise<void> {
+/** Another search may not find such a failure again. Its file stays out of directories that hold tests. */
+async function keepUnrepeatable({ io, file }: Replay, { scenario }: RunRecord): Promise<void> {
+  const copy = join(mkdtempSync(join(tmpdir(), 'linlab-variation-')), basename(file));
+  writeText(io, copy, withSchedule(await readText(io, file), file, scenario));
+  print(io, `this failure may not recur, so its schedule is saved as ${displayPath(io, copy)}`);
+}
+
+async function printNearby(replay: Replay, result: ReplayResult): Promise<void> {
+  const { nearby, unapplied, record } = result;
   const { io, flags, scenario, signal } = replay;
   if (nearby === null || signal.aborted) return;
   print(io, describeNearby(nearby, scenario.expected?.signature ?? null, unapplied.length > 0));
   if (nearby.verdict !== 'violation' || flags.update === true || !(await isUpdatable(replay)))
     return;
+  if (record.traceHash === null) return keepUnrepeatable(replay, record);
   const instead =
     flags.times !== undefined
       ? ' instead of --times'
