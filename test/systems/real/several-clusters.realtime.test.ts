@@ -54,7 +54,7 @@ function start(
   return result.then((ended) => ({ ...ended, ...seen, hints: seen.hints.join('\n') }));
 }
 
-/** Returns an adapter whose reads return a value that nobody wrote, while `isWrong` holds. */
+/** Returns an adapter whose reads return a value that was never written, while `isWrong` is true. */
 const lying = (isWrong: () => boolean): Partial<ProcessDefinition> => ({
   perform: (node, operation) =>
     operation.kind === 'get' && !String(operation['key']).startsWith('run0-') && isWrong()

@@ -1,4 +1,4 @@
-// Collects what a process prints in response to a signal, whether its output goes to linlab or to a file.
+// Captures the output that a process prints after a signal. The output may go to linlab or to a file.
 
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import type { OutputLog } from '../../server/output-log.ts';

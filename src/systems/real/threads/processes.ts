@@ -1,4 +1,4 @@
-// Finds the processes of a node that can give a thread dump, by what runs in them and not by their command.
+// Finds the processes of a node that support thread dumps. Their executable and libraries identify the runtime.
 
 import { closeSync, openSync, readSync } from 'node:fs';
 import { childrenOf, readProc, socketsOf } from '../../../platform/proc.ts';

@@ -51,7 +51,7 @@ export class ClockFile {
     return this.#time.toString('latin1', 0, FRACTION + 6);
   }
 
-  /** The time stands still until the next call. As on a real server, no two statements get the same time. */
+  /** The clock keeps this value until the next call. As on a real server, no two statements get the same time. */
   setTime(epochMs: number): void {
     const time = this.#time;
     const wanted = Math.round(epochMs * 1000);
