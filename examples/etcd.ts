@@ -53,8 +53,8 @@ export const system = defineSystem({
   operations: { get: { key }, put: { key, value: fresh() } },
   nodes: 3,
   toleratedFailures: 1,
-  // A member stops when it finds that its data is corrupt.
-  exitsOnPurpose: ['damage'],
+  // A member stops if its data is corrupt, or if it joins through a peer that does not know it yet.
+  exitsOnPurpose: ['damage', 'custom'],
   ports: ['client', 'peer'],
   network: process.env['NAMESPACES'] === '1' ? 'namespaces' : 'proxies',
   command: ({ id, dir, url, host, ports, nodes }) => {
