@@ -141,3 +141,13 @@ it('reports a violation once it has also occurred alone', async () => {
   const result = await start((seen) => lying(() => (isBroken ||= seen.up > 1)));
   expect(result).toMatchObject({ findings: [{}], announced: [1] });
 });
+
+it('starts the third and the fourth cluster at the same time', async () => {
+  let release = (): void => undefined;
+  const fourth = new Promise<void>((resolve) => (release = resolve));
+  const result = await start(
+    (seen) => ({ setup: () => (seen.up === 3 ? fourth : seen.up === 4 ? release() : undefined) }),
+    { clustersMax: 4, casesMax: 40 },
+  );
+  expect(result).toMatchObject({ verdicts: { linearizable: 40 }, upMax: 4, up: 0 });
+});

@@ -10,7 +10,7 @@ import { sessionMapping } from '../../run/guarantees.ts';
 import type { Operation, Operations } from '../../run/operations.ts';
 import { producersOf } from '../../run/references.ts';
 import type { RunningSystem } from '../../run/system.ts';
-import type { WatchOptions } from '../../run/watch.ts';
+import type { WatchedOutcome, WatchOptions } from '../../run/watch.ts';
 import type { Guarantee } from '../../scenario/guarantee.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { MS_MAX } from '../../scenario/schema-parts.ts';
@@ -67,6 +67,23 @@ interface Trial {
   readonly first: RunningSystem;
   /** An instance that has run nothing. */
   readonly second: RunningSystem;
+}
+
+/** Runs a few writes, and returns what the nodes then use outside their cluster, or undefined if that is unknown. */
+export async function findOutsideResources(
+  { generator, guarantees, signal }: Omit<Trial, 'first' | 'second'>,
+  running: RunningSystem,
+): Promise<readonly string[] | undefined> {
+  const scenario = scenariosOf(generator)?.writing;
+  if (scenario === undefined) return undefined;
+  const options: WatchOptions = {
+    signal,
+    inspectsNodes: true,
+    purpose: { kind: 'guess', guarantees },
+  };
+  // The first case reports a host that fails.
+  const outcome: WatchedOutcome | null = await running.execute(scenario, options).catch(() => null);
+  return outcome?.outsideResources;
 }
 
 /** Returns why the clusters may disturb each other, or null. Rejects if a host fails. */
