@@ -16,7 +16,7 @@ function defaultOf(name: WaitName): string {
 export const waitsPage = (): string =>
   paragraphs(
     '# How long linlab waits',
-    '[The guide](../guides/liveness.md#how-long-a-test-waits) explains the waits that matter most. A case on servers passes through these phases, both in the simulator and on real processes:',
+    '[The consensus guide](../guides/consensus.md#how-long-a-test-waits) explains the waits that matter most. A case on servers passes through these phases, both in the simulator and on real processes:',
     table(
       ['Phase', 'Work'],
       [
