@@ -13,7 +13,7 @@ import {
   storeFilesIn,
 } from '../../kvpaxos/runtime/files/names.ts';
 import { NODE_LAYER } from '../../kvpaxos/runtime/files/node-layer.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -126,7 +126,7 @@ async function backup(context: StoreContext, dirArg: string, flags: BackupFlags)
     const { verdict, keys: verifiedKeys } = await verifyDirectory(partialDir);
     if (verdict !== 'whole' || verifiedKeys !== keys) {
       const text = `the new backup for ${displayDir} failed read-back verification. Check the disk for errors`;
-      throw new CliError('disk', text, displayDir, EXIT.internal);
+      throw new CliError('disk', text, displayDir, STORE_EXIT.internal);
     }
     // A backup can take long, and the destination may have received data in the meantime.
     requireSuccessor(await readDestination(), source, displayDir);

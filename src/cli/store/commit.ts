@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import type { Commit, KvClient } from '../../kvpaxos/runtime/client/connect.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { examples } from '../arguments/help.ts';
 import type { ConnectionFlags, StoreContext } from './context.ts';
 import type { OperationResult, TtlFlags } from './operations.ts';
@@ -58,10 +58,10 @@ function buildCommit(flags: CommitFlags): Commit & Required<Pick<Commit, 'if' | 
 async function commit(client: KvClient, request: Commit): Promise<OperationResult> {
   const result = await client.commit(request);
   if (result.done) {
-    return { value: true, text: null, remark: 'committed', exitCode: EXIT.linearizable };
+    return { value: true, text: null, remark: 'committed', exitCode: STORE_EXIT.success };
   }
   const { values } = result;
-  return { value: false, values, text: JSON.stringify(values), exitCode: EXIT.violation };
+  return { value: false, values, text: JSON.stringify(values), exitCode: STORE_EXIT.failure };
 }
 
 export function addCommit(program: Command, context: StoreContext): void {

@@ -7,7 +7,7 @@ import type { ClusterConnection } from '../../kvpaxos/runtime/client/cluster.ts'
 import { checkSecretKey } from '../../kvpaxos/runtime/client/endpoints.ts';
 import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { readText } from '../../runner/files.ts';
 import { parseSeconds } from '../arguments/flags.ts';
 import type { Io } from '../io/io.ts';
@@ -127,7 +127,7 @@ export async function withCluster<T>(
   const connection = await findCluster(endpoints, timeoutMs, key?.secret, flags.isOperator).catch(
     (error: unknown) => {
       if (!(error instanceof KvError)) throw error;
-      throw new CliError('unreachable', error.message, '--endpoints', EXIT.internal);
+      throw new CliError('unreachable', error.message, '--endpoints', STORE_EXIT.internal);
     },
   );
   try {

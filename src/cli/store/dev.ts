@@ -11,7 +11,7 @@ import { storeFilesIn } from '../../kvpaxos/runtime/files/names.ts';
 import type { Level } from '../../kvpaxos/runtime/logger.ts';
 import { REPLICAS_MAX } from '../../lab/scenario/cluster-size.ts';
 import { claimPorts } from '../../platform/ports.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { readText, displayPath } from '../../runner/files.ts';
 import { describeDefault, jsonFlag, portFlag, replicasFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -209,7 +209,7 @@ async function runDevCluster({ io, setExitCode }: StoreContext, flags: DevFlags)
   } finally {
     await Promise.all(processes.map((child) => child.stop()));
   }
-  if (signal.reason === 'SIGINT') setExitCode(EXIT.interrupted);
+  if (signal.reason === 'SIGINT') setExitCode(STORE_EXIT.interrupted);
 }
 
 export function addDev(program: Command, context: StoreContext): void {

@@ -7,7 +7,7 @@ import { formatBallot } from '../../kvpaxos/protocol/ballot.ts';
 import type { RecoveredRecord } from '../../kvpaxos/protocol/record.ts';
 import type { Recovery } from '../../kvpaxos/storage/disk.ts';
 import { isDamage, describeRecoveryFinding } from '../../kvpaxos/storage/finding.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -64,7 +64,7 @@ async function inspect({ io, setExitCode }: StoreContext, dirArg: string, flags:
   if (flags.json === true)
     printJson(io, { format: 'kvpaxos/inspection@1', dir: displayDir, ...inspection });
   else for (const line of await inspectFiles(dir)) print(io, line);
-  setExitCode(inspection.isDamaged ? EXIT.violation : EXIT.linearizable);
+  setExitCode(inspection.isDamaged ? STORE_EXIT.failure : STORE_EXIT.success);
 }
 
 export function addInspect(program: Command, context: StoreContext): void {

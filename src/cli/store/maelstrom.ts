@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { examples } from '../arguments/help.ts';
 import type { StoreContext } from './context.ts';
 
@@ -28,7 +28,7 @@ async function runMaelstromNode({ io }: StoreContext, { dir }: MaelstromFlags): 
   lines.on('line', (line) => node.handleLine(line));
   await new Promise((onClose) => lines.once('close', onClose));
   await node.stop();
-  if (problem !== null) throw new CliError('halted', problem, null, EXIT.internal);
+  if (problem !== null) throw new CliError('halted', problem, null, STORE_EXIT.internal);
 }
 
 export function addMaelstrom(program: Command, context: StoreContext): void {

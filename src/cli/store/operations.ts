@@ -7,7 +7,7 @@ import { TextError } from 'linlab/porcupine/internal/text';
 import { CliError } from '../../runner/errors.ts';
 import type { KvClient, PutOptions, ReadMode } from '../../kvpaxos/runtime/client/connect.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { jsonFlag, parseSeconds } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { printData, printJson, printStderr } from '../io/io.ts';
@@ -27,10 +27,7 @@ export interface OperationResult {
   readonly exitCode: ExitCode;
 }
 
-const EMPTY_RESULT: OperationResult = { text: null, exitCode: EXIT.linearizable };
-
-/** The exit code for a definite negative result: the key is absent or a comparison failed. */
-const EXIT_NO_MATCH = EXIT.violation;
+const EMPTY_RESULT: OperationResult = { text: null, exitCode: STORE_EXIT.success };
 
 export async function runOperation(
   context: StoreContext,
@@ -85,8 +82,8 @@ interface GetFlags extends ConnectionFlags {
 async function get(client: KvClient, key: string, read: ReadMode): Promise<OperationResult> {
   const value = await client.get(key, { read });
   return value === null
-    ? { value, text: null, remark: `${key} is absent`, exitCode: EXIT_NO_MATCH }
-    : { value, text: value, exitCode: EXIT.linearizable };
+    ? { value, text: null, remark: `${key} is absent`, exitCode: STORE_EXIT.failure }
+    : { value, text: value, exitCode: STORE_EXIT.success };
 }
 
 interface CasFlags extends ConnectionFlags, TtlFlags {
@@ -118,12 +115,12 @@ async function cas(
 ): Promise<OperationResult> {
   const value = await client.cas(key, from, to, options);
   return value
-    ? { value, text: null, remark: 'swapped', exitCode: EXIT.linearizable }
+    ? { value, text: null, remark: 'swapped', exitCode: STORE_EXIT.success }
     : {
         value,
         text: null,
         remark: 'not swapped: the current value differs from the expected value',
-        exitCode: EXIT_NO_MATCH,
+        exitCode: STORE_EXIT.failure,
       };
 }
 

@@ -6,7 +6,7 @@ import { CliError } from '../../runner/errors.ts';
 import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
 import { PROTOCOL_VERSION } from '../../kvpaxos/protocol/version.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { exitCodes } from '../arguments/help.ts';
 import { rootCommand, printFailure, runCommandLine } from '../io/command-line.ts';
 import type { Io } from '../io/io.ts';
@@ -31,12 +31,13 @@ import { FilesError } from '../../kvpaxos/runtime/files/error.ts';
 import { failureMessage } from '../../kvpaxos/runtime/client/failure-message.ts';
 
 const EXIT_CODES = exitCodes({
-  [EXIT.linearizable]: 'success',
-  [EXIT.violation]: 'definite failure: absent key, value mismatch, no leader or damaged directory',
-  [EXIT.unknown]: 'outcome unknown: the operation may have taken effect',
-  [EXIT.interrupted]: 'interrupted',
-  [EXIT.refused]: 'bad arguments or input',
-  [EXIT.internal]: 'the program or its environment failed',
+  [STORE_EXIT.success]: 'success',
+  [STORE_EXIT.failure]:
+    'definite failure: absent key, value mismatch, no leader or damaged directory',
+  [STORE_EXIT.unknown]: 'outcome unknown: the operation may have taken effect',
+  [STORE_EXIT.interrupted]: 'interrupted',
+  [STORE_EXIT.refused]: 'bad arguments or input',
+  [STORE_EXIT.internal]: 'the program or its environment failed',
 });
 
 export function newStoreProgram(context: StoreContext): Command {
@@ -83,7 +84,7 @@ function reportOperationError(io: Io, { code, message }: KvError, json: boolean)
         'Nothing was written. Run kvpaxos status to see whether the cluster has a leader.',
       );
   }
-  return code === 'fail' ? EXIT.violation : EXIT.unknown;
+  return code === 'fail' ? STORE_EXIT.failure : STORE_EXIT.unknown;
 }
 
 function reportFailure(io: Io, error: unknown, json: boolean): ExitCode {
@@ -117,5 +118,10 @@ export async function runStoreProgram(argv: readonly string[], io: Io): Promise<
 /** A wrong data directory is a usage error, and a disk failure is an internal error. */
 function directoryError({ code, path, message }: FilesError): CliError {
   const isDiskFailure = code === 'no-space' || code === 'io';
-  return new CliError(code, message, path, isDiskFailure ? EXIT.internal : EXIT.refused);
+  return new CliError(
+    code,
+    message,
+    path,
+    isDiskFailure ? STORE_EXIT.internal : STORE_EXIT.refused,
+  );
 }

@@ -3,7 +3,7 @@
 
 import { assertZeromqWorks, hasSignals } from '../../platform/host.ts';
 import { CliError } from '../../runner/errors.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { heapEnvironment, heapFlags } from './heap-flags.ts';
 import { Child } from '../../platform/child.ts';
 
@@ -88,9 +88,12 @@ export class ReplicaProcess {
     const isEarlyExit = performance.now() - this.#startedMs < EARLY_EXIT_MS;
     this.#earlyExits = isEarlyExit ? this.#earlyExits + 1 : 0;
     const name = `replica ${String(this.#id)}`;
-    if (this.#child.process.exitCode === EXIT.refused || this.#earlyExits >= EARLY_EXITS_MAX) {
+    if (
+      this.#child.process.exitCode === STORE_EXIT.refused ||
+      this.#earlyExits >= EARLY_EXITS_MAX
+    ) {
       const text = `${name} exited ${cause}: ${this.#lastStderr}`;
-      this.#giveUp(new CliError('process-died', text, name, EXIT.internal));
+      this.#giveUp(new CliError('process-died', text, name, STORE_EXIT.internal));
       return;
     }
     this.#log(`${name} (process ${String(this.pid)}) exited ${cause}; restarting`);

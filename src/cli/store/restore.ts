@@ -7,7 +7,7 @@ import { CliError } from '../../runner/errors.ts';
 import { replicaId, slotAt } from '../../kvpaxos/protocol/ids.ts';
 import type { RecoveryFinding } from '../../kvpaxos/storage/finding.ts';
 import { describeRecoveryFinding, isDamage } from '../../kvpaxos/storage/finding.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -85,7 +85,7 @@ async function restore({ io }: StoreContext, dirArg: string, flags: RestoreFlags
   const lossList = losses.map((loss) => `\n  ${loss}`).join('');
   if (losses.length > 0 && flags.salvage !== true) {
     const text = `${displayDir} may not restore completely:${lossList}\nUse the directory of another stopped replica, or a backup. To restore the ${pluralize(keys, 'key')} that can be read, and lose any other writes, pass --salvage`;
-    throw new CliError('disk', text, displayDir, EXIT.violation);
+    throw new CliError('disk', text, displayDir, STORE_EXIT.failure);
   }
   const { replica, cluster } = config;
   await formatFiles(config.dir, state, { owner: { cluster, replica } });

@@ -9,7 +9,7 @@ import type { ReplicaConfig } from '../../kvpaxos/runtime/config.ts';
 import { describeNames, storeFilesIn } from '../../kvpaxos/runtime/files/names.ts';
 import type { BoundEndpoints } from '../../kvpaxos/runtime/replica-server.ts';
 import type { ReplicaStatus } from '../../kvpaxos/runtime/status.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { readText, displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -128,10 +128,10 @@ async function serve({ io, setExitCode }: StoreContext, flags: ServeFlags): Prom
   const errorMessage = live.describeStopReason(stopReason, config.replica);
   if (errorMessage !== null) {
     const isRefusal = stopReason.kind === 'second-beginning' || stopReason.kind === 'settings';
-    const code = isRefusal ? EXIT.refused : EXIT.internal;
+    const code = isRefusal ? STORE_EXIT.refused : STORE_EXIT.internal;
     throw new CliError(stopReason.kind, errorMessage, null, code);
   }
-  if (signal.aborted && signal.reason === 'SIGINT') setExitCode(EXIT.interrupted);
+  if (signal.aborted && signal.reason === 'SIGINT') setExitCode(STORE_EXIT.interrupted);
 }
 
 export const configFlag = (): Option =>

@@ -7,7 +7,7 @@ import type { ReplicaStatus } from '../../kvpaxos/runtime/status.ts';
 import { hasDiverged } from '../../kvpaxos/runtime/metrics.ts';
 import type { Change } from '../../kvpaxos/protocol/configuration.ts';
 import { replicaId } from '../../kvpaxos/protocol/ids.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { jsonFlag, parseReplicaId } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import type { Io } from '../io/io.ts';
@@ -202,7 +202,7 @@ export function addStatus(program: Command, context: StoreContext): void {
       const isHealthy = await withCluster(context, { ...flags, isOperator: true }, (connection) =>
         showStatus(io, connection, flags.json === true),
       );
-      setExitCode(isHealthy ? EXIT.linearizable : EXIT.violation);
+      setExitCode(isHealthy ? STORE_EXIT.success : STORE_EXIT.failure);
     });
   addMember(program, context);
   addConnectionOptions(

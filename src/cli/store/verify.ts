@@ -11,7 +11,7 @@ import {
   describeRecoveryFinding,
 } from '../../kvpaxos/storage/finding.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { displayPath } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
@@ -39,9 +39,9 @@ export interface Verification {
 }
 
 const EXIT_BY_VERDICT: Readonly<Record<Verification['verdict'], ExitCode>> = {
-  whole: EXIT.linearizable,
-  damaged: EXIT.violation,
-  'in use': EXIT.unknown,
+  whole: STORE_EXIT.success,
+  damaged: STORE_EXIT.failure,
+  'in use': STORE_EXIT.unknown,
 };
 
 /** Suggests how to recover from damage, depending on how much data is still readable. */

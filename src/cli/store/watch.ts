@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { Option } from 'commander';
 import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
 import type { WatchEvent } from '../../kvpaxos/client/watch.ts';
-import { EXIT } from '../../runner/exit-codes.ts';
+import { STORE_EXIT } from './exit-codes.ts';
 import { wholeNumber } from '../arguments/flags.ts';
 import { examples } from '../arguments/help.ts';
 import { printData } from '../io/io.ts';
@@ -40,7 +40,7 @@ async function streamChanges(
       }
     } catch (error) {
       if (!(error instanceof KvError && signal.aborted)) throw error;
-      setExitCode(EXIT.interrupted);
+      setExitCode(STORE_EXIT.interrupted);
     }
   });
 }
