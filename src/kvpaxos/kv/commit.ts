@@ -33,6 +33,14 @@ export const COMPARED_KEYS_MAX = 64;
 /** The maximum TTL: over a thousand years, yet still a safe integer when added to any timestamp. */
 const TTL_MS_MAX = 2 ** 45;
 
+/** Like `Object.fromEntries`, for which V8 would create a hidden class with each of many new keys. */
+export function valuesFrom(entries: ChangedEntries): Values {
+  if (entries.length <= 8) return Object.fromEntries(entries);
+  const values = Object.create(null) as Record<string, string | null>;
+  for (const [key, value] of entries) values[key] = value;
+  return Object.setPrototypeOf(values, Object.prototype) as Values;
+}
+
 export const allOrNothing: CommitRule = ({ if: expected, set }, current) => {
   const isDone = Object.entries(expected).every(([key, value]) => current[key] === value);
   return { isDone, writes: isDone ? set : {} };
@@ -44,7 +52,7 @@ export const allOrNothing: CommitRule = ({ if: expected, set }, current) => {
 export function applyCommit(store: KvAccessor, commit: Commit, rule = allOrNothing): KvResult {
   const current = Object.fromEntries(Object.keys(commit.if).map((key) => [key, store.get(key)]));
   const { isDone, writes } = rule(commit, current);
-  for (const [key, value] of Object.entries(writes)) store.set(key, value);
+  for (const key of Object.keys(writes)) store.set(key, writes[key] ?? null);
   return isDone || current;
 }
 
@@ -71,6 +79,8 @@ export function validateCommit(
   if (Object.keys(commit.if).length > COMPARED_KEYS_MAX) {
     return `a commit compares more than ${String(COMPARED_KEYS_MAX)} keys`;
   }
+  const units = commitUnits(commit);
+  if (units <= Math.min(keyUnitsMax, valueUnitsMax)) return null;
   const all = [...Object.entries(commit.if), ...Object.entries(commit.set)];
   if (all.some(([key]) => key.length > keyUnitsMax)) {
     return `a key is longer than ${String(keyUnitsMax)} code units`;
@@ -79,7 +89,7 @@ export function validateCommit(
     return `a value is longer than ${String(valueUnitsMax)} code units`;
   }
   const unitsMax = keyUnitsMax + valueUnitsMax;
-  if (commitUnits(commit) <= unitsMax) return null;
+  if (units <= unitsMax) return null;
   return `the keys and values of a commit are longer than ${String(unitsMax)} code units together`;
 }
 

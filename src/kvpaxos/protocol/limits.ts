@@ -3,7 +3,7 @@
 // most three bytes. Small clusters stay far below these limits.
 
 import { commitUnits } from '../kv/commit.ts';
-import type { KvOperation } from '../kv/operation.ts';
+import type { Commit, KvOperation } from '../kv/operation.ts';
 import { argumentUnits } from '../kv/operation-arguments.ts';
 import type { Command } from './command.ts';
 import type { ClientMessage } from './message.ts';
@@ -79,13 +79,20 @@ export const COMMAND_UNITS = 32;
 const keyOverhead = (keys: number): number =>
   keys <= 8 ? 0 : Math.min(keys * COMMAND_UNITS, 1.75 * BATCH_UNITS);
 
+/** A replica needs the size of each command many times, and a commit may have thousands of keys. */
+const largeCommitUnits = new WeakMap<Commit, number>();
+
 /** Returns the total size of an operation's keys and arguments. */
 export function operationUnits(operation: KvOperation): number {
   if (operation.kind !== 'commit') return operation.key.length + argumentUnits(operation);
-  return (
-    commitUnits(operation) +
-    keyOverhead(Object.keys(operation.if).length + Object.keys(operation.set).length)
+  const known = largeCommitUnits.get(operation);
+  if (known !== undefined) return known;
+  const overhead = keyOverhead(
+    Object.keys(operation.if).length + Object.keys(operation.set).length,
   );
+  const units = commitUnits(operation) + overhead;
+  if (overhead > 0) largeCommitUnits.set(operation, units);
+  return units;
 }
 
 /** Returns the size of a client message, including the fixed overhead. */

@@ -17,7 +17,7 @@ import {
   writeU8,
   writeU32,
 } from '../../../base/bytes.ts';
-import { conflictValuesOf } from '../../kv/commit.ts';
+import { conflictValuesOf, valuesFrom } from '../../kv/commit.ts';
 import type { KvResult, Values } from '../../kv/operation.ts';
 import type { Ballot } from '../ballot.ts';
 import type { ClientId, ReplicaId, SessionId, Slot } from '../ids.ts';
@@ -131,9 +131,9 @@ export function readReplyResult(reader: Reader): KvResult {
 }
 
 export function writeValues(writer: Writer, values: Values): void {
-  writeList(writer, Object.entries(values), (_, [key, value]) => {
+  writeList(writer, Object.keys(values), (_, key) => {
     writeString(writer, key);
-    writeNullable(writer, value, writeString);
+    writeNullable(writer, values[key] ?? null, writeString);
   });
 }
 
@@ -143,6 +143,7 @@ const VALUES_MAX = 600_000;
 export function readValues(reader: Reader): Values {
   if (readCount({ ...reader }, 2) > VALUES_MAX)
     throw new DecodeError('too many keys', reader.offset);
-  const entries = readList(reader, 2, () => [readString(reader), readNullable(reader, readString)]);
-  return Object.fromEntries(entries) as Values;
+  return valuesFrom(
+    readList(reader, 2, () => [readString(reader), readNullable(reader, readString)] as const),
+  );
 }

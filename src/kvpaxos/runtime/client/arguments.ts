@@ -2,6 +2,7 @@
 // Each function throws a `KvError` with code `fail` before anything is sent.
 
 import { inspect } from 'node:util';
+import { valuesFrom } from '../../kv/commit.ts';
 import type { ReadMode } from '../../protocol/message.ts';
 import type { KeyRange } from '../../protocol/queries.ts';
 import { KvError } from './kv-error.ts';
@@ -94,7 +95,7 @@ export function checkOptions(method: Method, options: unknown): CheckedOptions {
 
 /** Copies the values, so that the caller can modify its object while the commit is being retried. */
 function checkValues(name: string, values: unknown = {}): Values {
-  return Object.fromEntries(
+  return valuesFrom(
     Object.entries(checkObject(name, values)).map(([key, value]) => [
       key,
       checkStringOrNull(`${name}[${JSON.stringify(key)}]`, value),
