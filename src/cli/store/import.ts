@@ -4,6 +4,10 @@
 import type { Command } from 'commander';
 import { CliError } from '../../runner/errors.ts';
 import type { KvClient } from '../../kvpaxos/runtime/client/connect.ts';
+import type { ClusterConnection } from '../../kvpaxos/runtime/client/cluster.ts';
+import type { SizeLimits } from '../../kvpaxos/protocol/limits.ts';
+import type { ReplicaStatus } from '../../kvpaxos/runtime/status.ts';
+import { valuesFrom } from '../../kvpaxos/kv/commit.ts';
 import { KvError } from '../../kvpaxos/runtime/client/kv-error.ts';
 import { readText } from '../../runner/files.ts';
 import { jsonFlag } from '../arguments/flags.ts';
@@ -22,11 +26,23 @@ interface Put {
   readonly expiresAtMs?: number;
 }
 
+/** Consecutive lines that one request writes. */
+type Batch = [Put, ...Put[]];
+
 /**
- * The number of concurrent puts. It exceeds a session's limit on in-flight requests, so the session
- * always has a put ready to send.
+ * The number of concurrent requests. It exceeds a session's limit on in-flight requests, so the
+ * session always has one ready to send.
  */
 const CONCURRENCY = 128;
+
+/**
+ * No request starts while this many lines await their result. The client repeats a request that waits
+ * in a queue, so a longer queue would overload a slow cluster.
+ */
+const PENDING_LINES_MAX = 2048;
+
+const BATCH_LINES_MAX = 1024;
+const BATCH_UNITS_MAX = 1 << 16;
 
 const EXPECTED = 'expected {"key": "…", "value": "…"}';
 
@@ -77,40 +93,99 @@ function parsePuts(text: string, file: string): Put[] {
   return puts;
 }
 
+/** Returns the limits of a commit, or null if the cluster's data format may not have commits yet. */
+async function findCommitLimits(
+  connection: ClusterConnection,
+  timeoutMs: number,
+): Promise<SizeLimits | null> {
+  const answer = await connection.query(connection.hello.replica, 'status', timeoutMs);
+  const status = answer as ReplicaStatus | null;
+  const settings = status?.configuration?.settings;
+  if (settings === undefined) return null;
+  // A pending limit may take effect during the import, as in a cluster that has just started.
+  const lowest = (name: keyof SizeLimits): number =>
+    Math.min(settings[name], status?.pendingSettings[name] ?? Infinity);
+  return { keyUnitsMax: lowest('keyUnitsMax'), valueUnitsMax: lowest('valueUnitsMax') };
+}
+
 /**
- * Applies the puts in order, so the last line wins if a key appears more than once. A key that has
+ * Groups consecutive lines into commits. A line with an expiry time stays alone, because a commit has
+ * only one TTL. So does a line that exceeds the limits, so that the error names it.
+ */
+function* batchesOf(puts: readonly Put[], limits: SizeLimits | null): Generator<Batch, void> {
+  const { keyUnitsMax = 0, valueUnitsMax = 0 } = limits ?? {};
+  const unitsMax = Math.min(BATCH_UNITS_MAX, keyUnitsMax + valueUnitsMax);
+  let batch: Batch | null = null;
+  let units = 0;
+  for (const put of puts) {
+    const { key, value, expiresAtMs } = put;
+    const mayShare =
+      expiresAtMs === undefined && key.length <= keyUnitsMax && value.length <= valueUnitsMax;
+    const size = mayShare ? key.length + value.length : Infinity;
+    units += size;
+    if (batch !== null && batch.length < BATCH_LINES_MAX && units <= unitsMax) {
+      batch.push(put);
+      continue;
+    }
+    if (batch !== null) yield batch;
+    batch = [put];
+    units = size;
+  }
+  if (batch !== null) yield batch;
+}
+
+function rethrowAt(location: string, error: unknown): never {
+  if (!(error instanceof KvError)) throw error;
+  const advice = 'the import is incomplete, and it is safe to import the whole file again';
+  throw new KvError(error.code, `${location}: ${error.message}; ${advice}`);
+}
+
+/**
+ * Writes the lines in order, so the last line wins if a key appears more than once. A key that has
  * expired is not written. Returns the number of such lines.
  */
 async function putAll(
   client: KvClient,
   puts: readonly Put[],
+  limits: SizeLimits | null,
   file: string,
   onDone: (count: number) => void,
 ): Promise<number> {
   const expiring = puts.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
   // An earlier line must not take the place of one that has expired.
   const lastExpiringLines = new Map(expiring.map(({ key, line }) => [key, line]));
+  const isCurrent = ({ key, line }: Put): boolean => line >= (lastExpiringLines.get(key) ?? 0);
   let expiredCount = 0;
-  let nextIndex = 0;
   let doneCount = 0;
-  const putOne = async ({ line, key, value, expiresAtMs }: Put): Promise<void> => {
-    try {
-      const ttlMs = (expiresAtMs ?? Infinity) - Date.now();
-      const isSuperseded = line < (lastExpiringLines.get(key) ?? 0);
-      if (ttlMs <= 0) expiredCount++;
-      else if (!isSuperseded) await client.put(key, value, ttlMs === Infinity ? {} : { ttlMs });
-      onDone(++doneCount);
-    } catch (error) {
-      if (!(error instanceof KvError)) throw error;
-      nextIndex = puts.length;
-      const advice = 'the import is incomplete, and it is safe to import the whole file again';
-      throw new KvError(error.code, `${file}:${String(line)}: ${error.message}; ${advice}`);
+  const write = async (batch: Batch): Promise<void> => {
+    const ttlMs = (batch[0].expiresAtMs ?? Infinity) - Date.now();
+    const current = batch.filter(isCurrent);
+    const [first] = current;
+    if (ttlMs <= 0) expiredCount++;
+    else if (current.length > 1)
+      await client.commit({
+        set: valuesFrom(current.map(({ key, value }) => [key, value])),
+      });
+    else if (first) await client.put(first.key, first.value, ttlMs === Infinity ? {} : { ttlMs });
+  };
+  const pending: { readonly batch: Batch; readonly result: Promise<void> }[] = [];
+  let startedCount = 0;
+  const finishOldest = async (): Promise<void> => {
+    for (const { batch, result } of pending.splice(0, 1)) {
+      await result.catch((error: unknown) => rethrowAt(`${file}:${String(batch[0].line)}`, error));
+      onDone((doneCount += batch.length));
     }
   };
-  const putNext = async (): Promise<void> => {
-    for (let put = puts[nextIndex++]; put !== undefined; put = puts[nextIndex++]) await putOne(put);
-  };
-  await Promise.all(Array.from({ length: CONCURRENCY }, putNext));
+  for (const batch of batchesOf(puts, limits)) {
+    while (pending.length >= CONCURRENCY || startedCount - doneCount >= PENDING_LINES_MAX)
+      await finishOldest();
+    const result = write(batch);
+    // Only the first failure in the file is reported, when its turn comes.
+    result.catch(() => undefined);
+    pending.push({ batch, result });
+    startedCount += batch.length;
+  }
+  while (pending.length > 0) await finishOldest();
   return expiredCount;
 }
 
@@ -124,9 +199,10 @@ async function importAll(
   const { createClient } = await import('../../kvpaxos/runtime/client/methods.ts');
   const progress = await createProgressLine(io);
   const expired = await withCluster(context, flags, async (connection, timeoutMs) => {
+    const limits = await findCommitLimits(connection, timeoutMs);
     const client = createClient(connection, timeoutMs);
     try {
-      return await putAll(client, puts, file, (count) =>
+      return await putAll(client, puts, limits, file, (count) =>
         progress.update(() => `${formatPercent(count / puts.length)}, ${pluralize(count, 'key')}`),
       );
     } finally {
