@@ -15,12 +15,19 @@ const { setInterval: setRealInterval, clearInterval: clearRealInterval } = timer
 export interface Attendance {
   /** Describes the work, as in `replaying`. Null prints only the waits. */
   readonly activity: string | null;
+  /** Describes how far the work has come. Default: none. */
+  readonly describeProgress?: () => string[];
   readonly print: (line: string) => void;
   readonly interrupt?: AbortSignal | undefined;
 }
 
 export async function attend<T>(
-  { activity, print, interrupt = new AbortController().signal }: Attendance,
+  {
+    activity,
+    describeProgress = () => [],
+    print,
+    interrupt = new AbortController().signal,
+  }: Attendance,
   work: (attention: Attention & Pick<WatchOptions, 'onEarlyResult'>) => Promise<T>,
 ): Promise<T> {
   const deadline = new Deadline(interrupt);
@@ -29,7 +36,10 @@ export async function attend<T>(
   const timer = setRealInterval(() => {
     elapsedMs += SILENCE_MS_MAX;
     if (waiting !== null) print(`the run ${waiting}`);
-    else if (activity !== null) print(`still ${activity} after ${formatDuration(elapsedMs)}`);
+    else if (activity !== null)
+      print(
+        [`still ${activity} after ${formatDuration(elapsedMs)}`, ...describeProgress()].join(' · '),
+      );
   }, SILENCE_MS_MAX).unref();
   const onWait = (phrase: string | null): void => {
     if (waiting === null && phrase !== null) print(`the run ${phrase}`);

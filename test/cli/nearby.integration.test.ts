@@ -49,7 +49,9 @@ describe('replaying a saved failure after its timing has changed', () => {
     'finds a failing variation of the saved schedule and suggests --update (flags: %j)',
     async (flags) => {
       const { code, stdout } = await replay('shifted', ...flags);
-      expect(stdout).toMatch(/still failing.*\n.*--update/);
+      expect(stdout).toMatch(
+        /passes, but a variation fails .* the saved bug or another one\n.*--update/,
+      );
       expect([code, cli.read(FILE)]).toEqual([1, savedScenario]);
     },
   );
@@ -90,6 +92,24 @@ describe('replaying a saved failure after its timing has changed', () => {
     const { code, stderr } = await replay('throwing', '--budget', '5', '--update');
     expect(stderr).toContain('inconclusive');
     expect([code, cli.read(FILE)]).toEqual([2, savedScenario]);
+  });
+
+  it('is inconclusive if a time budget ends before any variation', async () => {
+    const { code, stdout } = await replay('fixed', '--budget', '0.000001s');
+    expect([code, stdout]).toEqual([2, expect.stringContaining('before any variation had run')]);
+  });
+
+  it('does not blame a variation if a later run of the saved schedule fails', async () => {
+    cli.write(
+      'flaky.mts',
+      `import { system as fixed } from './fixed.mts';
+      import { system as found } from './found.mts';
+      let starts = 0;
+      export const system = { ...found, start: (host) => (starts++ === 0 ? fixed : found).start(host) };`,
+    );
+    expect((await replay('flaky')).stdout).toContain(
+      'passed at first, but a later run of it fails',
+    );
   });
 
   it('reports the number of passing schedule variations once the bug is fixed', async () => {

@@ -30,7 +30,7 @@ function addReplay(program: Command, context: Context): void {
     'stepBudget',
   ];
   const searchBudget = budgetFlag(
-    'limit the search for similar failing schedules to a number of runs, such as 200, or a duration, such as 90s (default: 5000 runs or 10s; 30s on real processes)',
+    'limit the random variations to a number, such as 200, or the whole replay to a duration, such as 90s (default: all substitutes for the saved faults, then 5000 variations or 10s; 30s on real processes)',
   ).conflicts('exact');
   program
     .command('replay')

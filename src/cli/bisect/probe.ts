@@ -116,6 +116,6 @@ export async function probeCommit(worktree: Worktree, options: ProbeOptions): Pr
   const nearby = parseJsonOutput(searched.stdout)['nearby'] as NearbyOutput | undefined;
   if (nearby === undefined || nearby.verdict === 'holds') return parseProbeResult(searched);
   return nearby.signature === null
-    ? { kind: 'unclear', reason: describeNearby(nearby, null) }
+    ? { kind: 'unclear', reason: describeNearby(nearby) }
     : { kind: 'fails', signature: nearby.signature };
 }

@@ -3,7 +3,8 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { pluralize } from '../../base/numbers.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { formatDuration, pluralize } from '../../base/numbers.ts';
 import { withAttention } from '../../lab/run/watch.ts';
 import { attend } from '../../runner/attend.ts';
 import { attendanceOf } from '../output/progress.ts';
@@ -24,7 +25,7 @@ import { makeInterruptible } from '../../runner/event-loop-yield.ts';
 import { withCommit } from '../../runner/commit.ts';
 import type { Context } from '../io/context.ts';
 import { checkTestPath, emitTest } from '../scenario/emit-test.ts';
-import { describeMismatches, whyHashNotCompared } from '../../lab/replay/execute.ts';
+import { describeMismatches, scenarioToRun, whyHashNotCompared } from '../../lab/replay/execute.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { EXIT, exitCodeOfVerdict } from '../../runner/exit-codes.ts';
 import { readText, displayPath, writeText } from '../../runner/files.ts';
@@ -209,9 +210,16 @@ async function keepUnrepeatable({ io, file }: Replay, { scenario }: RunRecord): 
 
 async function printNearby(replay: Replay, result: ReplayResult): Promise<void> {
   const { nearby, unapplied, record } = result;
-  const { io, flags, scenario, signal } = replay;
+  const { io, flags, scenario, system, signal } = replay;
   if (nearby === null || signal.aborted) return;
-  print(io, describeNearby(nearby, scenario.expected?.signature ?? null, unapplied.length > 0));
+  const { expected: _, ...schedule } = scenarioToRun(system, scenario, flags.guarantee);
+  const details = {
+    anomaly: record.judgement.anomaly,
+    savedSignature: scenario.expected?.signature,
+    lacksFault: unapplied.length > 0,
+    isSavedSchedule: isDeepStrictEqual(record.scenario, schedule),
+  };
+  print(io, describeNearby(nearby, details));
   if (nearby.verdict !== 'violation' || flags.update === true || !(await isUpdatable(replay)))
     return;
   if (record.traceHash === null) return keepUnrepeatable(replay, record);
@@ -337,6 +345,46 @@ function exitCodeOfExpectation({ verdict, matchesExpected }: ReplayOutput): Exit
   return verdict === 'unknown' ? EXIT.unknown : EXIT.violation;
 }
 
+function runReplay(
+  { io, flags, scenario, system, host, signal }: Replay,
+  explained: RunRecord | undefined,
+): Promise<ReplayResult> {
+  const { msMax = Infinity } = flags.budget ?? {};
+  let variations = 0;
+  const say = (line: string): void => {
+    if (flags.json !== true) printStderr(io, line);
+  };
+  const request: ReplayRequest = {
+    system: makeInterruptible(system),
+    scenario,
+    host,
+    guarantees: flags.guarantee,
+    statesMax: flags.checkBudget,
+    stepsMax: flags.stepBudget,
+    times: flags.times,
+    isExact: flags.exact,
+    needsCause: flags.report !== undefined || flags.json !== true,
+    explained,
+    ...flags.budget,
+    endMs: performance.now() + msMax,
+    signal,
+    onCause: (anomaly) => say(`the run fails with ${anomaly}; looking for the cause`),
+    onSearch: (unapplied) =>
+      say(
+        `${unapplied.join('; ') || 'the saved schedule passes'}; searching nearby schedules (--exact skips this)`,
+      ),
+    onVariation: () => void variations++,
+  };
+  const describeProgress = (): string[] => [
+    ...(variations === 0 ? [] : [`${pluralize(variations, 'variation')} tried`]),
+    ...(msMax === Infinity ? [] : [`no variation starts after ${formatDuration(msMax)}`]),
+  ];
+  return attend(
+    { ...attendanceOf(io, 'replaying', flags, signal), describeProgress },
+    (attention) => replayScenario({ ...request, system: withAttention(request.system, attention) }),
+  );
+}
+
 export async function replayCommand(
   { io, setExitCode }: Context,
   file: string,
@@ -356,34 +404,7 @@ export async function replayCommand(
     signal,
   };
   await checkFlags(replay);
-  const request: ReplayRequest = {
-    system: makeInterruptible(system),
-    scenario,
-    host: replay.host,
-    guarantees: flags.guarantee,
-    statesMax: flags.checkBudget,
-    stepsMax: flags.stepBudget,
-    times: flags.times,
-    isExact: flags.exact,
-    needsCause: flags.report !== undefined || flags.json !== true,
-    explained: await loadExplainedRun(io, file),
-    ...flags.budget,
-    signal,
-    onCause(anomaly) {
-      if (flags.json !== true)
-        printStderr(io, `the run fails with ${anomaly}; looking for the cause`);
-    },
-    onSearch(unapplied) {
-      if (flags.json !== true)
-        printStderr(
-          io,
-          `${unapplied.join('; ') || 'the saved schedule passes'}; searching nearby schedules (--exact skips this)`,
-        );
-    },
-  };
-  const result = await attend(attendanceOf(io, 'replaying', flags, signal), (attention) =>
-    replayScenario({ ...request, system: withAttention(request.system, attention) }),
-  );
+  const result = await runReplay(replay, await loadExplainedRun(io, file));
   if (flags.report !== undefined)
     await writeReport(io, flags.report, file, result.record, system, flags);
   const output = await finishReplay(replay, result);

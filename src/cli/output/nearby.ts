@@ -5,14 +5,21 @@ import { pluralize } from '../../base/numbers.ts';
 import type { NearbyOutput } from '../../schemas/output.ts';
 import { isSameSignature } from '../../lab/run/signature.ts';
 
-/**
- * Describes a search result in one line. `expectedSignature` is the signature of the saved failure,
- * if the file has one. `lacksFault` means that a saved fault did not occur in the exact replay.
- */
+/** The facts about a replay that the result of its search lacks. */
+interface ReplayDetails {
+  /** The name of the failure in the story above. Default: its signature. */
+  readonly anomaly?: string | null;
+  readonly savedSignature?: string | null | undefined;
+  /** Whether a saved fault did not occur in the exact replay. */
+  readonly lacksFault?: boolean;
+  /** Whether the failing run had the saved schedule itself. */
+  readonly isSavedSchedule?: boolean;
+}
+
+/** Describes a search result in one line. No signature tells whether two failures have one cause. */
 export function describeNearby(
   nearby: NearbyOutput,
-  expectedSignature: string | null,
-  lacksFault = false,
+  { anomaly, savedSignature, lacksFault, isSavedSchedule }: ReplayDetails = {},
 ): string {
   const { verdict, signature, variations, passed, undecided, warning } = nearby;
   if (undecided !== undefined) return `inconclusive: ${undecided}`;
@@ -27,10 +34,12 @@ export function describeNearby(
     const caveat = warning === undefined ? '' : `. However, ${warning}`;
     return `the saved failure did not recur: ${pluralize(passed, 'variation')} of its schedule passed${rest}${caveat}`;
   }
-  const mismatch =
-    expectedSignature === null ? '' : `, although the file expects ${expectedSignature}`;
-  const how = isSameSignature(signature, expectedSignature)
-    ? 'in the same way'
-    : `with the signature ${signature}${mismatch}`;
-  return `still failing: the saved schedule ${lacksFault ? 'no longer applies' : 'passes'}, but a nearby one fails ${how} (${variationCount} tried)`;
+  const name = anomaly ?? signature;
+  if (isSavedSchedule)
+    return `the saved schedule passed at first, but a later run of it fails with ${name}`;
+  const relation =
+    !savedSignature || isSameSignature(signature, savedSignature)
+      ? 'This may be the saved bug or another one'
+      : `The saved failure had another signature (${savedSignature}), so this may be another bug`;
+  return `the saved schedule ${lacksFault ? 'no longer applies' : 'passes'}, but a variation fails with ${name} (${variationCount} tried). ${relation}`;
 }

@@ -13,7 +13,7 @@ import { buildCheckedRecord, withSystem, scenarioToRun, guaranteesFor } from './
 import type { Scenario } from '../scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../scenario/scenario.ts';
 import { withFullFaults } from './full-faults.ts';
-import type { VariationSearch, VariationResult } from './search.ts';
+import type { SearchRequest, VariationSearch, VariationResult } from './search.ts';
 import { isSavedFailure, runVariations } from './search.ts';
 import { mayStrikeElsewhere } from './substitutes.ts';
 import { stopPointOf } from '../faults/fault.ts';
@@ -25,7 +25,7 @@ import { findUntestedFiles } from '../run/activity.ts';
 import { isUnfinished } from '../run/watch.ts';
 import { describeMissingSecrets, restoreSecrets } from 'linlab/porcupine/internal/text';
 
-export interface ReplayRequest extends Omit<VariationSearch, 'signature'> {
+export interface ReplayRequest extends Omit<SearchRequest, 'signature'> {
   readonly host: HostName;
   /** How often to run the saved schedule. Default: once. */
   readonly times?: number | undefined;

@@ -3,6 +3,7 @@
 // bug is gone.
 
 import { assertKnownOptions, optionNames } from 'linlab/porcupine/internal';
+import { pluralize } from '../../base/numbers.ts';
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
@@ -68,6 +69,14 @@ export interface VariationSearch {
   readonly stepsMax?: number | undefined;
   /** Aborts the search after the current run. Default: none. */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** A search for a command, which follows and limits all of its runs. */
+export interface SearchRequest extends VariationSearch {
+  /** The `performance.now()` time after which no run starts, not even a substitute. Default: none. */
+  readonly endMs?: number | undefined;
+  /** Called after each variation. */
+  readonly onVariation?: () => void;
 }
 
 const SEARCH_OPTIONS = optionNames<VariationSearch>({
@@ -217,7 +226,7 @@ function whyUndecided(attempt: Attempt): string | null {
 }
 
 class Search {
-  readonly #request: VariationSearch;
+  readonly #request: SearchRequest;
   readonly #host: HostName;
   #running: RunningSystem | null = null;
   #variations = 0;
@@ -227,7 +236,7 @@ class Search {
   #unapplied: readonly string[] = [];
   #lastVariation = Infinity;
 
-  constructor(request: VariationSearch) {
+  constructor(request: SearchRequest) {
     this.#request = request;
     this.#host = request.host === 'live' ? 'live' : defaultHost(request.system);
   }
@@ -239,6 +248,8 @@ class Search {
 
   async result(): Promise<VariationResult> {
     await this.#explore();
+    if (this.#variations === 0 && this.#isOutOfTime)
+      this.#undecided ??= 'the budget ended before any variation had run. Raise --budget';
     const variations = this.#variations;
     const passed = this.#passed;
     const failure = this.#failure;
@@ -261,8 +272,13 @@ class Search {
     return { variations, passed, failure: hasRecurred ? traced.record : failure };
   }
 
+  get #isOutOfTime(): boolean {
+    return performance.now() >= (this.#request.endMs ?? Infinity);
+  }
+
   get #isOver(): boolean {
-    return this.#variations >= this.#lastVariation || this.#request.signal?.aborted === true;
+    const isAborted = this.#request.signal?.aborted === true;
+    return this.#variations >= this.#lastVariation || isAborted || this.#isOutOfTime;
   }
 
   async #run(
@@ -302,6 +318,7 @@ class Search {
 
   #count(attempt: Attempt): void {
     this.#variations++;
+    this.#request.onVariation?.();
     if (attempt instanceof HostError && isFatal(attempt)) {
       this.#undecided ??= attempt.message;
       this.#lastVariation = this.#variations;
@@ -341,7 +358,10 @@ class Search {
         complete.push(next.value);
       next = trials.next(outcome);
     }
-    if (next.done !== true) this.#undecided ??= 'the search was interrupted';
+    if (next.done !== true)
+      this.#undecided ??= this.#isOutOfTime
+        ? `the budget ended after ${pluralize(this.#variations, 'variation')} without a failure, before all substitutes for the saved faults had run. Raise --budget, or omit it to run them all`
+        : 'the search was interrupted';
     else if (next.value.length > 0)
       this.#undecided ??= `${next.value.join('; ')}. No substitute took effect either. If the fault no longer applies to this system, remove it from the file`;
     return complete;
@@ -349,6 +369,7 @@ class Search {
 
   async #explore(): Promise<void> {
     const { expected: _, ...scenario } = this.#request.scenario;
+    if (this.#isOutOfTime) return;
     const first = await this.#runAfresh(scenario);
     const replay = first instanceof HostError ? null : first;
     // A nondeterministic system may fail now, although the caller's replay passed.
@@ -387,7 +408,7 @@ export async function searchVariations(search: VariationSearch): Promise<Variati
 }
 
 /** Like `searchVariations`, for a caller whose request has further fields. */
-export async function runVariations(search: VariationSearch): Promise<VariationResult> {
+export async function runVariations(search: SearchRequest): Promise<VariationResult> {
   const started = new Search(search);
   try {
     return await started.result();

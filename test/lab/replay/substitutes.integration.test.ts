@@ -1,5 +1,5 @@
 import { models } from 'porcupine-ts';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { narrateRun } from '../../../src/builtin/reports.ts';
 import type { Scenario } from '../../../src/index.ts';
 import { defineSystem, fc } from '../../../src/index.ts';
@@ -64,6 +64,27 @@ describe.each(Object.entries(DISPLACED))('a saved failure with %s', (_, fields) 
   ] as const)('gives the %s version the verdict %s', async (version, verdict) => {
     expect((await replayScenario({ ...request, system: register(version) })).verdict).toBe(verdict);
   });
+});
+
+it('a replay is inconclusive if its time ends among the substitutes', async () => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  const { verdict, nearby } = await replayScenario({
+    system: register('fixed'),
+    scenario: scenarioWith([{ kind: 'write', value: 1, afterMs: 50 }, { kind: 'read' }], {
+      ...DISPLACED['a fault after the end of the run'],
+      provenance: { seed: 1, case: 1 },
+    }),
+    host: 'sim',
+    runsMax: 0,
+    endMs: 1,
+    onVariation: () => void nowMs++,
+  });
+  expect([verdict, nearby?.undecided]).toEqual([
+    'unknown',
+    expect.stringContaining('after 1 variation without a failure, before all substitutes'),
+  ]);
 });
 
 it('an object receives nested arguments in the order of their generator, with one trace hash', async () => {

@@ -21,7 +21,7 @@ const HOSTS = {
 
 function expectedText({ matchesExpected, hashCompared, nearby, unapplied }: ReplayOutput): string {
   if (nearby !== undefined)
-    return `Result: ${escapeInvisible(describeNearby(nearby, null, unapplied !== undefined))}.`;
+    return `Result: ${escapeInvisible(describeNearby(nearby, { lacksFault: unapplied !== undefined }))}.`;
   if (matchesExpected === null) return 'The scenario file has no recorded result.';
   if (!matchesExpected) return 'The run does NOT match the recorded result.';
   const hash = hashCompared === false ? '' : ', including the trace hash';
