@@ -350,9 +350,9 @@ export function summarizeVerdict(record: NarratedRun): string {
     const node = nodeName(record, replica ?? 0);
     if (planned && slowsDisk(planned))
       return `The disk of ${node} ${hangsDisk(planned) ? 'hung' : 'became slow'}${moment}.`;
-    return cutsPower(kind)
-      ? `${node} lost power${moment}, which can discard writes that have had no fsync.`
-      : `${node} ${kind === 'pause' ? 'was paused' : 'crashed'}${moment}.`;
+    // Only `record.cause` can show that a power loss has discarded the write in question.
+    if (cutsPower(kind)) return `${node} lost power${moment}.`;
+    return `${node} ${kind === 'pause' ? 'was paused' : 'crashed'}${moment}.`;
   });
   if (crashes.length === 0 || record.judgement.verdict !== 'violation') return summary;
   return [summary.replace(/\.?$/, '.'), ...new Set(crashes)].join(' ');

@@ -174,6 +174,25 @@ it('measures a fault that never ended up to the failure, and not to the last res
   expect(narrateRun(record).join('\n')).toMatch(/is isolated .*, for 8.4 s \(until the run ends\)/);
 });
 
+it('does not blame a missing fsync for a failure that follows a power loss', () => {
+  const record = recordOf(
+    [
+      ['put', '1.'],
+      ['put', '2.'],
+      ['get', '1.'],
+    ],
+    {
+      ...NODES,
+      scenario: {
+        ...base.scenario,
+        faults: [{ kind: 'power-loss', target: 1, atMs: 1, forMs: 1 }],
+      },
+      faultPeriods: [{ fault: 0, fromMs: 1, toMs: 2, replica: 1 }],
+    },
+  );
+  expect(summarizeVerdict(record)).toMatch(/newer value\. n1 lost power\.$/);
+});
+
 it.each([
   ['after', [1, 0], ' n0 still answered get x at 25 ms.'],
   ['before', [0, 1], ''],
