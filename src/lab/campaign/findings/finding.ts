@@ -14,6 +14,7 @@ import { findOutsideServer } from './outside-servers.ts';
 import { reduceFailure } from './reduction.ts';
 import type { Failure, Reduction } from './repetition.ts';
 import { unshrunkFinding } from './repetition.ts';
+import { withoutUnstartedFaults } from './started-faults.ts';
 import { asSearches } from '../../run/watch.ts';
 
 export type { Examination, Finding, OtherFailure } from './finding-types.ts';
@@ -104,15 +105,18 @@ async function withConfirmation(examination: Examination, finding: Finding): Pro
 /** Shrinks, explains and confirms one failure. A step that throws leaves the finding as it was. */
 async function examineOne(failure: Failure): Promise<Reduction> {
   const { errors, isFlaky, signature } = failure;
-  const reduction = await errors.attempt('shrinking', () => reduceFailure(failure));
-  const { finding: reduced, slipped } = reduction ?? {
+  const reduction = await errors.attempt('shrinking', async () =>
+    reduceFailure(await withoutUnstartedFaults(failure)),
+  );
+  const { finding: found, slipped } = reduction ?? {
     finding: await errors.attempt('evidence', () => unshrunkFinding(failure)),
     slipped: new Map(),
   };
-  if (reduced === null) return { finding: null, slipped };
+  if (found === null) return { finding: null, slipped };
+  const reduced = { ...found, original: failure.scenario };
   if (failure.isSuspected) failure.onConfirmed?.(reduced);
   if (isFlaky) return { finding: errors.attachTo(reduced), slipped };
-  let finding =
+  let finding: Finding =
     reduced.signature === signature ? reduced : { ...reduced, originalSignature: signature };
   finding = (await errors.attempt('evidence', () => withExplanation(failure, finding))) ?? finding;
   finding =
