@@ -26,6 +26,10 @@ export const rateSchema = z
     reproduced: count('Runs that reproduced the target failure.'),
     low: fraction('Lower bound of the 95% Wilson confidence interval.'),
     high: fraction('Upper bound of the 95% Wilson confidence interval.'),
+    hasShortWait: z
+      .literal(true)
+      .optional()
+      .describe('Present if the runs counted a stall or a dead node after a few seconds.'),
   })
   .describe('Failure rate of a nondeterministic scenario.');
 

@@ -14,6 +14,8 @@ export interface Rate {
   readonly low: number;
   /** The upper bound of the 95% confidence interval, from 0 to 1. */
   readonly high: number;
+  /** Present if the runs counted a stall or a dead node after a few seconds, without the full wait. */
+  readonly hasShortWait?: true | undefined;
 }
 
 /** The z-score of a two-sided 95% confidence interval. */
@@ -39,11 +41,14 @@ export function failureRate(reproduced: number, runs: number): Rate {
   };
 }
 
+export const withShortWait = (rate: Rate): Rate => ({ ...rate, hasShortWait: true });
+
 /** Formats a failure rate, such as `5 of 10 runs (95 % interval: 24 % to 76 %)`. */
-export function describeRate({ runs, reproduced, low, high }: Rate): string {
+export function describeRate({ runs, reproduced, low, high, hasShortWait }: Rate): string {
   if (runs === 0) return 'not measured';
   const interval = `${formatPercent(low)} to ${formatPercent(high)}`;
-  return `${String(reproduced)} of ${String(runs)} runs (95 % interval: ${interval})`;
+  const wait = hasShortWait ? ' that waited only a few seconds' : '';
+  return `${String(reproduced)} of ${String(runs)} runs${wait} (95 % interval: ${interval})`;
 }
 
 /**

@@ -15,6 +15,8 @@ import { executeOnce } from '../../../src/lab/replay/execute.ts';
 import { checkRun, checkVerdict, isUnexplained } from '../../../src/lab/run/check-run.ts';
 import type { AnyModel } from '../../../src/lab/run/operations.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
+import { EMPTY_OUTCOME } from '../../../src/lab/run/outcome.ts';
+import { describeRate } from '../../../src/lab/run/rate.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { performCampaign } from '../../../src/runner/campaign/campaign.ts';
 import { scenario } from '../../systems/server/store.ts';
@@ -151,6 +153,24 @@ it.each<[string, Partial<Failure>, number]>([
   );
   expect(finding).toMatchObject({ signature, shrunkToTheEnd: false });
   expect(runs).toBeLessThanOrEqual(runsMax);
+});
+
+it('the rate of a stall on real processes says that its runs had a short wait', async () => {
+  const failures = [{ kind: 'liveness', atMs: 60_000, detail: 'it is stuck' }] as const;
+  const outcome = { ...EMPTY_OUTCOME, failures };
+  const judged = { outcome, judgement: checkVerdict(outcome) };
+  const { finding } = await reduceFailure(
+    failureOf(async () => outcome, {
+      host: 'live',
+      isFlaky: true,
+      shrink: false,
+      signature: 'liveness',
+      judged,
+    }),
+  );
+  expect(finding?.rate && describeRate(finding.rate)).toContain(
+    'runs that waited only a few seconds',
+  );
 });
 
 it.each([true, false])(

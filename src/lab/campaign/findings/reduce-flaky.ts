@@ -1,6 +1,7 @@
 // Shrinks a failure whose runs differ. A candidate must fail in several runs, and the finding gets a
 // failure rate in place of an expected trace.
 
+import { withShortWait } from '../../run/rate.ts';
 import { capabilitiesOf } from '../../run/system.ts';
 import { withoutOrigin } from '../../run/signature.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
@@ -106,7 +107,13 @@ async function shrinkByRepeatedRuns(
       elapsedMs: () => performance.now() - startedAt,
       onError: (error) => failure.errors.add('shrinking', error),
     });
-    if (shrunk !== null) return shrunk;
+    if (shrunk === null) continue;
+    if (!isImpatient) return shrunk;
+    return {
+      ...shrunk,
+      rate: withShortWait(shrunk.rate),
+      rateBefore: withShortWait(shrunk.rateBefore),
+    };
   }
   return null;
 }
@@ -123,11 +130,12 @@ async function findingWithRate(
   const { signal, endMs = Infinity } = failure;
   const runMs = (recorded?.outcome.virtualMs ?? 0) + RUN_OVERHEAD_MS;
   const isOver = (): boolean => signal.aborted || performance.now() + runMs > endMs;
-  const { failed, rate } = await repeat(
+  const { failed, rate: measured } = await repeat(
     isImpatient ? { ...failure, running: impatient(failure.running) } : failure,
     scenario,
     (_, attempts, ms) => attempts >= times || ms > RATE_MS || isOver(),
   );
+  const rate = isImpatient ? withShortWait(measured) : measured;
   const run = isImpatient ? recorded : (failed ?? recorded);
   return (
     run && findingOf(failure, { scenario, runs, finished: false }, run, false, { ...details, rate })

@@ -5,6 +5,7 @@ import { checkVerdict } from '../../run/check-run.ts';
 import type { Repetition } from '../../run/determinism.ts';
 import { sessionMapping } from '../../run/guarantees.ts';
 import type { RunOutcome } from '../../run/outcome.ts';
+import { withShortWait } from '../../run/rate.ts';
 import { capabilitiesOf, isSlowRun } from '../../run/system.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { ShrinkResult } from '../../shrink/shrink.ts';
@@ -102,7 +103,7 @@ async function reduceSuspicion(failure: Failure): Promise<Reduction> {
   const outcome = await running.execute(scenario, { trace: true, callSites: false });
   const judgement = checkVerdict(outcome, guarantees, sessionMapping(scenario), statesMax);
   if (judgement.verdict !== 'violation') return { finding: null, slipped };
-  const rate = isExact(repetition) ? null : repetition.rate;
+  const rate = isExact(repetition) ? null : withShortWait(repetition.rate);
   const run = { outcome, judgement };
   return { finding: findingOf(failure, shrunk, run, !rate, { shrinkMs, rate }), slipped };
 }
