@@ -14,6 +14,9 @@ const groupSchema = z.strictObject({
   count: count('Threads with these frames.'),
   state: z.exactOptional(z.string()).describe('State that the runtime reports.'),
   call: z.exactOptional(z.string()).describe('Function that the first frame has called.'),
+  waitsForLock: z
+    .exactOptional(z.literal(true))
+    .describe('Present if the threads wait for a mutex.'),
   frames: z.array(frameSchema).readonly().describe("Frames in the user's code, innermost first."),
 });
 

@@ -17,6 +17,8 @@ export interface ThreadGroup {
   readonly state?: string;
   /** The function of the runtime or of a library that the first frame has called. */
   readonly call?: string;
+  /** Present if the threads wait for a mutex. In Python, the text of the source line decides that. */
+  readonly waitsForLock?: true;
   /** The frames in the user's code, innermost first. If no thread has one, these are frames of libraries. */
   readonly frames: readonly QuotedFrame[];
 }
@@ -24,7 +26,7 @@ export interface ThreadGroup {
 export interface ThreadDump {
   /** The node's index in the scenario. */
   readonly replica: number;
-  /** The likeliest causes of a stall come first. */
+  /** The groups that wait for a lock come first, and then the likeliest holders of that lock. */
   readonly groups: readonly ThreadGroup[];
   /** Sentences about the node's processes, such as the reason why one gave no dump. */
   readonly notes: readonly string[];

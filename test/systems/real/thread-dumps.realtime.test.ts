@@ -9,7 +9,7 @@ import { processSystem } from '../../../src/systems/real/system.ts';
 import { parseGo } from '../../../src/systems/real/threads/stacks.ts';
 import { createCliHarness, parseJsonOutput } from '../../cli/cli-harness.ts';
 import { missing } from '../../setup/prerequisites.ts';
-import { put, scenario, STORE } from '../server/store.ts';
+import { get, put, scenario, STORE } from '../server/store.ts';
 
 const cwd = `${import.meta.dirname}/fixtures/stuck`;
 const WRITE = { ...scenario([[put('a')]]), format: SYSTEM_SCENARIO_FORMAT } as const;
@@ -40,10 +40,38 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
     ]);
   });
 
+  it('has saved dumps if a turn stalls, although further runs decide that', async () => {
+    const urls = new Set<string>();
+    const system = processSystem({
+      ...STORE,
+      ...{ cwd, nodes: 2, toleratedFailures: 1, progressWithinMs: 100, readyWithinMs: 120_000 },
+      command({ id, port, url }) {
+        if (id === 0) urls.clear();
+        urls.add(url);
+        return `node server.mjs ${String(port)}`;
+      },
+      // Every request needs both nodes.
+      async perform({ signal }) {
+        await Promise.all([...urls].map((url) => fetch(url, { signal })));
+        return null;
+      },
+      operations: { ...STORE.operations, kinds: ['get'] },
+    });
+    const faults = [{ kind: 'crash', target: 1, atMs: 0, forMs: 0, turn: 1 }] as const;
+    const turn = { ...WRITE, ...scenario([[get()]], faults), replicas: 2 };
+    const record = await executeOnce(system, 'live', turn, undefined, null, { trace: false });
+    expect(record.judgement.explanation).toContain('stopped serving without n1');
+    expect(record.nodeFiles?.map(({ path }) => path)).toEqual(
+      expect.arrayContaining(['n0.log', 'n0.threads.txt']),
+    );
+  });
+
   it.skipIf(missing('python'))('quotes the threads and tasks of a Python server', async () => {
     const text = await quoteStall('python3 server.py {port}');
     expect(text).toContain('await_replica (server.py:9): queue.Queue().get()');
-    expect(text).toMatch(/\d tasks in .*\n {2}answer \(server.py:13\): async with lock:/);
+    expect(text).toMatch(
+      /waiting for a lock: \d+ tasks in .*\n {2}answer \(server.py:13\): async with lock:/,
+    );
   });
 
   it.skipIf(missing('python'))('says why Python has ignored the hook', async () => {
@@ -53,7 +81,7 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
   it.skipIf(missing('jdk'))('quotes the threads of a Java server', async () => {
     const text = await quoteStall('java -XX:TieredStopAtLevel=1 Server.java {port}');
     expect(text).toContain('Semaphore.acquireUninterruptibly\n  Server.answer (Server.java:10)');
-    expect(text).toMatch(/\d threads \[BLOCKED\]/);
+    expect(text).toMatch(/waiting for a lock: \d+ threads \[BLOCKED\]/);
   });
 });
 
@@ -71,8 +99,8 @@ it.skipIf(missing('proc', 'go'))(
     ]);
     const blocked = { name: 'main.announceChange', place: 'server.go:15' };
     const groups = [
+      { call: 'sync.(*Mutex).Lock', waitsForLock: true },
       { count: 1, state: 'chan send', frames: [blocked, { name: 'main.handle' }] },
-      { call: 'sync.(*Mutex).Lock' },
       { count: 500 },
       { call: 'http.ListenAndServe' },
     ];

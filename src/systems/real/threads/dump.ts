@@ -18,7 +18,7 @@ import type { CaseOptions, Run } from '../../server/run-state.ts';
 import { runScenario } from '../../server/run.ts';
 import { sleep } from '../../server/timeouts.ts';
 import { captureResponse } from './capture.ts';
-import { groupStacks } from './groups.ts';
+import { groupStacks, waitsForLock } from './groups.ts';
 import type { ServerProcess } from './processes.ts';
 import { catchesSignal, serverProcessesOf } from './processes.ts';
 import type { DumpTools } from './runtimes.ts';
@@ -70,6 +70,8 @@ class NodeDump {
   readonly processes: readonly ServerProcess[];
   readonly stacks: Stack[] = [];
   readonly notes = new Set<string>();
+  /** The number of processes whose dump shows that no thread waits for a mutex. */
+  #lockFree = 0;
   readonly #node: RunningNode;
   readonly #cluster: Cluster;
 
@@ -103,6 +105,9 @@ class NodeDump {
         : '';
       const stacks = runtime.parse(dump);
       for (const stack of stacks) this.stacks.push(stack);
+      const isWhole = runtime.showsLocks && stacks.length > 0 && runtime.isComplete(dump);
+      if (isWhole && !stacks.some((stack) => waitsForLock(stack))) this.#lockFree++;
+      if (this.#lockFree === this.processes.length) this.notes.add('No thread waited for a mutex.');
       if (stacks.length === 0)
         this.notes.add(`Its ${runtime.title} process gave no dump. ${runtime.advice}.`);
       else

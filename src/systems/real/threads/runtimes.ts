@@ -34,6 +34,8 @@ export interface Runtime extends Pick<Capture, 'signal' | 'descriptor' | 'isComp
   /** Turns the response to the signal into the dump. Default: the response is the dump. */
   readonly fetch?: (response: string, tools: DumpTools) => Promise<string>;
   readonly parse: (dump: string) => Stack[];
+  /** Whether a complete dump shows every wait for a mutex. Default: `false`. */
+  readonly showsLocks?: true;
   /** Completes the phrase "gave no dump". */
   readonly advice: string;
 }
@@ -72,6 +74,7 @@ export const RUNTIMES: Readonly<Record<RuntimeName, Runtime>> = {
     // The registers follow the last goroutine.
     isComplete: (text) => /^(?:rip|pc) +0x/m.test(text),
     parse: parseGo,
+    showsLocks: true,
     advice:
       'It must keep its stderr, run without `GOTRACEBACK=none`, and name the signals that it passes to `signal.Notify`',
   },
@@ -81,6 +84,7 @@ export const RUNTIMES: Readonly<Record<RuntimeName, Runtime>> = {
     descriptor: 1,
     isComplete: (text) => /^JNI global ref/m.test(text),
     parse: parseJava,
+    showsLocks: true,
     advice: 'It must keep its stdout, and run without `-Xrs`',
   },
   node: {
