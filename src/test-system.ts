@@ -398,7 +398,7 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
       const saved = addUnshrunk(workspace(), destination, scenario);
       print(`case ${String(index)}: ${explanation}; ${saved}`);
     },
-    onCleared: (index) => print(`case ${String(index)} has recovered, and was only slow`),
+    onCleared: (index) => print(`case ${String(index)} seemed to stall, but has recovered`),
   });
   const verdict = campaignVerdict({ ...result, allowInconclusive: options.allowInconclusive });
   if (verdict === 'violation') throw await violationError(result, options, destination);

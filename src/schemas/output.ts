@@ -63,7 +63,11 @@ const STOP_REASON_DESCRIPTION =
 
 export const stopReasonSchema = z
   .discriminatedUnion('kind', [
-    z.strictObject({ kind: z.enum(['cases', 'plan', 'time', 'findings', 'interrupt', 'fatal']) }),
+    z.strictObject({ kind: z.enum(['cases', 'plan', 'findings', 'interrupt', 'fatal']) }),
+    z.strictObject({
+      kind: z.literal('time'),
+      isDefault: z.exactOptional(z.literal(true)).describe('Present if the user has set no limit.'),
+    }),
     z.strictObject({
       kind: z.literal('plateau'),
       lastNews: count('Case number.')

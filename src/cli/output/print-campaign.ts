@@ -41,6 +41,7 @@ import {
   quoteArgument,
 } from '../../runner/replay-command.ts';
 import { describeUnknowns } from '../../runner/campaign/unknown-cases.ts';
+import { describeRecovered } from '../../runner/campaign/unshrunk.ts';
 import {
   coverageLine,
   describeCounts,
@@ -250,6 +251,8 @@ export function printCampaign(io: Io, finished: FinishedCampaign): void {
   for (const [label, text] of describeScope(finished.output))
     say(io, `  ${label.toLowerCase()}: ${text}`);
   printEvidence(io, finished.output);
+  const recovered = describeRecovered(io, folder);
+  if (recovered !== null) print(io, `  note: ${recovered}`);
   for (const line of describeHostErrors(finished.broken)) say(io, `  ${line}`, 'unknown');
   printUnknowns(io, finished);
   const others = describeOtherFailures(io, finished.output.others ?? [], folder.systemGiven);

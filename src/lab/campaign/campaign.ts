@@ -87,7 +87,8 @@ function endReasonOf(request: CampaignRequest, tally: Tally): StopReason {
   if (cases >= (casesMax ?? Infinity)) return { kind: 'cases' };
   if (request.untilPlan && tally.planner?.isFinished && !shouldStopCampaign(request, tally))
     return { kind: 'plan' };
-  return { kind: signal.aborted ? 'interrupt' : 'time' };
+  if (signal.aborted) return { kind: 'interrupt' };
+  return { kind: 'time', ...(request.awaitsFaults && { isDefault: true }) };
 }
 
 /** Adds a batch to the tally and records which of its cases reached new coverage. */

@@ -111,7 +111,9 @@ export interface RunnerOptions extends SuspicionListener {
 
 /** The reason why a campaign ended. */
 export type StopReason =
-  | { readonly kind: 'cases' | 'plan' | 'time' | 'findings' | 'fatal' | 'interrupt' }
+  | { readonly kind: 'cases' | 'plan' | 'findings' | 'fatal' | 'interrupt' }
+  /** `isDefault` is present if the user has set no limit. */
+  | { readonly kind: 'time'; readonly isDefault?: true }
   /**
    * Coverage stopped growing. `lastNews` is the index of the last case with new coverage, or null
    * if there was none.

@@ -11,7 +11,9 @@ export function describeStopReason(ended: StopReason, cases: number): string {
     case 'plan':
       return 'every planned case was run';
     case 'time':
-      return 'the time limit was reached';
+      return ended.isDefault
+        ? 'the default time limit was reached; set another with --time'
+        : 'the time limit was reached';
     case 'findings':
       return 'the limit on findings was reached';
     case 'interrupt':

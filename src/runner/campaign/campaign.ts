@@ -46,7 +46,7 @@ import { fingerprintOf } from '../queue/fingerprint.ts';
 import { redisBackend } from '../queue/redis-backend.ts';
 import { VERSION } from '../version.ts';
 import { workerPool } from '../workers/worker-pool.ts';
-import { addUnshrunk } from './unshrunk.ts';
+import { addUnshrunk, keepRecovered } from './unshrunk.ts';
 import type { ProgressView } from './views.ts';
 import { viewsOf } from './views.ts';
 import { summarizeFailure, withExampleTrace } from '../../builtin/reports.ts';
@@ -270,8 +270,10 @@ function runHandlers(
       view.log(`case ${index.toLocaleString('en')}: ${explanation}`);
       view.log(`  ${addUnshrunk(io, folder, scenario)}`);
     },
-    onCleared: (index) =>
-      view.log(`case ${index.toLocaleString('en')} has recovered, and was only slow`),
+    onCleared(index, scenario) {
+      const saved = keepRecovered(io, folder, index, scenario);
+      view.log(`case ${index.toLocaleString('en')} seemed to stall, but has recovered; ${saved}`);
+    },
     onArtifacts(artifacts) {
       folder.measurements = artifacts.measurements;
       saveArtifacts(io, folder.path, artifacts, printsLogs).forEach(view.log);

@@ -100,8 +100,24 @@ export function toSerializable<T extends { readonly judged: CheckedRun | null }>
   return { ...result, judged: { ...result.judged, outcome } };
 }
 
+/** A progress line names a wait after this long. */
+const LONG_WAIT_MS = 5000;
+
+/** Preparing real servers can take a minute on a busy machine. */
+async function awaitRunner(task: CaseTask, watch?: BatchWatch): Promise<CaseRunner> {
+  const runner = runnerFor(task, watch?.signal);
+  if (watch === undefined || task.host !== 'live') return runner;
+  const [index = 0] = task.cases;
+  const phrase = 'waits for its worker process to prepare the servers';
+  const timer = setTimeout(() => watch.onWait(index, phrase), LONG_WAIT_MS);
+  return runner.finally(() => {
+    clearTimeout(timer);
+    watch.onWait(index, null);
+  });
+}
+
 export async function executeTask(task: CaseTask, watch?: BatchWatch): Promise<BatchResult> {
-  const { running, generator } = await runnerFor(task, watch?.signal);
+  const { running, generator } = await awaitRunner(task, watch);
   const { seed, cases, guarantees, plans, statesMax } = task;
   const { failing, undecided, example, ...batch } = await executeBatch(
     running,

@@ -26,8 +26,8 @@ export interface FailureListener {
 export interface SuspicionListener {
   /** Called with a case that seems to stall, before the full wait has decided that. */
   readonly onSuspicion?: (index: number, explanation: string, scenario: Scenario) => void;
-  /** Called if such a case has ended without a violation. */
-  readonly onCleared?: (index: number) => void;
+  /** Called if a case that seemed to stall has passed, even if `onSuspicion` has skipped it. */
+  readonly onCleared?: (index: number, scenario: Scenario) => void;
 }
 
 interface Campaign extends FailureListener, SuspicionListener {
@@ -42,6 +42,8 @@ export class Announcer {
   readonly #announced = new Map<string, number>();
   /** The case whose suspected stall has been announced and has no verdict yet, or null. */
   #suspect: number | null = null;
+  /** All cases with a suspected stall that have no verdict yet. */
+  readonly #suspects = new Map<number, Scenario>();
 
   constructor(campaign: Campaign, tally: Tally) {
     this.#campaign = campaign;
@@ -59,6 +61,7 @@ export class Announcer {
 
   /** Announces one suspicion at a time, and none once the campaign has found a stall. */
   suspicion(index: number, explanation: string, scenario: Scenario): void {
+    this.#suspects.set(index, scenario);
     const findings = [...this.#tally.findings.values()];
     if (this.#suspect !== null || findings.some(({ anomaly }) => anomaly === 'liveness')) return;
     this.#suspect = index;
@@ -80,9 +83,12 @@ export class Announcer {
 
   /** Call this when the cases have their verdicts. `unsettled` lists those that have not passed. */
   settle(cases: readonly number[], unsettled: readonly { readonly case: number }[]): void {
-    const suspect = this.#suspect;
-    if (suspect === null || !cases.includes(suspect)) return;
-    this.#suspect = null;
-    if (!unsettled.some((each) => each.case === suspect)) this.#campaign.onCleared?.(suspect);
+    for (const [index, scenario] of this.#suspects) {
+      if (!cases.includes(index)) continue;
+      this.#suspects.delete(index);
+      if (this.#suspect === index) this.#suspect = null;
+      if (!unsettled.some((each) => each.case === index))
+        this.#campaign.onCleared?.(index, scenario);
+    }
   }
 }

@@ -76,7 +76,7 @@ export class Examiner {
       result = await this.#suspicions.decide(result, suspect, scenario);
     }
     for (const failing of result.failing.slice(batch.failing.length)) this.#announce(failing);
-    this.announcer.settle(cases, [...result.failing, ...result.undecided]);
+    this.announcer.settle(cases, [...result.failing, ...result.undecided, ...result.sum.broken]);
     return result;
   }
 
