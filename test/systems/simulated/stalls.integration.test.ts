@@ -63,7 +63,12 @@ describe('a campaign on a server with a busy timer', () => {
   });
 
   it('confirms the case itself without shrinking', async () => {
-    const { result, events } = await campaignOn(deaf, { shrink: false });
+    const waits = new Set<string | undefined>();
+    const { result, events } = await campaignOn(deaf, {
+      shrink: false,
+      onProgress: ({ waiting }) => void waits.add(waiting),
+    });
+    expect(waits).toContain('case 0 may have stalled, which further runs are deciding');
     expect(events).toEqual(['suspect 0', 'fail 0']);
     expect(result.findings[0]?.record.judgement.explanation).toContain('kept failing for 20 min');
   });

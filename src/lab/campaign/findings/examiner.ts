@@ -69,11 +69,14 @@ export class Examiner {
     this.#plans = new Map(cases.map((index, nth) => [index, (batch.plans ?? plans)?.[nth]]));
     // Examining one failure can take minutes, so the others do not wait for it.
     for (const failing of batch.failing) this.#announce(failing);
+    const { reporter } = this.#context;
     let result = batch;
     for (const suspect of batch.undecided.filter(isSuspect)) {
       const scenario = this.#scenarioOf(suspect.case);
       this.announcer.suspicion(suspect.case, suspect.judgement.explanation, scenario);
+      reporter.onWait(suspect.case, 'may have stalled, which further runs are deciding');
       result = await this.#suspicions.decide(result, suspect, scenario);
+      reporter.onWait(suspect.case, null);
     }
     for (const failing of result.failing.slice(batch.failing.length)) this.#announce(failing);
     this.announcer.settle(cases, [...result.failing, ...result.undecided, ...result.sum.broken]);
