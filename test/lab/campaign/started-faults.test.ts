@@ -35,6 +35,7 @@ it('a failure of real processes keeps its run, its started faults and its late t
     { ...LATE, turn: 1 },
   ];
   const failure = await withoutUnstartedFaults({
+    system: { capabilities: { live: { followsOrder: true } } },
     host: 'live',
     scenario: { ...CASE, faults: [LATE, ...kept] },
     judged: { outcome: { ...EMPTY_OUTCOME, faultPeriods: [{ fault: 1, fromMs: 1, toMs: 6 }] } },

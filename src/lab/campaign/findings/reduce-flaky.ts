@@ -1,9 +1,9 @@
 // Shrinks a failure whose runs differ. A candidate must fail in several runs, and the finding gets a
 // failure rate in place of an expected trace.
 
-import { withShortWait } from '../../run/rate.ts';
 import { capabilitiesOf } from '../../run/system.ts';
 import { withoutOrigin } from '../../run/signature.ts';
+import { withShortWait } from '../../run/rate.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { cutAtViolation } from '../../shrink/cut.ts';
 import type { FlakyShrinkResult } from '../../shrink/flaky.ts';

@@ -3,12 +3,13 @@
 
 import { isLateTurn } from '../../faults/fault.ts';
 import { withFaults } from '../../run/recorded-events.ts';
+import { capabilitiesOf } from '../../run/system.ts';
 import type { Failure } from './repetition.ts';
 import { runAgain } from './repetition.ts';
 
 /** Returns the failure without the faults that its run has not started, or unchanged if it needs them. */
 export async function withoutUnstartedFaults(failure: Failure): Promise<Failure> {
-  const { host, judged, shrink, sim, signal } = failure;
+  const { system, host, judged, shrink, sim, signal } = failure;
   // Only on real processes does shrinking often end with the original scenario.
   if (judged === null || signal.aborted || (shrink && host !== 'live')) return failure;
   const { outcome } = judged;
@@ -26,8 +27,8 @@ export async function withoutUnstartedFaults(failure: Failure): Promise<Failure>
       ? { ...failure, scenario, judged: run }
       : failure;
   }
-  // The run may not recur, so it stands for the smaller scenario. A trace has the old numbers of the faults.
-  if (outcome.trace !== null) return failure;
+  // The run may not recur, so it stands for the smaller scenario, as after `cutAtViolation`.
+  if (!capabilitiesOf(system, host).followsOrder || outcome.trace !== null) return failure;
   const renumber = <T extends { readonly fault: number }>(list: readonly T[] = []): T[] =>
     list.flatMap((each) =>
       kept.includes(each.fault) ? { ...each, fault: kept.indexOf(each.fault) } : [],
