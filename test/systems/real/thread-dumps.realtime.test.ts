@@ -7,6 +7,8 @@ import { SYSTEM_SCENARIO_FORMAT } from '../../../src/lab/scenario/scenario.ts';
 import { formatRun, systemRunSchema } from '../../../src/schemas/run.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
 import { parseGo } from '../../../src/systems/real/threads/stacks.ts';
+import type { ProcessDefinition } from '../../../src/systems/server/definition.ts';
+import { withFollowUps } from '../../../src/systems/server/rules/follow-up.ts';
 import { createCliHarness, parseJsonOutput } from '../../cli/cli-harness.ts';
 import { missing } from '../../setup/prerequisites.ts';
 import { get, put, scenario, STORE } from '../server/store.ts';
@@ -41,22 +43,23 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
   });
 
   it('has saved dumps if a turn stalls, although further runs decide that', async () => {
-    const urls = new Set<string>();
-    const system = processSystem({
+    const urls: string[] = [];
+    const definition: ProcessDefinition = {
       ...STORE,
       ...{ cwd, nodes: 2, toleratedFailures: 1, progressWithinMs: 100, readyWithinMs: 120_000 },
+      timeoutMs: 30_000,
       command({ id, port, url }) {
-        if (id === 0) urls.clear();
-        urls.add(url);
+        urls[id] = url;
         return `node server.mjs ${String(port)}`;
       },
       // Every request needs both nodes.
       async perform({ signal }) {
-        await Promise.all([...urls].map((url) => fetch(url, { signal })));
+        await Promise.all(urls.map((url) => fetch(url, { signal })));
         return null;
       },
       operations: { ...STORE.operations, kinds: ['get'] },
-    });
+    };
+    const system = withFollowUps(processSystem(definition), definition);
     const faults = [{ kind: 'crash', target: 1, atMs: 0, forMs: 0, turn: 1 }] as const;
     const turn = { ...WRITE, ...scenario([[get()]], faults), replicas: 2 };
     const record = await executeOnce(system, 'live', turn, undefined, null, { trace: false });

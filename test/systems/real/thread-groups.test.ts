@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { quoteThreads } from '../../../src/lab/narrative/threads.ts';
 import type { RunRecord } from '../../../src/lab/run/record.ts';
 import { groupStacks } from '../../../src/systems/real/threads/groups.ts';
+import { rulesOutLockWaits, RUNTIMES } from '../../../src/systems/real/threads/runtimes.ts';
 import { parseGo, parsePython } from '../../../src/systems/real/threads/stacks.ts';
 
 const goroutine = (state: string, call: string, line: number): string =>
@@ -38,6 +39,18 @@ it('lock waiters come first, and neither they nor another node displace the hold
 
 it('a node is quoted in full if no node waits for a lock', () => {
   expect(quote(IDLE)[0]?.lines).toHaveLength(15);
+});
+
+it('only a complete dump without a lock waiter rules one out', () => {
+  const end = 'rip    0x1\n';
+  const waiter = goroutine('semacquire', 'sync.(*Mutex).Lock', 1);
+  const dumps = [IDLE + end, IDLE, IDLE + waiter + end, end];
+  expect(dumps.map((dump) => rulesOutLockWaits(RUNTIMES.go, dump))).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
 });
 
 it('a Python thread waits for a lock only if its innermost frame takes one', () => {

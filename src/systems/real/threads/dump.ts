@@ -18,11 +18,11 @@ import type { CaseOptions, Run } from '../../server/run-state.ts';
 import { runScenario } from '../../server/run.ts';
 import { sleep } from '../../server/timeouts.ts';
 import { captureResponse } from './capture.ts';
-import { groupStacks, waitsForLock } from './groups.ts';
+import { groupStacks } from './groups.ts';
 import type { ServerProcess } from './processes.ts';
 import { catchesSignal, serverProcessesOf } from './processes.ts';
 import type { DumpTools } from './runtimes.ts';
-import { preventCoreFile, RUNTIMES } from './runtimes.ts';
+import { preventCoreFile, rulesOutLockWaits, RUNTIMES } from './runtimes.ts';
 import type { Stack } from './stacks.ts';
 
 /** The time that a repeated request gets to reach the place where it blocks. */
@@ -105,8 +105,7 @@ class NodeDump {
         : '';
       const stacks = runtime.parse(dump);
       for (const stack of stacks) this.stacks.push(stack);
-      const isWhole = runtime.showsLocks && stacks.length > 0 && runtime.isComplete(dump);
-      if (isWhole && !stacks.some((stack) => waitsForLock(stack))) this.#lockFree++;
+      if (rulesOutLockWaits(runtime, dump)) this.#lockFree++;
       if (this.#lockFree === this.processes.length) this.notes.add('No thread waited for a mutex.');
       if (stacks.length === 0)
         this.notes.add(`Its ${runtime.title} process gave no dump. ${runtime.advice}.`);

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { Child } from '../../../platform/child.ts';
 import { hasProc } from '../../../platform/host.ts';
 import type { Capture } from './capture.ts';
+import { waitsForLock } from './groups.ts';
 import type { RuntimeName } from './processes.ts';
 import type { Stack } from './stacks.ts';
 import { parseGo, parseJava, parseNode, parsePython } from './stacks.ts';
@@ -38,6 +39,15 @@ export interface Runtime extends Pick<Capture, 'signal' | 'descriptor' | 'isComp
   readonly showsLocks?: true;
   /** Completes the phrase "gave no dump". */
   readonly advice: string;
+}
+
+/** Returns whether a dump shows that no thread of its process waits for a mutex. */
+export function rulesOutLockWaits(
+  { showsLocks, isComplete, parse }: Runtime,
+  dump: string,
+): boolean {
+  const stacks = showsLocks && isComplete(dump) ? parse(dump) : [];
+  return stacks.length > 0 && !stacks.some((stack) => waitsForLock(stack));
 }
 
 const INSPECTOR_URL = /^Debugger listening on (ws:\/\/127\.0\.0\.1:\d+\/[\w-]+)$/m;
