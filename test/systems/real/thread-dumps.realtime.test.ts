@@ -47,7 +47,7 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
     const definition: ProcessDefinition = {
       ...STORE,
       ...{ cwd, nodes: 2, toleratedFailures: 1, progressWithinMs: 100, readyWithinMs: 120_000 },
-      timeoutMs: 30_000,
+      timeoutMs: 3000,
       command({ id, port, url }) {
         urls[id] = url;
         return `node server.mjs ${String(port)}`;
