@@ -3,7 +3,6 @@
 // bug is gone.
 
 import { assertKnownOptions, optionNames } from 'linlab/porcupine/internal';
-import { pluralize } from '../../base/numbers.ts';
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
@@ -27,6 +26,7 @@ import { mayStrikeElsewhere, substitutesFor } from './substitutes.ts';
 import { unappliedFaults } from '../run/unapplied.ts';
 import { stopPointOf } from '../faults/fault.ts';
 import { describeCrashPoint } from '../faults/server-faults.ts';
+import { pluralize } from '../../base/numbers.ts';
 import { isFatal } from '../run/fatal-error.ts';
 import { isSameSignature } from '../run/signature.ts';
 

@@ -2,10 +2,10 @@
 // that has recovered from a suspected stall stays there.
 
 import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
-import { pluralize } from '../../base/numbers.ts';
+import { resolve } from 'node:path';
 import { formatScenario } from '../../builtin/formats.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
+import { pluralize } from '../../base/numbers.ts';
 import { CliError } from '../errors.ts';
 import { displayPath, writeText } from '../files.ts';
 import type { Workspace } from '../workspace.ts';
@@ -72,7 +72,7 @@ export function describeRecovered(io: Workspace, { recovered }: UnshrunkFiles): 
   if (first === undefined) return null;
   const [index, path] = first;
   const subject = `case ${index.toLocaleString('en')}${others.length === 0 ? '' : ` and ${pluralize(others.length, 'other')}`}`;
-  return `${subject} seemed to stall, but recovered in time: ${displayPath(io, others.length === 0 ? path : dirname(path))}`;
+  return `${subject} seemed to stall, but recovered in time: ${displayPath(io, others.length === 0 ? path : resolve(path, '..'))}`;
 }
 
 /** Other files stay, because they may be all that is left of a campaign that was killed. */
