@@ -22,7 +22,7 @@ import { groupStacks } from './groups.ts';
 import type { ServerProcess } from './processes.ts';
 import { catchesSignal, serverProcessesOf } from './processes.ts';
 import type { DumpTools } from './runtimes.ts';
-import { preventCoreFile, RUNTIMES } from './runtimes.ts';
+import { preventCoreFile, rulesOutLockWaits, RUNTIMES } from './runtimes.ts';
 import type { Stack } from './stacks.ts';
 
 /** The time that a repeated request gets to reach the place where it blocks. */
@@ -70,6 +70,8 @@ class NodeDump {
   readonly processes: readonly ServerProcess[];
   readonly stacks: Stack[] = [];
   readonly notes = new Set<string>();
+  /** The number of processes whose dump shows that no thread waits for a mutex. */
+  #lockFree = 0;
   readonly #node: RunningNode;
   readonly #cluster: Cluster;
 
@@ -103,6 +105,8 @@ class NodeDump {
         : '';
       const stacks = runtime.parse(dump);
       for (const stack of stacks) this.stacks.push(stack);
+      if (rulesOutLockWaits(runtime, dump)) this.#lockFree++;
+      if (this.#lockFree === this.processes.length) this.notes.add('No thread waited for a mutex.');
       if (stacks.length === 0)
         this.notes.add(`Its ${runtime.title} process gave no dump. ${runtime.advice}.`);
       else

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { Child } from '../../../platform/child.ts';
 import { hasProc } from '../../../platform/host.ts';
 import type { Capture } from './capture.ts';
+import { waitsForLock } from './groups.ts';
 import type { RuntimeName } from './processes.ts';
 import type { Stack } from './stacks.ts';
 import { parseGo, parseJava, parseNode, parsePython } from './stacks.ts';
@@ -34,8 +35,19 @@ export interface Runtime extends Pick<Capture, 'signal' | 'descriptor' | 'isComp
   /** Turns the response to the signal into the dump. Default: the response is the dump. */
   readonly fetch?: (response: string, tools: DumpTools) => Promise<string>;
   readonly parse: (dump: string) => Stack[];
+  /** Whether a complete dump shows every wait for a mutex. Default: `false`. */
+  readonly showsLocks?: true;
   /** Completes the phrase "gave no dump". */
   readonly advice: string;
+}
+
+/** Returns whether a dump shows that no thread of its process waits for a mutex. */
+export function rulesOutLockWaits(
+  { showsLocks, isComplete, parse }: Runtime,
+  dump: string,
+): boolean {
+  const stacks = showsLocks && isComplete(dump) ? parse(dump) : [];
+  return stacks.length > 0 && !stacks.some((stack) => waitsForLock(stack));
 }
 
 const INSPECTOR_URL = /^Debugger listening on (ws:\/\/127\.0\.0\.1:\d+\/[\w-]+)$/m;
@@ -72,6 +84,7 @@ export const RUNTIMES: Readonly<Record<RuntimeName, Runtime>> = {
     // The registers follow the last goroutine.
     isComplete: (text) => /^(?:rip|pc) +0x/m.test(text),
     parse: parseGo,
+    showsLocks: true,
     advice:
       'It must keep its stderr, run without `GOTRACEBACK=none`, and name the signals that it passes to `signal.Notify`',
   },
@@ -81,6 +94,7 @@ export const RUNTIMES: Readonly<Record<RuntimeName, Runtime>> = {
     descriptor: 1,
     isComplete: (text) => /^JNI global ref/m.test(text),
     parse: parseJava,
+    showsLocks: true,
     advice: 'It must keep its stdout, and run without `-Xrs`',
   },
   node: {
