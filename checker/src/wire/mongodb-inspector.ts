@@ -1,33 +1,33 @@
 /** Logs in to MongoDB, follows the application's transactions, and finds the writes that wait for one. */
 
+import type { Binary } from 'bson';
 import type { Sender } from './sender.ts';
-import type { Document, Opaque } from './bson.ts';
-import { readDocument, toNumber } from './bson.ts';
+import type { Document } from './bson.ts';
+import { stringify, toNumber } from './bson.ts';
 import type { MongoRequest } from './mongodb-messages.ts';
-import { batchOf, decodeMessage, encodeMessage } from './mongodb-messages.ts';
+import { BATCHES, batchOf, decodeMessage, encodeMessage } from './mongodb-messages.ts';
 import type { Client, LockInspector, Response, Transactions } from './protocol.ts';
 import { checked, credentialsOf, decodePart } from './protocol.ts';
-import { Fields } from './reader.ts';
 import { authenticateWithScram } from './scram.ts';
 
 export interface MongoInspector extends LockInspector<MongoRequest> {
   /** Returns the commands that change a database, in lower case. */
   listWriteCommands(): Promise<Set<string>>;
-  /** Yields the first `limit` documents of a collection, as encoded arrays. */
-  scan(database: string, collection: string, limit: number): AsyncIterable<Buffer>;
+  /** Yields the first `limit` documents of a collection, in batches of encoded documents. */
+  scan(database: string, collection: string, limit: number): AsyncIterable<readonly Buffer[]>;
 }
 
 type Run = (
   command: Document,
   database?: string,
-  rawNames?: readonly string[],
+  rawArrays?: readonly string[],
 ) => Promise<Document>;
 
 /** Reading a collection waits this long for a lock. */
 const READ_TIMEOUT_MS = 5_000;
 const BATCH_SIZE = 1_000;
 
-const sessionOf = ({ command }: MongoRequest): string => JSON.stringify(command['lsid'] ?? null);
+const sessionOf = ({ command }: MongoRequest): string => stringify(command['lsid'] ?? null);
 
 /** A transaction belongs to a logical session, and each of its commands may use another connection. */
 class MongoTransactions implements Transactions<MongoRequest> {
@@ -86,7 +86,7 @@ async function logIn(run: Run, url: URL): Promise<void> {
       source,
     );
     command = { saslContinue: 1, conversationId };
-    return (payload as Opaque).bytes.toString('utf8', 5);
+    return (payload as Binary).toString('utf8');
   });
 }
 
@@ -95,19 +95,15 @@ async function* scan(
   database: string,
   collection: string,
   limit: number,
-): AsyncIterable<Buffer> {
+): AsyncIterable<readonly Buffer[]> {
   let command: Document = { find: collection, limit, maxTimeMS: READ_TIMEOUT_MS };
   let id: unknown = 0;
   try {
     do {
-      const reply = await run({ ...command, batchSize: BATCH_SIZE }, database, ['cursor']);
-      const cursor = readDocument(new Fields(reply['cursor'] as Buffer), [
-        'firstBatch',
-        'nextBatch',
-      ]);
-      ({ id } = cursor);
+      const reply = await run({ ...command, batchSize: BATCH_SIZE }, database, BATCHES);
+      ({ id } = reply['cursor'] as Document);
       command = { getMore: id, collection };
-      yield (cursor['firstBatch'] ?? cursor['nextBatch']) as Buffer;
+      yield batchOf<Buffer>(reply) ?? [];
     } while (toNumber(id) !== 0);
   } finally {
     if (toNumber(id) !== 0) await run({ killCursors: collection, cursors: [id] }, database);
@@ -117,10 +113,10 @@ async function* scan(
 export async function createMongoInspector(client: Client, url: URL): Promise<MongoInspector> {
   if ((url.searchParams.get('tls') ?? url.searchParams.get('ssl')) === 'true')
     await client.startTls();
-  const run: Run = async (command, $db = 'admin', rawNames) =>
+  const run: Run = async (command, $db = 'admin', rawArrays) =>
     decodeMessage(
       (await checked(client.query)(encodeMessage({ ...command, $db }))).bytes,
-      rawNames,
+      rawArrays,
     );
   if ((await run({ hello: 1 }))['msg'] === 'isdbgrid')
     throw new Error('it is the router of a sharded cluster, which is not supported');

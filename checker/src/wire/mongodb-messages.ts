@@ -1,7 +1,7 @@
 /** Encodes and decodes the messages of MongoDB's wire protocol. */
 
 import type { Document } from './bson.ts';
-import { encodeDocument, int32, readDocument, takeSized } from './bson.ts';
+import { encodeDocument, readDocument } from './bson.ts';
 import type { Request } from './protocol.ts';
 import { UnsupportedError } from './protocol.ts';
 import { Fields } from './reader.ts';
@@ -23,7 +23,11 @@ export const hasMoreToCome = (bytes: Buffer): boolean =>
   bytes.readInt32LE(12) === OPCODE.message &&
   (bytes.readInt32LE(HEADER_LENGTH) & FLAG.moreToCome) !== 0;
 
-export function decodeMessage(bytes: Buffer, rawNames?: readonly string[]): Document {
+/** The fields of a cursor that hold its documents. */
+export const BATCHES = ['firstBatch', 'nextBatch'] as const;
+
+/** The documents of an array whose name is in `rawArrays` remain Buffers. */
+export function decodeMessage(bytes: Buffer, rawArrays?: readonly string[]): Document {
   const opcode = bytes.readInt32LE(12);
   if (opcode === OPCODE.compressed) throw new UnsupportedError('compression');
   const fields = new Fields(bytes.subarray(HEADER_LENGTH));
@@ -37,15 +41,21 @@ export function decodeMessage(bytes: Buffer, rawNames?: readonly string[]): Docu
   let body: Document = {};
   while (fields.remaining > (flags & FLAG.checksum ? 4 : 0)) {
     if (fields.take(1)[0] === 0) {
-      body = { ...readDocument(fields, rawNames), ...body };
+      body = { ...readDocument(fields, rawArrays), ...body };
       continue;
     }
-    const sequence = new Fields(takeSized(fields, -4));
+    const sequence = new Fields(fields.take(fields.take(4).readInt32LE() - 4));
     const documents: Document[] = [];
     body = { ...body, [sequence.string()]: documents };
     while (sequence.remaining > 0) documents.push(readDocument(sequence));
   }
   return body;
+}
+
+function int32(value: number): Buffer {
+  const bytes = Buffer.alloc(4);
+  bytes.writeInt32LE(value);
+  return bytes;
 }
 
 export function encodeMessage(document: Document, responseTo = 0): Buffer {
@@ -55,7 +65,7 @@ export function encodeMessage(document: Document, responseTo = 0): Buffer {
 }
 
 /** Returns the documents in the response to a query, or undefined for any other response. */
-export function batchOf({ cursor }: Document): readonly Document[] | undefined {
-  const { firstBatch, nextBatch } = Object(cursor) as Record<string, Document[] | undefined>;
+export function batchOf<T = Document>({ cursor }: Document): readonly T[] | undefined {
+  const { firstBatch, nextBatch } = Object(cursor) as Record<string, T[] | undefined>;
   return firstBatch ?? nextBatch;
 }

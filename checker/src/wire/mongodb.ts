@@ -1,9 +1,10 @@
 /** Names and describes MongoDB's commands and their results. */
 
 import type { Document } from './bson.ts';
-import { toNumber } from './bson.ts';
+import { stringify, toNumber, toScalar } from './bson.ts';
 import type { MongoRequest } from './mongodb-messages.ts';
 import {
+  BATCHES,
   HEADER_LENGTH,
   batchOf,
   decodeMessage,
@@ -37,7 +38,7 @@ const isDocument = (value: unknown): value is Document =>
 
 function format(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(format).join(', ')}]`;
-  if (!isDocument(value)) return JSON.stringify(value);
+  if (!isDocument(value)) return stringify(value);
   return `{${Object.entries(value)
     .map(([name, field]) => `${name}: ${format(field)}`)
     .join(', ')}}`;
@@ -81,7 +82,7 @@ function rowOf(command: Document): Row {
   if (other !== undefined || !isDocument(fields)) return row;
   const assigned = documents ? [] : keysIn(update);
   for (const [name, field] of Object.entries(fields)) {
-    const value: unknown = Object(field).toJSON?.() ?? field;
+    const value = toScalar(field) ?? (field instanceof Date ? field.toJSON() : field);
     const isScalar = typeof value === 'string' || typeof value === 'number';
     if (isScalar && !assigned.includes(name)) row.set(name, String(value));
   }
@@ -157,7 +158,7 @@ const codec: Codec<MongoRequest> = {
 
   *readResponse(reader): Parser<Response> {
     const bytes = yield* readMessage(reader);
-    const reply = decodeMessage(bytes, ['cursor']);
+    const reply = decodeMessage(bytes, BATCHES);
     const [{ errmsg, code, codeName = code } = reply] = (reply['writeErrors'] ?? []) as Document[];
     const error = typeof errmsg === 'string' ? `${errmsg} (${String(codeName)})` : undefined;
     return {

@@ -5,7 +5,7 @@ import { BSON, MongoClient } from 'mongodb';
 import mongoose from 'mongoose';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { missing } from '../../../../test/setup/prerequisites.ts';
-import { readDocument } from '../../../src/wire/bson.ts';
+import { readDocument, stringify } from '../../../src/wire/bson.ts';
 import { Fields } from '../../../src/wire/reader.ts';
 import { PASSED, unwrapped } from './search.ts';
 import type { TestServer } from './servers.ts';
@@ -24,13 +24,16 @@ it('decodes each BSON type that the driver encodes', () => {
     [Buffer.of(1, 255), '01ff'],
     [new BSON.ObjectId('ab'.repeat(12)), 'ab'.repeat(12)],
     [/a.b/i, '/a.b/i'],
-    [new BSON.Decimal128('-12.50'), '-1250e-2'],
+    [new BSON.BSONRegExp('(?i)a++', 'x'), '/(?i)a++/x'],
+    [new BSON.UUID('cd'.repeat(16)), 'cd'.repeat(16)],
+    [{ $ref: 'items', $id: 7n }, { $ref: 'items', $id: 7 }],
+    [new BSON.Decimal128('-12.50'), '-12.50'],
     [new BSON.Timestamp({ t: 2, i: 1 }), '0100000002000000'],
-    [new BSON.Code('f', { a: 1 }), expect.any(String)],
-    [new BSON.MinKey(), null],
+    [new BSON.Code('f', { a: 1 }), { code: 'f', scope: { a: 1 } }],
+    [new BSON.MinKey(), {}],
   ];
   const bytes = Buffer.from(BSON.serialize({ all: cases.map(([value]) => value) }));
-  expect(JSON.parse(JSON.stringify(readDocument(new Fields(bytes))))).toEqual({
+  expect(JSON.parse(stringify(readDocument(new Fields(bytes))))).toEqual({
     all: cases.map(([, json]) => json),
   });
 });

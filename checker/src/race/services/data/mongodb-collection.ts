@@ -1,7 +1,7 @@
 /** Reads a MongoDB collection. The server has no exact hash of a document, so its replies are hashed here. */
 
 import { createHash } from 'node:crypto';
-import { readDocument, splitDocuments } from '../../../wire/bson.ts';
+import { readDocument, stringify } from '../../../wire/bson.ts';
 import type { MongoInspector } from '../../../wire/mongodb-inspector.ts';
 import { Fields } from '../../../wire/reader.ts';
 import type { Row } from '../../engine/changes.ts';
@@ -48,20 +48,22 @@ export class MongoCollection implements Source {
     const [database = ''] = this.id.split('.');
     const snapshot = new Map<string, Block>();
     for await (const batch of this.#inspector.scan(database, this.name, rowsMax + 1)) {
-      const digest = `${snapshot.size} ${createHash('sha1').update(batch).digest('hex')}`;
-      checkSize(snapshot.set(digest, this.#blocks.get(digest) ?? this.#toBlock(batch)));
+      const bytes = Buffer.concat(batch);
+      const digest = `${snapshot.size} ${createHash('sha1').update(bytes).digest('hex')}`;
+      const block = this.#blocks.get(digest) ?? this.#toBlock(batch, bytes.length);
+      checkSize(snapshot.set(digest, block));
     }
     if (this.#documents.size > 2 * countRows(snapshot)) this.#documents.clear();
     return snapshot;
   }
 
-  #toBlock(batch: Buffer): Block {
-    const documents = splitDocuments(batch);
-    return createBlock(documents.length, batch.length, () =>
+  #toBlock(batch: readonly Buffer[], size: number): Block {
+    const documents = batch.map((document) => document.toString('latin1'));
+    return createBlock(documents.length, size, () =>
       documents.map((text) => getOrCreate(this.#documents, text, () => decode(text))),
     );
   }
 }
 
 const decode = (text: string): Row =>
-  JSON.parse(JSON.stringify(readDocument(new Fields(Buffer.from(text, 'latin1'))))) as Row;
+  JSON.parse(stringify(readDocument(new Fields(Buffer.from(text, 'latin1'))))) as Row;
