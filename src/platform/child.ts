@@ -10,7 +10,7 @@ import { lastLinesOf, signalGroup } from './group.ts';
 import { hasProc, hasSignals, isWindows } from './host.ts';
 import { childrenOf } from './proc.ts';
 import { ProcessTree, tagPrefix } from './process-tree.ts';
-import { splitCommand, toWindowsCommand } from './windows-command.ts';
+import { spawnOnWindows, splitCommand } from './windows-command.ts';
 
 /** The maximum number of recent output characters to keep. */
 const OUTPUT_MAX = 64_000;
@@ -46,11 +46,10 @@ export const shellCommand = (line: string): string[] =>
   isWindows ? splitCommand(line) : ['/bin/sh', '-c', line];
 
 function spawnProgram(words: readonly string[], options: SpawnOptions): ChildProcess {
-  const { cwd = '.', env = process.env } = options;
-  const { argv, ...changes } = isWindows
-    ? toWindowsCommand(words, String(cwd), env)
-    : { argv: words };
-  return spawn(argv[0] ?? '', argv.slice(1), { ...options, ...changes, windowsHide: true });
+  const [file = '', ...args] = words;
+  return isWindows
+    ? spawnOnWindows(words, { ...options, windowsHide: true })
+    : spawn(file, args, options);
 }
 
 export class Child {

@@ -1,14 +1,12 @@
 // Starts POSIX command lines on Windows, which has no /bin/sh, no `env` and no #! lines.
 
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { delimiter, resolve } from 'node:path';
+import type CrossSpawn from 'cross-spawn';
 import { HostError } from '../lab/run/system.ts';
-
-export interface WindowsCommand {
-  readonly argv: readonly string[];
-  readonly env: NodeJS.ProcessEnv;
-  readonly windowsVerbatimArguments: boolean;
-}
 
 /** Outside quotes, a backslash escapes only a quote, because it separates the parts of a path. */
 const QUOTED = /'([^']*)'|"((?:[^"\\$`]|\\[^])*)"|\\(['"])/g;
@@ -31,6 +29,10 @@ export function splitCommand(line: string): string[] {
   );
 }
 
+/**
+ * cross-spawn cannot do this lookup. In a worker thread it ignores `cwd`, and it takes a #! line with
+ * options for the name of a program.
+ */
 function findProgram(name: string, cwd: string, env: NodeJS.ProcessEnv): string | undefined {
   const [, path = ''] = Object.entries(env).findLast(([key]) => /^path$/i.test(key)) ?? [];
   return (/[\\/]/.test(name) ? [''] : path.split(delimiter))
@@ -46,44 +48,34 @@ function findProgram(name: string, cwd: string, env: NodeJS.ProcessEnv): string 
     });
 }
 
-/** cmd.exe interprets these characters even between quotes. */
-function quoteForCmd(word: string): string {
-  if (!/["%\r\n]/.test(word)) return `"${word.replace(/\\+$/, '$&$&')}"`;
-  throw new HostError(
-    'unsupported',
-    `cannot pass ${word} to a batch file. Start the program directly, as in \`node server.js\``,
-  );
+function spawnBatchFile(file: string, args: string[], options: SpawnOptions): ChildProcess {
+  if (args.some((word) => /[\r\n]/.test(word)))
+    throw new HostError(
+      'unsupported',
+      `cannot pass a line break to the batch file ${file}. Start the program directly, as in \`node server.js\``,
+    );
+  const crossSpawn = createRequire(import.meta.url)('cross-spawn') as typeof CrossSpawn;
+  return crossSpawn(file, args, options);
 }
 
-/** Applies leading variables, and adds the interpreter of a script or of a batch file such as `npm`. */
-export function toWindowsCommand(
+/** Applies leading variables, and starts a program, a script or a batch file such as `npm`. */
+export function spawnOnWindows(
   [name = '', ...args]: readonly string[],
-  cwd: string,
-  env: NodeJS.ProcessEnv,
-): WindowsCommand {
-  if (name === 'env' || name === 'exec') return toWindowsCommand(args, cwd, env);
+  options: SpawnOptions,
+): ChildProcess {
+  const { cwd = '.', env = process.env } = options;
+  if (name === 'env' || name === 'exec') return spawnOnWindows(args, options);
   const [, variable, value] = /^([\w.-]+)=([^]*)/.exec(name) ?? [];
-  if (variable !== undefined) return toWindowsCommand(args, cwd, { ...env, [variable]: value });
-  const file = findProgram(name, cwd, env);
-  const start = (...words: string[]): WindowsCommand => ({
-    argv: [...words, ...args],
-    env,
-    windowsVerbatimArguments: false,
-  });
-  if (file === undefined) return start(name === 'node' ? process.execPath : name);
-  if (/\.exe$/i.test(file)) return start(file);
-  if (/\.(?:cmd|bat)$/i.test(file)) {
-    const line = [file, ...args].map(quoteForCmd).join(' ');
-    return {
-      argv: ['cmd.exe', '/d', '/s', '/c', `"${line}"`],
-      env,
-      windowsVerbatimArguments: true,
-    };
-  }
+  if (variable !== undefined)
+    return spawnOnWindows(args, { ...options, env: { ...env, [variable]: value } });
+  const file = findProgram(name, String(cwd), env);
+  if (file === undefined) return spawn(name === 'node' ? process.execPath : name, args, options);
+  if (/\.exe$/i.test(file)) return spawn(file, args, options);
+  if (/\.(?:cmd|bat)$/i.test(file)) return spawnBatchFile(file, args, options);
   const [, interpreter] =
     /^#! *\S*\/(?:env +(?:-S +)?)?(.+)/.exec(readFileSync(file, 'utf8')) ?? [];
-  if (interpreter === undefined) return start(file);
+  if (interpreter === undefined) return spawn(file, args, options);
   // Python's Windows installer provides no `python3`.
   const words = splitCommand(interpreter.replace(/^python3\S*/, 'python'));
-  return toWindowsCommand([...words, file, ...args], cwd, env);
+  return spawnOnWindows([...words, file, ...args], options);
 }
