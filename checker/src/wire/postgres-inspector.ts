@@ -41,9 +41,15 @@ export const encodeStatements = (...statements: string[]): Buffer =>
 
 async function sendSasl(query: Query, text: string, isFirst: boolean): Promise<string> {
   const start = isFirst ? ['SCRAM-SHA-256\0', int32(text.length)] : [];
-  return (await query(encodeMessage('p', ...start, text))).bytes.toString('utf8', 9);
+  const { bytes } = await query(encodeMessage('p', ...start, text));
+  // The rest of the login follows the last SASL message in the same response.
+  return bytes.toString('utf8', 9, 1 + bytes.readInt32BE(1));
 }
 
+/**
+ * The driver `pg` cannot do this for the URLs of other drivers. It lacks libpq's default mode `prefer`,
+ * which uses TLS if the server offers it.
+ */
 async function logIn(client: Client, url: URL): Promise<void> {
   const query = checked(client.query);
   const { env } = process;
