@@ -99,3 +99,20 @@ it('crypto.randomFillSync fills the requested range of an ArrayBuffer or a typed
   expect(Array.from(new Uint32Array(buffer), Boolean)).toEqual([false, true, true, false]);
   expect(Array.from(integers, Boolean)).toEqual([false, true, true, false]);
 });
+
+it('crypto.randomFill gives the same bytes in each replay', async () => {
+  const replay = async (): Promise<string> => {
+    const bytes = Buffer.alloc(8);
+    const fill = () => new Promise((resolve) => crypto.randomFill(bytes, 2, () => resolve(true)));
+    await race({
+      object: () => ({ fill }),
+      calls: { fill: [] },
+      replay: '[["fill"]]',
+      inMemory: true,
+    });
+    return bytes.toString('hex');
+  };
+  const first = await replay();
+  expect(first).toMatch(/^0000.*[^0]/);
+  expect(await replay()).toBe(first);
+});

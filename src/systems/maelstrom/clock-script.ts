@@ -1,4 +1,4 @@
-// Provides the checker's virtual clock as a single CommonJS file that is loaded into each node. The
+// Provides the checker's virtual clock and seeded randomness as one CommonJS file for each node. The
 // published package includes the file prebuilt. A source checkout bundles it once per process.
 
 import { bundleSource, fromRoot } from '../../platform/source-bundle.ts';

@@ -109,7 +109,7 @@ function install(path) {
   controlPipe.on('data', (chunk) => [...String(chunk)].forEach((code) => commands[code]())).unref();
 
   const timersById = new Map();
-  require(process.env.LINLAB_CLOCK_SCRIPT).installClock({
+  const clock = {
     epochMs: Date.UTC(2020, 0, 1),
     uptimeMs: 0,
     timersById,
@@ -118,16 +118,15 @@ function install(path) {
     read: readClock,
     readNanos: () => BigInt(Math.round(readClock() * 1e6)),
     schedule: (alarm) => (alarm.kind === 'immediate' ? addImmediate(alarm) : addTimer(alarm)),
-  });
+  };
+  const generator = require('./generator.cjs')(seed);
+  require(process.env.LINLAB_CLOCK_SCRIPT).installSimulation(clock, generator);
 
-  const resetRandom = require('./seeded-random.cjs')(seed);
   function reseed() {
     nodeOffsetMs = null;
-    resetRandom();
+    generator.reset();
   }
 
-  // Make named ESM imports of built-in modules use the patched functions too.
-  require('node:module').syncBuiltinESMExports();
   wakeAt(Infinity);
 
   const reloadProgram = require('./reload.cjs')();

@@ -5,9 +5,11 @@
 
 import { suspendFakeTimers } from './fake-timers.ts';
 import { currentInstance } from './instance.ts';
+import type { Generator, RandomSource } from './seeded-random.ts';
 import { replaceRandomness } from './seeded-random.ts';
 import { Replacements } from './replacements.ts';
 import type { SimulatedTimeSource } from './external.ts';
+import { external } from './external.ts';
 import { replaceTime, replaceTimeWith } from './time.ts';
 import { currentWorld } from './world.ts';
 
@@ -17,6 +19,23 @@ const QUEUE = Symbol.for('porcupine-ts/race');
 interface QueueHolder {
   [QUEUE]?: Promise<unknown>;
 }
+
+function externalGenerator(): Generator | undefined {
+  const draw = external.source?.random();
+  return draw === undefined ? undefined : { draw };
+}
+
+/** A library may keep a replaced function, so that function must serve every later simulation too. */
+const RANDOM_SOURCE: RandomSource = {
+  forMath: () => externalGenerator() ?? currentWorld(),
+  forCrypto() {
+    if (external.source !== null) return externalGenerator();
+    const world = currentWorld();
+    // A service keeps data between runs, so repeated UUIDs and tokens would collide there.
+    return world?.services === null ? world : undefined;
+  },
+  hasThreadPool: () => external.source !== null,
+};
 
 /**
  * Waits for all earlier race tests to finish, then calls `run` with virtual time and seeded
@@ -37,7 +56,7 @@ export function withSimulatedTime<T>(
   return enqueue(async () => {
     const replacements = new Replacements();
     replaceTimeWith(replacements, source);
-    replaceRandomness(replacements);
+    replaceRandomness(replacements, RANDOM_SOURCE);
     replacements.publish();
     try {
       return await run();
@@ -60,7 +79,7 @@ async function runWithReplacements<T>(run: () => Promise<T>): Promise<T> {
   const restoreListeners = captureRejections();
   suspendFakeTimers(replacements);
   replaceTime(replacements);
-  replaceRandomness(replacements);
+  replaceRandomness(replacements, RANDOM_SOURCE);
   replacements.publish();
   try {
     return await run();
