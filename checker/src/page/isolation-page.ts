@@ -35,7 +35,7 @@ svg.cycle .rw { stroke-dasharray: 6 3; }
 svg.cycle .kind, svg.cycle marker path { fill: var(--core); font-weight: 650; }
 `;
 
-const shorten = (line: string): string =>
+const truncateLine = (line: string): string =>
   line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX - 1)}…` : line;
 
 const leftOf = (index: number): number => 2 + index * (BOX_WIDTH + BOX_GAP);
@@ -66,7 +66,7 @@ function renderAnomalyDiagram({ title, transactions, dependencies }: Transaction
   const boxes = texts.map((lines, index) => {
     const rows = lines.map(
       (line, row) =>
-        `<text ${row === 0 ? 'class="name" ' : ''}x="${leftOf(index) + 10}" y="${24 + row * LINE_HEIGHT}">${escapeHtml(shorten(line))}</text>`,
+        `<text ${row === 0 ? 'class="name" ' : ''}x="${leftOf(index) + 10}" y="${24 + row * LINE_HEIGHT}">${escapeHtml(truncateLine(line))}</text>`,
     );
     return `<rect x="${leftOf(index)}" y="2" width="${BOX_WIDTH}" height="${bottom - 2}" rx="8"/>${rows.join('')}`;
   });

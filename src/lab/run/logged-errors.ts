@@ -58,7 +58,7 @@ function endOfError(texts: readonly string[], start: number): number {
 }
 
 /** Keeps both ends, because the message is at the end of some stacks. */
-function shorten(lines: readonly string[]): readonly string[] {
+function omitMiddleLines(lines: readonly string[]): readonly string[] {
   const omitted = lines.length - LINES_MAX.head - LINES_MAX.tail;
   return omitted < 2
     ? lines
@@ -79,7 +79,7 @@ function errorsOfNode(log: readonly LogLine[]): Found[] {
   for (const [start, { replica, atMs, text }] of log.entries()) {
     if (start < end || !startsError(text)) continue;
     end = endOfError(texts, start);
-    const lines = shorten(texts.slice(start, end));
+    const lines = omitMiddleLines(texts.slice(start, end));
     const key = withoutNumbers(lines);
     const first = errors.get(key) ?? { replica, atMs, count: 0, lines };
     errors.set(key, { ...first, count: first.count + 1, lastMs: atMs });

@@ -32,7 +32,8 @@ interface Latencies {
 }
 
 const roundToTenths = (value: number): number => Math.round(value * 10) / 10;
-const formatMs = (ms: number): string => `${Number(ms.toPrecision(3)).toLocaleString('en')} ms`;
+const formatRoundedMs = (ms: number): string =>
+  `${Number(ms.toPrecision(3)).toLocaleString('en')} ms`;
 
 /** Returns the nearest-rank quantile for a fraction between 0 and 1. */
 const quantile = (sorted: readonly number[], fraction: number): number =>
@@ -89,7 +90,7 @@ function dotsOf({ operations }: RunView, { x, y }: Latencies): Dot[] {
 
 function dotMarkup({ operation, latencyMs, x, y }: Dot, link: (item: string) => string): Markup {
   const { id, lane, label, outcome, inConflict } = operation;
-  const latencyText = latencyMs === null ? 'no response' : formatMs(latencyMs);
+  const latencyText = latencyMs === null ? 'no response' : formatRoundedMs(latencyMs);
   return html`<a href="${link(`op=${String(id)}`)}" tabindex="-1"
     ><circle class="${inConflict ? 'conflict' : outcome}" cx="${x}%" cy="${y}" r="3.2">
       <title>${lane} ${label}: ${latencyText}</title>
@@ -124,9 +125,9 @@ export function latencyMarkup(
   const { sorted, x } = latencies;
   if (sorted.length === 0) return NOTHING;
   const quantileLabels = quantilesFor(sorted).map(
-    ([name, fraction]) => `${name} ${formatMs(quantile(sorted, fraction))}`,
+    ([name, fraction]) => `${name} ${formatRoundedMs(quantile(sorted, fraction))}`,
   );
-  const summary = [...quantileLabels, `slowest ${formatMs(sorted.at(-1) ?? 0)}`].join(', ');
+  const summary = [...quantileLabels, `slowest ${formatRoundedMs(sorted.at(-1) ?? 0)}`].join(', ');
   const faults = view.faults.filter(({ begun }) => begun);
   const shades = faults.map(({ fromMs, toMs, label }) => {
     const from = x(fromMs);
@@ -156,7 +157,7 @@ export function latencyMarkup(
         ${shades} ${quantileLines(latencies)} ${noResponseLabel}
         ${dotsOf(view, latencies).map((dot) => dotMarkup(dot, link))}
         <text x="4" y="${HEIGHT - 5}">0 ms</text>
-        <text class="right" x="99%" y="${HEIGHT - 5}">${formatMs(view.endMs)}</text>
+        <text class="right" x="99%" y="${HEIGHT - 5}">${formatRoundedMs(view.endMs)}</text>
       </svg>
       <figcaption>
         Each dot is an operation at its invocation time. Higher dots took longer. Click a dot to

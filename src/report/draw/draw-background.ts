@@ -11,7 +11,7 @@ const TICK_PX = 62;
 /** Offset of a fault label from the left end of the visible part of its band. */
 const LABEL_INSET_PX = 6;
 
-function formatMs(ms: number): string {
+function formatTick(ms: number): string {
   return `${String(ms < 100 ? Math.round(ms * 10) / 10 : Math.round(ms))} ms`;
 }
 
@@ -56,11 +56,11 @@ export function drawAxis(layout: Layout, window: Window): Shape[] {
   const { scale, heightPx } = layout;
   const fromMs = Math.max(0, msAt(scale, window.from));
   const toMs = msAt(scale, window.from + window.widthPx / window.pxPerUnit);
-  const spacingPx = Math.max(TICK_PX, (formatMs(toMs).length + 1) * CHARACTER_PX);
+  const spacingPx = Math.max(TICK_PX, (formatTick(toMs).length + 1) * CHARACTER_PX);
   return axisTicks(scale, fromMs, toMs, window.pxPerUnit, spacingPx).map((ms) => {
     const x = round(xAt(layout, window, ms));
     const line = { x1: x, x2: x, y1: AXIS_PX - 5, y2: heightPx, class: 'tick' };
-    return group({}, [shape('line', line), text(x + 4, 15, formatMs(ms), 'tick-label')]);
+    return group({}, [shape('line', line), text(x + 4, 15, formatTick(ms), 'tick-label')]);
   });
 }
 

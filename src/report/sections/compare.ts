@@ -105,7 +105,7 @@ export function formatSettingsWarning({ asked: differingSettings }: Comparison):
  * difference.
  */
 export function describeCampaignDifferences({ findings, marks, states }: Comparison): string[] {
-  const formatList = (prefix: string, names: readonly string[], noun: string): string[] =>
+  const describeNames = (prefix: string, names: readonly string[], noun: string): string[] =>
     names.length === 0
       ? []
       : [`${prefix} ${pluralize(names.length, noun)}: ${names.map(escapeInvisible).join(', ')}`];
@@ -116,10 +116,10 @@ export function describeCampaignDifferences({ findings, marks, states }: Compari
           `${pluralize(states.both, 'state')} seen by both, ${states.onlyFirst.toLocaleString('en')} by the first only, ${states.onlySecond.toLocaleString('en')} by the second only`,
         ];
   return [
-    ...formatList('only the second has', findings.onlySecond, 'finding'),
-    ...formatList('only the first has', findings.onlyFirst, 'finding'),
-    ...formatList('only the first reached', marks.onlyFirst, 'coverage point'),
-    ...formatList('only the second reached', marks.onlySecond, 'coverage point'),
+    ...describeNames('only the second has', findings.onlySecond, 'finding'),
+    ...describeNames('only the first has', findings.onlyFirst, 'finding'),
+    ...describeNames('only the first reached', marks.onlyFirst, 'coverage point'),
+    ...describeNames('only the second reached', marks.onlySecond, 'coverage point'),
     ...stateLines,
   ];
 }

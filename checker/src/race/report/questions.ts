@@ -8,7 +8,7 @@ import { toStringLiteral } from './finding.ts';
 import { formatExample } from './headline.ts';
 import { describeUnchecked } from './unchecked.ts';
 
-const formatList = (entries: readonly string[]): string =>
+const formatArrayLiteral = (entries: readonly string[]): string =>
   `[${[...new Set(entries)].map(toStringLiteral).join(', ')}]`;
 
 /** Leaves out a name that another covers, such as a column of a listed table. */
@@ -20,7 +20,7 @@ function namesOf(questions: readonly Unchecked[]): string[] {
 
 /** The line keeps the entries that the test has, so that it can replace them. */
 const suggestIgnore = (questions: readonly Unchecked[], { test }: ReportContext): string =>
-  `\`ignore: ${formatList([...(test.ignore ?? []), ...namesOf(questions)])}\``;
+  `\`ignore: ${formatArrayLiteral([...(test.ignore ?? []), ...namesOf(questions)])}\``;
 
 /** Each `writes` in the result keeps the entries that its service has. */
 function suggestWrites(questions: readonly Unchecked[], { services }: ReportContext): string {
@@ -31,7 +31,7 @@ function suggestWrites(questions: readonly Unchecked[], { services }: ReportCont
     const added = repeated.filter((each) => each.service === service.name).map(({ name }) => name);
     if (service.kind !== 'server' || added.length === 0) return [];
     const entries = [...service.writes.map(({ text }) => text), ...added];
-    return `services[${index}] as \`{ url, writes: ${formatList(entries)} }\``;
+    return `services[${index}] as \`{ url, writes: ${formatArrayLiteral(entries)} }\``;
   });
   return steps.join(' and ');
 }

@@ -2,6 +2,7 @@
 // each mutated rule with the correct rule. It is then replayed once per difference, using the
 // correct result at that step only, to see whether the failure disappears.
 
+import { formatMs, formatMsCell } from '../../../base/numbers.ts';
 import type { ProtocolRules } from '../../testing/protocol-rules.ts';
 import { CORRECT_CODE } from '../../testing/protocol-rules.ts';
 import { observeRun } from '../../testing/sim/observe.ts';
@@ -92,10 +93,6 @@ const describeReports = (reports: readonly AcceptanceReport[]): string =>
     ? 'none'
     : `the acceptances for ${slotNames(reports.map(({ slot }) => slot))}`;
 
-/** Formats milliseconds with at most one decimal place. */
-const formatMs = (ms: unknown): string =>
-  typeof ms === 'number' ? String(Math.round(ms * 10) / 10) : String(ms);
-
 /** An upper bound on cluster size. Larger replica IDs can only come from a mutant. */
 const REPLICAS_MAX = 32;
 
@@ -118,8 +115,8 @@ const RESULT_FORMATTERS: Readonly<Record<string, (result: unknown) => string>> =
   snapshotSessions: describeSessionCount,
   truncatesBeyond: (upTo) =>
     upTo === null ? 'none' : `those up to ${formatBallot(upTo as Ballot)}`,
-  leaseLastsMs: formatMs,
-  awaitsSuccessorMs: (ms) => (ms === null ? 'forever' : `${formatMs(ms)} ms`),
+  leaseLastsMs: (ms) => formatMsCell(Number(ms)),
+  awaitsSuccessorMs: (ms) => (ms === null ? 'forever' : formatMs(Number(ms))),
   nextToAsk: describeReplica,
 };
 

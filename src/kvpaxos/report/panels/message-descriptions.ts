@@ -31,7 +31,7 @@ import type { StoreOperation } from '../../kv/stream-operations.ts';
 export const formatSlot = (number: number): string => `#${String(number)}`;
 const ballotName = (ballot: Ballot): string => `ballot ${formatBallot(ballot)}`;
 
-function formatList(items: readonly string[], emptyText: string): string {
+function formatItemLines(items: readonly string[], emptyText: string): string {
   const shown = items.slice(0, 12).join('\n');
   if (items.length === 0) return emptyText;
   return items.length > 12 ? `${shown}\n… and ${String(items.length - 12)} more` : shown;
@@ -67,14 +67,14 @@ function showNack({ ballot, promised, state }: MessageOf<'nack'>): string {
 
 function showPromise({ ballot, fromSlot, accepted }: MessageOf<'promise'>): string {
   const head = `Promised ${ballotName(ballot)}, starting at ${formatSlot(fromSlot)}. Accepted so far:`;
-  return `${head}\n${formatList(accepted.map(showReport), 'nothing')}`;
+  return `${head}\n${formatItemLines(accepted.map(showReport), 'nothing')}`;
 }
 
 function showAccept({ ballot, entries, decidedUpTo }: MessageOf<'accept'>): string {
   const proposed = entries.map(
     ({ slot: at, command }) => `${formatSlot(at)} := ${showCommand(command)}`,
   );
-  const head = `Accept in ${ballotName(ballot)}:\n${formatList(proposed, 'nothing')}`;
+  const head = `Accept in ${ballotName(ballot)}:\n${formatItemLines(proposed, 'nothing')}`;
   return `${head}\nDecided below ${formatSlot(decidedUpTo)}`;
 }
 
@@ -82,7 +82,7 @@ function showDecided({ fromSlot, commands, decidedUpTo }: MessageOf<'decided'>):
   const decided = commands.map(
     (command, index) => `${formatSlot(fromSlot + index)} = ${showCommand(command)}`,
   );
-  return `Decided:\n${formatList(decided, 'nothing')}\nDecided below ${formatSlot(decidedUpTo)}`;
+  return `Decided:\n${formatItemLines(decided, 'nothing')}\nDecided below ${formatSlot(decidedUpTo)}`;
 }
 
 function showSnapshot({ header, index, chunk }: MessageOf<'snapshot'>): string {
@@ -93,7 +93,7 @@ function showSnapshot({ header, index, chunk }: MessageOf<'snapshot'>): string {
   );
   const sessions = `${String(chunk.sessions.length)} sessions`;
   const configurationText = describeConfiguration(header.configuration);
-  return `${head}\n${formatList(entries, 'no entries')}\n${sessions}; ${configurationText}`;
+  return `${head}\n${formatItemLines(entries, 'no entries')}\n${sessions}; ${configurationText}`;
 }
 
 type PeerFormatters = {
@@ -108,7 +108,7 @@ const PEER_FORMATTERS: PeerFormatters = {
   promise: showPromise,
   accept: showAccept,
   accepted: (message) =>
-    `Accepted in ${ballotName(message.ballot)}: ${formatList(message.slots.map(formatSlot), 'nothing')}`,
+    `Accepted in ${ballotName(message.ballot)}: ${formatItemLines(message.slots.map(formatSlot), 'nothing')}`,
   nack: showNack,
   heartbeat: (message) =>
     `Heartbeat round ${String(message.round)} of ${ballotName(message.ballot)}; decided below ${formatSlot(message.decidedUpTo)}`,
