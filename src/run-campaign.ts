@@ -3,7 +3,6 @@
 import { maskError } from 'linlab/porcupine/internal/text';
 import { summarizeFailure } from './builtin/reports.ts';
 import type { CampaignResult } from './lab/campaign/campaign.ts';
-import * as campaign from './lab/campaign/campaign.ts';
 import { describeErrors } from './lab/campaign/findings/error-log.ts';
 import {
   checkIsSystem,
@@ -85,6 +84,7 @@ async function resolveAndRun(options: CampaignOptions): Promise<CampaignResult> 
   checkOptions('runCampaign: shard', options.shard ?? {}, SHARD);
   checkIsSystem('runCampaign', options.system);
   const request = await resolveOptions(options, libraryFrontEnd('runCampaign', []));
+  const campaign = await import('./lab/campaign/campaign.ts');
   const result = await campaign.runCampaign({
     ...request,
     onFailure: (index, explanation, run, scenario) =>

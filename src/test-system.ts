@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { formatDuration, pluralize } from './base/numbers.ts';
-import { formatScenario } from './builtin/formats.ts';
+import { formatScenario } from './builtin/scenario-format.ts';
 import { screenOf } from './builtin/reports.ts';
 import { KNOWN_FAULTS } from './builtin/systems.ts';
 import { guardExits } from './lab/run/exit-guard.ts';
@@ -12,8 +12,6 @@ import { withHandover } from './lab/run/handover.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
 import { campaignVerdict, describePartialPass } from './lab/campaign/verdict.ts';
 import { replayScenario } from './lab/replay/replay.ts';
-import { closeFolder } from './runner/campaign/close-folder.ts';
-import { addFinding, addUnknown, campaignOutput, openFolder } from './runner/campaign/folder.ts';
 import type { UnshrunkFiles } from './runner/campaign/unshrunk.ts';
 import { attend, SILENCE_MS_MAX } from './runner/attend.ts';
 import { withAttention } from './lab/run/watch.ts';
@@ -21,7 +19,6 @@ import { addUnshrunk, removeUnshrunk } from './runner/campaign/unshrunk.ts';
 import { groupHostErrors } from './runner/campaign/host-errors.ts';
 import { fileNameFor } from './runner/files.ts';
 import type { CampaignResult, Progress } from './lab/campaign/campaign.ts';
-import { runCampaign } from './lab/campaign/campaign.ts';
 import { describeOmissions } from './lab/campaign/findings/error-log.ts';
 import {
   checkIsSystem,
@@ -50,7 +47,7 @@ import {
 import type { Guarantee } from './lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from './lab/scenario/guarantee.ts';
 import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
-import { MODULE_PLACEHOLDER } from './report/report.ts';
+import { MODULE_PLACEHOLDER } from './report/module-placeholder.ts';
 import { checkScenarioNames, loadScenario } from './runner/load/load-file.ts';
 import type { Workspace } from './runner/workspace.ts';
 import { terminalWidth } from './runner/workspace.ts';
@@ -193,6 +190,9 @@ async function saveFailure(
   options: TestOptions,
   { path, unshrunk = [] }: UnshrunkFiles,
 ): Promise<{ scenario: string | null; report: string | null }> {
+  const { closeFolder } = await import('./runner/campaign/close-folder.ts');
+  const { addFinding, addUnknown, campaignOutput, openFolder } =
+    await import('./runner/campaign/folder.ts');
   const { system, seed, others } = result;
   // An explicit limit would not repeat the cases beyond the default one.
   const cases = result.extraCases === undefined ? result.cases : undefined;
@@ -386,6 +386,7 @@ async function runTest(system: SystemUnderTest, options: TestOptions): Promise<v
     path: options.out ?? `${stem}-${String(request.seed)}`,
   };
   saveStartLogsIn(system, resolve(destination.path));
+  const { runCampaign } = await import('./lab/campaign/campaign.ts');
   const result = await runCampaign({
     ...request,
     onProgress: progressPrinter(system, isSlow),

@@ -12,7 +12,10 @@ export function formatDecimal(value: number): string {
 
 /** Formats a count with its noun, such as `1 fault` or `3,000 faults`. */
 export function pluralize(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count.toLocaleString('en')} ${count === 1 ? noun : plural}`;
+  // The first use of a locale loads its data, which slows down every short command.
+  const digits =
+    Number.isInteger(count) && Math.abs(count) < 1000 ? String(count) : count.toLocaleString('en');
+  return `${digits} ${count === 1 ? noun : plural}`;
 }
 
 /** Formats a fraction as a percentage, with one decimal place for values below 1%. */

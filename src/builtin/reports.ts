@@ -1,10 +1,10 @@
-// Connects run records to the report plugin of the system that produced them.
+// Connects run records to the report plugin of the system that produced them. The HTML pages are
+// imported on demand, because a replay prints only text.
 
 import { SHOWN_STEPS_MAX } from '../lab/campaign/statistics/example.ts';
 import { namingOf } from '../lab/faults/describe.ts';
 import * as summary from '../lab/narrative/summary.ts';
 import { TRANSACTION_WORDING } from '../lab/narrative/transactions.ts';
-import * as report from '../report/report.ts';
 import { isUnexplained } from '../lab/run/check-run.ts';
 import type { RunOutcome } from '../lab/run/outcome.ts';
 import { EMPTY_OUTCOME } from '../lab/run/outcome.ts';
@@ -117,6 +117,7 @@ export function summarizeRun(
  * the run's history is malformed.
  */
 export async function renderRunReport(record: RunRecord, extra: RunReportOptions): Promise<string> {
+  const report = await import('../report/report.ts');
   return report.renderRunReport(withPlugin(record), extra);
 }
 
@@ -132,5 +133,6 @@ export async function renderCampaignReport(
   const reported = findings.map(
     (finding) => finding && { ...finding, record: withPlugin(finding.record) },
   );
+  const report = await import('../report/report.ts');
   return report.renderCampaignReport(campaign, reported, extra);
 }

@@ -36,7 +36,6 @@ export { formatCampaignMarkdown } from './outputs/markdown.ts';
 export { mutationTable } from './sections/mutation.ts';
 export type { CampaignSummary, FindingReport, ReportedFinding } from './campaign/summary.ts';
 export type { RunReportOptions } from './sections/run.ts';
-export { MODULE_PLACEHOLDER } from './sections/run.ts';
 
 /** Renders the report of one run as an HTML document. */
 export async function renderRunReport(

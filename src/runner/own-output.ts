@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isCheckerPage } from 'linlab/porcupine/internal/page';
 import { headOfFile } from 'linlab/porcupine/internal/text';
-import { formatScenario, parseScenario } from '../builtin/formats.ts';
+import { formatScenario, parseScenario } from '../builtin/scenario-format.ts';
 import type { Scenario } from '../lab/scenario/scenario.ts';
 import { declaredFormat } from '../schemas/format.ts';
 import { CliError } from './errors.ts';

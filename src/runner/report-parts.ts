@@ -4,7 +4,7 @@
 import type { RunRecord } from '../lab/run/record.ts';
 import type { SystemUnderTest } from '../lab/run/system.ts';
 import { LINEARIZABLE } from '../lab/scenario/guarantee.ts';
-import { MODULE_PLACEHOLDER } from '../report/report.ts';
+import { MODULE_PLACEHOLDER } from '../report/module-placeholder.ts';
 import { DEFAULT_SYSTEM } from '../builtin/systems.ts';
 import { guaranteesFor } from '../lab/replay/execute.ts';
 import { formatReplayCommand, formatSystemFlag } from './replay-command.ts';

@@ -1,7 +1,7 @@
 // Tests the parts of old campaign files that the stored fixtures do not contain.
 
 import { describe, expect, it } from 'vitest';
-import { parseProgress } from '../../src/builtin/formats.ts';
+import { parseProgress } from '../../src/builtin/campaign-formats.ts';
 import { EMPTY_SUM } from '../../src/lab/campaign/execution/batch.ts';
 import { emptyEvidence } from '../../src/lab/campaign/statistics/evidence.ts';
 import { campaignVerdict } from '../../src/lab/campaign/verdict.ts';

@@ -9,7 +9,7 @@ import type { HostName } from '../../lab/run/system.ts';
 import { unappliedFaults } from '../../lab/run/unapplied.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
-import { scenarioSchema } from '../formats.ts';
+import { scenarioSchema } from '../scenario-format.ts';
 import { deployedStore, PROGRESS_WITHIN_MS } from './system.ts';
 
 export interface SmokeTest {

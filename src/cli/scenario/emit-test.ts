@@ -6,7 +6,7 @@ import { withPlaceholders } from 'linlab/porcupine/internal/text';
 import type { VariationSearch } from '../../lab/replay/search.ts';
 import { defaultSearchMs } from '../../lab/replay/search.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
-import { formatScenario } from '../../builtin/formats.ts';
+import { formatScenario } from '../../builtin/scenario-format.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { narrateRun } from '../../builtin/reports.ts';

@@ -3,7 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument, visit } from 'yaml';
-import { formatScenario, parseScenario } from '../../builtin/formats.ts';
+import { formatScenario, parseScenario } from '../../builtin/scenario-format.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import { withExpectation } from '../../lab/run/record.ts';
 import type { Expectation, Scenario } from '../../lab/scenario/scenario.ts';

@@ -3,8 +3,6 @@
 // bug is gone.
 
 import { assertKnownOptions, optionNames } from 'linlab/porcupine/internal';
-import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../generate/generate.ts';
-import { generatorSettingsFor } from '../generate/settings.ts';
 import { describeUnapplied } from '../narrative/unapplied.ts';
 import { mayBeSameFailure, isPass } from '../run/check-run.ts';
 import type { RunOptions, RunOutcome } from '../run/outcome.ts';
@@ -146,6 +144,10 @@ async function campaignDelayMs(
 ): Promise<number> {
   if (host === 'live') return 0;
   if (capabilitiesOf(system, host).allowsAnyDelay) return Infinity;
+  // The generator loads fast-check, which an exact replay does not need.
+  const { DEFAULT_LIMITS, newGenerator, generateScenario } =
+    await import('../generate/generate.ts');
+  const { generatorSettingsFor } = await import('../generate/settings.ts');
   const generator = newGenerator({
     ...DEFAULT_LIMITS,
     ...(await generatorSettingsFor(system, host, scenario.replicas, [])),

@@ -2,6 +2,7 @@
 // campaign reports both use this section.
 
 import { pluralize } from '../../base/numbers.ts';
+import { MODULE_PLACEHOLDER } from '../module-placeholder.ts';
 import type { BrokenRule } from '../view/broken-rule.ts';
 import { isStandalone, memberCounts } from '../../lab/narrative/scenario-size.ts';
 import type { Account } from '../../lab/narrative/account.ts';
@@ -67,9 +68,6 @@ export function factList(facts: readonly Fact[]): Markup {
   );
   return html`<dl class="facts">${rows}</dl>`;
 }
-
-/** The placeholder used in commands when a system's name is known but its module path is not. */
-export const MODULE_PLACEHOLDER = 'FILE.ts';
 
 /**
  * Renders a command with a copy button. Lines wrap between arguments and never at the dashes of an

@@ -163,9 +163,11 @@ function rank(label: string): number {
   return index < 0 ? LEADING_LABELS.length : index;
 }
 
-const collator = new Intl.Collator('en', { numeric: true });
+/** Creating it loads locale data, which a command without a report does not need. */
+let collator: Intl.Collator | undefined;
 
 function compareRows(left: RowView, right: RowView): number {
+  collator ??= new Intl.Collator('en', { numeric: true });
   return (
     groupRank(left.group) - groupRank(right.group) ||
     rank(left.label) - rank(right.label) ||

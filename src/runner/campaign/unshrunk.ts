@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { formatScenario } from '../../builtin/formats.ts';
+import { formatScenario } from '../../builtin/scenario-format.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { CliError } from '../errors.ts';
 import { displayPath, writeText } from '../files.ts';

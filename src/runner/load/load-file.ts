@@ -8,11 +8,10 @@ import { InputError } from '../../base/input-error.ts';
 import { findSystem } from '../../builtin/systems.ts';
 import type { RunRecord } from '../../lab/run/record.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
-import { parseScenario, parseRun } from '../../builtin/formats.ts';
+import { parseScenario } from '../../builtin/scenario-format.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
-import { parseCampaign } from '../../schemas/output.ts';
 import { declaredFormat } from '../../schemas/format.ts';
 import { isMaelstromCommand } from '../../systems/maelstrom/load.ts';
 import { CliError } from '../errors.ts';
@@ -76,6 +75,12 @@ function readScenario(text: string, file: string): Scenario {
   }
 }
 
+/** Loads the schemas of run records, which take long to build, and parses one. Rejects with `InputError`. */
+export async function readRun(text: string, file: string): Promise<RunRecord> {
+  const { parseRun } = await import('../../builtin/formats.ts');
+  return parseRun(text, file);
+}
+
 /**
  * Checks that the system defines every operation, message kind and other name that a loaded
  * scenario refers to. Throws InputError.
@@ -114,7 +119,8 @@ export async function loadScenario(io: Workspace, file: string): Promise<Scenari
   if (file !== '-' && isFolder(io, file)) throw directoryError(io, file);
   const text = await readText(io, file);
   const kind = detectFileKind(text);
-  if (kind === 'run') return rememberSource(parseRun(text, file).scenario, file, text, 'scenario');
+  if (kind === 'run')
+    return rememberSource((await readRun(text, file)).scenario, file, text, 'scenario');
   if (kind === 'history') {
     const text = `${file} is a history, not a scenario, and cannot be executed. Use "linlab recheck" to check it.`;
     throw new CliError('input', text, file);
@@ -141,9 +147,11 @@ export async function loadReportable(io: Workspace, file: string): Promise<Repor
   const text = await readText(io, file);
   switch (detectFileKind(text)) {
     case 'run':
-      return { kind: 'run', record: parseRun(text, file) };
-    case 'campaign':
+      return { kind: 'run', record: await readRun(text, file) };
+    case 'campaign': {
+      const { parseCampaign } = await import('../../schemas/output.ts');
       return { kind: 'campaign', campaign: parseCampaign(text, file) };
+    }
     case 'race':
       return { kind: 'race', failure: parseRaceFile(text, file) };
     case 'history': {

@@ -6,7 +6,7 @@ import type { Job, Queue, QueueEvents } from 'bullmq';
 import { pluralize } from '../../base/numbers.ts';
 import type { Backend } from '../../lab/campaign/execution/backend.ts';
 import type { BatchResult } from '../../lab/campaign/execution/batch.ts';
-import { parseBatchResult } from '../../builtin/formats.ts';
+import { parseBatchResult } from '../../builtin/campaign-formats.ts';
 import { CliError } from '../errors.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { RedisAddress } from './address.ts';

@@ -1,4 +1,4 @@
-import { parseProgress } from '../../../src/builtin/formats.ts';
+import { parseProgress } from '../../../src/builtin/campaign-formats.ts';
 import type { CampaignState } from '../../../src/lab/campaign/campaign.ts';
 import { PLAN_VERSION } from '../../../src/schemas/progress.ts';
 
