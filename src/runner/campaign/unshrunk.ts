@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { formatScenario } from '../../builtin/formats.ts';
+import { formatScenario } from '../../builtin/scenario-format.ts';
 import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { pluralize } from '../../base/numbers.ts';
 import { CliError } from '../errors.ts';
