@@ -16,7 +16,7 @@ import {
 import type { CampaignOptions } from './lab/campaign/options.ts';
 import { resolveOptions } from './lab/campaign/options.ts';
 import { campaignVerdict } from './lab/campaign/verdict.ts';
-import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
+import { STRATEGIES } from './lab/generate/strategies.ts';
 import type { OptionRules } from './lab/run/check-options.ts';
 import {
   BOOLEAN,
@@ -60,7 +60,7 @@ const LIMITS: OptionRules<NonNullable<CampaignOptions['limits']>> = {
   operationsMin: NON_NEGATIVE_INTEGER,
   operationsMax: NON_NEGATIVE_INTEGER,
   faultsMax: NON_NEGATIVE_INTEGER,
-  strategies: listFrom(CAMPAIGN_STRATEGIES),
+  strategies: listFrom(STRATEGIES),
   faults: FAULT_LIST,
 };
 

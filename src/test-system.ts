@@ -32,7 +32,7 @@ import {
   withUndecidedCases,
 } from './lab/campaign/library.ts';
 import type { FaultKind } from './lab/faults/fault.ts';
-import type { CampaignStrategy } from './lab/generate/strategies.ts';
+import type { Strategy } from './lab/generate/strategies.ts';
 import { describeRate } from './lab/run/rate.ts';
 import type { RunRecord } from './lab/run/record.ts';
 import type { HostName, SystemUnderTest } from './lab/run/system.ts';
@@ -49,7 +49,7 @@ import {
 } from './lab/run/check-options.ts';
 import type { Guarantee } from './lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from './lab/scenario/guarantee.ts';
-import { CAMPAIGN_STRATEGIES } from './lab/generate/strategies.ts';
+import { STRATEGIES } from './lab/generate/strategies.ts';
 import { MODULE_PLACEHOLDER } from './report/report.ts';
 import { checkScenarioNames, loadScenario } from './runner/load/load-file.ts';
 import type { Workspace } from './runner/workspace.ts';
@@ -74,7 +74,7 @@ export interface TestOptions {
   /** The fault kinds to inject. Default: the system's `faults`. */
   readonly faults?: readonly FaultKind[] | undefined;
   /** The search strategies. Default: those of the default mix that the system supports. */
-  readonly strategies?: readonly CampaignStrategy[] | undefined;
+  readonly strategies?: readonly Strategy[] | undefined;
   /** The guarantees to check. Default: those of the system's definition, or `['linearizable']`. */
   readonly guarantees?: readonly Guarantee[] | undefined;
   /** Whether to shrink a failure. Default: `true`. */
@@ -132,7 +132,7 @@ const optionRules = ({ hosts }: SystemUnderTest): OptionRules<TestOptions> => ({
   seed: NON_NEGATIVE_INTEGER,
   host: oneOf(hosts),
   faults: FAULT_LIST,
-  strategies: listFrom(CAMPAIGN_STRATEGIES),
+  strategies: listFrom(STRATEGIES),
   guarantees: listFrom(ALL_GUARANTEES),
   shrink: BOOLEAN,
   clustersMax: POSITIVE_INTEGER,

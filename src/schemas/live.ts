@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { parseWithSchema } from '../lab/scenario/read.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { findingSchema } from './finding.ts';
+import { migrateLive } from './migrations.ts';
 import { campaignSchema, shardSchema, undecidedCaseSchema } from './output.ts';
 
 const seconds = (description: string): z.ZodNumber => z.number().describe(description);
@@ -43,21 +44,6 @@ const progressSchema = z.strictObject({
     .nullable()
     .describe(
       'Estimated probability that the next case finds new coverage, or null if there is no estimate yet.',
-    ),
-  strategies: z
-    .record(
-      z.string(),
-      z.strictObject({
-        share: z
-          .number()
-          .min(0)
-          .max(1)
-          .describe('Fraction of upcoming cases assigned to this strategy.'),
-        paid: count('Number of new coverage items that this strategy found.'),
-      }),
-    )
-    .describe(
-      'Allocation of cases to strategies. Empty unless the allocation adapts to new coverage.',
     ),
 });
 
@@ -123,7 +109,7 @@ export type ServingOutput = z.output<typeof servingSchema>;
 
 /** Parses a running campaign's `live.json`. Throws `InputError` if it is invalid. */
 export function parseLive(text: string, fileName: string): LiveOutput {
-  return parseWithSchema(liveSchema, text, fileName);
+  return parseWithSchema(z.preprocess(migrateLive, liveSchema), text, fileName);
 }
 
 /** Parses one line of `linlab watch --json`. Throws `InputError` if it is invalid. */

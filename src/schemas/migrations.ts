@@ -7,6 +7,7 @@
 import { EMPTY_SUM } from '../lab/campaign/execution/batch.ts';
 import { summarizeCounts } from '../lab/campaign/statistics/summary.ts';
 import { TOTAL_FIELDS } from '../lab/campaign/whole-campaign.ts';
+import { PORTFOLIO, REMOVED_STRATEGIES } from '../lab/generate/strategies.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -124,6 +125,17 @@ function withPlan(progress: Fields, sum: Fields, planVersion: number): Fields {
   };
 }
 
+/**
+ * A campaign with a removed strategy continues with the default mix. Named strategies select other planned
+ * cases, so its plan counts as another version. `knowledge` is the state of the strategy `novelty`.
+ */
+function withCurrentStrategies({ knowledge: _knowledge, ...progress }: Fields): Fields {
+  const isOutdated = [progress['strategies']]
+    .flat()
+    .some((name) => REMOVED_STRATEGIES.includes(String(name)));
+  return isOutdated ? { ...progress, strategies: PORTFOLIO, planVersion: undefined } : progress;
+}
+
 /** Migrates a `linlab/progress@1` file to the plan with the given version. */
 export function migrateProgress(file: unknown, planVersion: number): unknown {
   if (!isFields(file) || !isFields(file['sum'])) return file;
@@ -132,5 +144,12 @@ export function migrateProgress(file: unknown, planVersion: number): unknown {
   const sum = withEvidenceGaps(withList(file['sum'], 'broken', migrateBrokenCase), gaps);
   const progress = withList(withList(file, 'findings', migrateFinding), 'deployed', migrateStage);
   const results = isFields(corpus) && { corpus: withList(corpus, 'results', withoutDoubts) };
-  return withPlan({ ...progress, ...results }, sum, planVersion);
+  return withPlan(withCurrentStrategies({ ...progress, ...results }), sum, planVersion);
+}
+
+/** Migrates a `linlab/live@1` file. Releases up to 0.8.0 list the share of each strategy. */
+export function migrateLive(file: unknown): unknown {
+  if (!isFields(file) || !isFields(file['progress'])) return file;
+  const { strategies: _strategies, ...progress } = file['progress'];
+  return { ...file, progress };
 }

@@ -5,14 +5,13 @@ import * as z from 'zod';
 import type { RunOutcome } from '../lab/run/outcome.ts';
 import { corpusSchema } from './corpus.ts';
 import type { CampaignState } from '../lab/campaign/campaign.ts';
-import { CAMPAIGN_STRATEGIES } from '../lab/generate/strategies.ts';
+import { STRATEGIES } from '../lab/generate/strategies.ts';
 import { count } from '../lab/scenario/schema-parts.ts';
 import { ALL_GUARANTEES } from '../lab/scenario/guarantee.ts';
 import { guaranteesSchema } from '../lab/scenario/schema.ts';
 import { counterFields } from './counts.ts';
 import { allowInconclusiveSchema, evidenceSchema } from './evidence.ts';
 import { findingSchema } from './finding.ts';
-import { explorationStateSchema } from './exploration-state.ts';
 import {
   commitsSchema,
   coverageSchema,
@@ -110,7 +109,7 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     seed: count('Seed of the campaign.'),
     replicas: count('Replicas in the cluster.'),
     strategies: z
-      .array(z.enum(CAMPAIGN_STRATEGIES))
+      .array(z.enum(STRATEGIES))
       .min(1)
       .describe('Strategies used to generate cases.'),
     faultsNamed: z.array(z.string()).optional().describe('Fault kinds given to --faults.'),
@@ -150,7 +149,6 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     spentMs: z.number().min(0).describe('Total wall-clock time in milliseconds.'),
     runningMs: z.number().min(0).describe('Wall-clock time spent running cases, in milliseconds.'),
     sum: totalsSchema(scenarioSchema),
-    knowledge: explorationStateSchema.nullable(),
     observations: observationsSchema,
     planVersion: z.literal(PLAN_VERSION).describe('Version of the order of the planned cases.'),
     planStart: count('Number of the first case of the plan.').optional(),

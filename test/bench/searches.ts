@@ -6,17 +6,15 @@ import type { Generator } from '../../src/lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../src/lab/generate/generate.ts';
 import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { newGenerator } from '../kvpaxos/plain-cases.ts';
-import type { CampaignStrategy } from '../../src/lab/generate/strategies.ts';
-import { NOVELTY, PORTFOLIO } from '../../src/lab/generate/strategies.ts';
+import type { Strategy } from '../../src/lab/generate/strategies.ts';
+import { PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import type { SystemUnderTest } from '../../src/lab/run/system.ts';
 
 export const PORTFOLIO_SET = 'portfolio';
 
-export const STRATEGY_SETS: Readonly<Record<string, readonly CampaignStrategy[]>> = {
-  novelty: [...PORTFOLIO, NOVELTY],
+export const STRATEGY_SETS: Readonly<Record<string, readonly Strategy[]>> = {
   [PORTFOLIO_SET]: PORTFOLIO,
   scenes: ['scenes'],
-  everything: ['everything'],
   'random-walk': ['random-walk'],
 };
 

@@ -2,7 +2,7 @@
 
 import { afterAll, describe, expect, it } from 'vitest';
 import { strategyFlag, strategyArgs } from '../../src/cli/arguments/flags.ts';
-import type { CampaignStrategy } from '../../src/lab/generate/strategies.ts';
+import type { Strategy } from '../../src/lab/generate/strategies.ts';
 import { PORTFOLIO, STRATEGIES } from '../../src/lab/generate/strategies.ts';
 import { parseErrorOutput } from '../../src/schemas/output.ts';
 import { createCliHarness } from './cli-harness.ts';
@@ -132,14 +132,19 @@ describe('command-line arguments', () => {
 
   it.each([
     ['portfolio', []],
-    ['novelty', ['--strategy', 'novelty']],
     ['pct,scenes', ['--strategy', 'pct,scenes']],
     [STRATEGIES.join(','), ['--strategy', STRATEGIES.join(',')]],
   ])(
     'converts the parsed value of --strategy %s back to equivalent arguments',
     (text, expectedArgs) => {
-      const parsed = strategyFlag().parseArg?.(text, PORTFOLIO) as readonly CampaignStrategy[];
+      const parsed = strategyFlag().parseArg?.(text, PORTFOLIO) as readonly Strategy[];
       expect(strategyArgs(parsed)).toEqual(expectedArgs);
     },
   );
+
+  it.each(['novelty', 'pos', 'scenes,everything'])('gives the remedy for --strategy %s', (text) => {
+    expect(() => strategyFlag().parseArg?.(text, PORTFOLIO)).toThrow(
+      /was removed.* Omit --strategy/,
+    );
+  });
 });

@@ -315,17 +315,7 @@ describe('progress line', () => {
     marks: 12,
     states: 1203,
     chanceOfNew: 0.0042,
-    strategies: {},
   };
-
-  it('shows the strategies with the largest share of cases', () => {
-    const strategies = {
-      pct: { share: 0.1, paid: 90 },
-      novelty: { share: 0.484, paid: 7 },
-      scenes: { share: 0.3, paid: 2 },
-    };
-    expect(progressLine({ ...progress, strategies })).toContain(' · 48 % novelty, 30 % scenes · ');
-  });
 
   it('shows the completed cases, the findings and the remaining time', () => {
     expect(shortProgressLine(progress)).toBe('40 %  40 of 100 cases · 1 bug found · 15 s left');

@@ -64,7 +64,6 @@ describe('progress', () => {
     marks: 0,
     states: 0,
     chanceOfNew: null,
-    strategies: {},
     verdicts: { linearizable: 1, holds: 0, violation: 0, unknown: 0 },
   };
 

@@ -5,8 +5,8 @@ import type { Command } from 'commander';
 import { InvalidArgumentError, Option } from 'commander';
 import type { Shard } from '../../lab/campaign/campaign.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
-import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
-import { CAMPAIGN_STRATEGIES, NOVELTY, PORTFOLIO } from '../../lab/generate/strategies.ts';
+import type { Strategy } from '../../lab/generate/strategies.ts';
+import { PORTFOLIO, REMOVED_STRATEGIES, STRATEGIES } from '../../lab/generate/strategies.ts';
 import { REPLICAS_MAX } from '../../lab/scenario/cluster-size.ts';
 import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { ALL_GUARANTEES } from '../../lab/scenario/guarantee.ts';
@@ -207,21 +207,24 @@ export const shardFlag = (): Option =>
     'run only shard i of n (every n-th case); combine the shards with linlab merge (default: all cases)',
   ).argParser(parseShard);
 
-function parseStrategies(text: string): readonly CampaignStrategy[] {
+function parseStrategies(text: string): readonly Strategy[] {
   const names = parseNames(text);
   if (names.join() === 'portfolio') return PORTFOLIO;
-  if (names.join() === NOVELTY) return [...PORTFOLIO, NOVELTY];
-  const unknown = names.find((name) => !CAMPAIGN_STRATEGIES.some((strategy) => strategy === name));
+  const unknown = names.find((name) => !STRATEGIES.some((strategy) => strategy === name));
   if (unknown === undefined)
-    return CAMPAIGN_STRATEGIES.filter((strategy) => names.includes(strategy));
-  const expected = `portfolio (all strategies except pos, everything and novelty), or a comma-separated list of ${CAMPAIGN_STRATEGIES.join(', ')}`;
-  throw unknownNameError(unknown, ['portfolio', ...CAMPAIGN_STRATEGIES], expected);
+    return STRATEGIES.filter((strategy) => names.includes(strategy));
+  if (REMOVED_STRATEGIES.includes(unknown))
+    throw new InvalidArgumentError(
+      `The strategy ${unknown} was removed, because it found bugs no faster than the standard mix. Omit --strategy to use that mix.`,
+    );
+  const expected = `portfolio (the standard mix), or a comma-separated list of ${STRATEGIES.join(', ')}`;
+  throw unknownNameError(unknown, ['portfolio', ...STRATEGIES], expected);
 }
 
 export const strategyFlag = (): Option =>
   new Option(
     '--strategy <names>',
-    `exploration strategies: portfolio (the standard mix), or a comma-separated list of ${CAMPAIGN_STRATEGIES.join(', ')}; novelty varies cases that reached new coverage and favors the strategies that found them`,
+    `exploration strategies: portfolio (the standard mix), or a comma-separated list of ${STRATEGIES.join(', ')}`,
   )
     .argParser(parseStrategies)
     .default(PORTFOLIO, 'portfolio');
@@ -236,11 +239,9 @@ export const faultsFlag = (): Option =>
  * Returns the command-line arguments that select `strategies`, or no arguments if these are the
  * default strategies.
  */
-export function strategyArgs(strategies: readonly CampaignStrategy[]): string[] {
+export function strategyArgs(strategies: readonly Strategy[]): string[] {
   const names = [...new Set(strategies)];
   const isPortfolio = PORTFOLIO.every((strategy, index) => strategies[index] === strategy);
-  const hasNovelty = names.includes(NOVELTY);
-  if (isPortfolio && hasNovelty) return ['--strategy', NOVELTY];
   return isPortfolio ? [] : ['--strategy', names.join(',')];
 }
 

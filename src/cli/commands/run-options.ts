@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import type { Shard } from '../../lab/campaign/campaign.ts';
 import { resolveOptions } from '../../lab/campaign/options.ts';
 import type { FaultKind } from '../../lab/faults/fault.ts';
-import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
+import type { Strategy } from '../../lab/generate/strategies.ts';
 import { saveStartLogsIn } from '../../lab/run/start-logs.ts';
 import type { HostName, SystemUnderTest } from '../../lab/run/system.ts';
 import { capabilitiesOf } from '../../lab/run/system.ts';
@@ -41,7 +41,7 @@ export interface RunFlags {
   readonly allowInconclusive?: boolean | undefined;
   /** False if the user set --no-shrink. */
   readonly shrink?: boolean | undefined;
-  readonly strategy: readonly CampaignStrategy[];
+  readonly strategy: readonly Strategy[];
   readonly faults?: readonly string[];
   readonly workers?: number;
   readonly backend?: string;

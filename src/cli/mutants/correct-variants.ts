@@ -4,7 +4,7 @@
 import { pluralize, formatDecimal } from '../../base/numbers.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
-import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
+import type { Strategy } from '../../lab/generate/strategies.ts';
 import { countAlarms } from '../../lab/benchmark/false-alarms.ts';
 import { CliError } from '../../runner/errors.ts';
 import type { CorrectVariantRow, CorrectVariantsOutput } from '../../schemas/mutation-benchmark.ts';
@@ -23,7 +23,7 @@ export interface VariantFlags {
   readonly cases: number;
   readonly seed: number;
   readonly replicas: number;
-  readonly strategy: readonly CampaignStrategy[];
+  readonly strategy: readonly Strategy[];
   readonly out?: string;
   readonly json?: true;
 }

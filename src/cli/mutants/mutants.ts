@@ -6,7 +6,7 @@ import { formatDecimal, formatEstimate, pluralize } from '../../base/numbers.ts'
 import { resolveOptions } from '../../lab/campaign/options.ts';
 import type { SystemUnderTest } from '../../lab/run/system.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
-import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
+import type { Strategy } from '../../lab/generate/strategies.ts';
 import type { Spread, Trial, MutantSummary } from '../../lab/benchmark/mutation-benchmark.ts';
 import { runTrial, summarizeTrials } from '../../lab/benchmark/mutation-benchmark.ts';
 import { renderMutationReport } from '../../report/report.ts';
@@ -36,7 +36,7 @@ export interface MutantsFlags {
   readonly cases: number;
   readonly seed: number;
   readonly replicas: number;
-  readonly strategy: readonly CampaignStrategy[];
+  readonly strategy: readonly Strategy[];
   readonly baseline?: string;
   readonly out?: string;
   readonly html?: string;

@@ -2,11 +2,9 @@
 
 import type { CampaignResult } from '../../lab/campaign/campaign.ts';
 import type { Coverage } from '../../lab/campaign/statistics/coverage.ts';
-import { newCoverageByStrategy } from '../../lab/campaign/statistics/coverage-attribution.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../lab/scenario/scenario.ts';
 import type { Finding } from '../../lab/campaign/findings/finding.ts';
 import { EMPTY_GUARANTEE_COUNTS } from '../../lab/campaign/execution/batch.ts';
-import { NOVELTY } from '../../lab/generate/strategies.ts';
 import type { GuaranteeResult } from '../../lab/run/guarantees.ts';
 import { describeRate } from '../../lab/run/rate.ts';
 import type { Verdict } from '../../lab/run/check-run.ts';
@@ -146,19 +144,4 @@ export function coverageLine(
     parts.push(`${String(reached)} of ${String(marks.length)} coverage points`);
   }
   return parts.join(', ');
-}
-
-/**
- * Formats each strategy's share of the cases and the new coverage that it found. Returns no lines
- * unless the campaign used the coverage-guided `novelty` strategy.
- */
-export function strategyLines(result: CampaignResult): string[] {
-  const { mix, cases } = result;
-  const newCoverage = newCoverageByStrategy(result);
-  const shares = Object.entries(mix.strategies).sort(([, left], [, right]) => right - left);
-  if (mix.strategies[NOVELTY] === undefined) return [];
-  const parts = shares.map(([name, count]) => {
-    return `${name} ${formatPercent(count / Math.max(1, cases))} (${formatDecimal(newCoverage[name] ?? 0)} new)`;
-  });
-  return [`share of cases and new coverage by strategy: ${parts.join(', ')}`];
 }

@@ -46,7 +46,6 @@ import {
   describeCounts,
   formatGuaranteeCounts,
   inTone,
-  strategyLines,
   verdictCounts,
 } from './format.ts';
 import { describeGaps } from '../../lab/campaign/inconclusive.ts';
@@ -236,7 +235,6 @@ export function printCampaign(io: Io, finished: FinishedCampaign): void {
     (count) => count > 0,
   );
   say(io, `  ${coverageLine(result.coverage, cases, finished.marks, hasFaults)}`);
-  for (const line of strategyLines(result)) say(io, `  ${line}`);
   for (const line of formatGuaranteeCounts(result)) say(io, `  ${line}`);
   printCorpus(io, finished.output);
   const { shard } = result;

@@ -29,22 +29,6 @@ const PHASES: Readonly<Record<Progress['phase'], string>> = {
   stopping: 'stopping',
 };
 
-const STRATEGIES_SHOWN = 2;
-
-/**
- * Formats the strategies that currently receive the largest share of cases. Empty unless the
- * campaign adapts the shares.
- */
-function strategyParts({ strategies }: Progress): string[] {
-  const largest = Object.entries(strategies).sort(
-    ([, left], [, right]) => right.share - left.share,
-  );
-  const shown = largest.slice(0, STRATEGIES_SHOWN);
-  return shown.length === 0
-    ? []
-    : [shown.map(([name, { share }]) => `${formatPercent(share)} ${name}`).join(', ')];
-}
-
 const activityParts = ({ phase, waiting }: Progress): string[] => [
   ...(PHASES[phase] === '' ? [] : [PHASES[phase]]),
   ...(waiting === undefined ? [] : [waiting]),
@@ -83,7 +67,6 @@ export function progressLine(progress: Progress, left = secondsLeft(progress)): 
     ...(marks > 0 ? [pluralize(marks, 'coverage point')] : []),
     ...(states > 0 ? [pluralize(states, 'state')] : []),
     ...(chanceOfNew === null ? [] : [`${formatPercent(chanceOfNew)} new`]),
-    ...strategyParts(progress),
     ...(verdicts.unknown > 0 ? [`${String(verdicts.unknown)} unknown`] : []),
     ...(!left || phase === 'stopping' ? [] : [`${formatEstimate(left)} left`]),
     ...activityParts(progress),

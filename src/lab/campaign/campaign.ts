@@ -3,12 +3,11 @@
 //
 // Failures are deduplicated by signature. Each new failure is shrunk in the simulator and confirmed
 // over ZeroMQ, and then the campaign continues. Batches are counted in case order, so the first
-// case of a finding does not depend on the number of workers. With the `novelty` strategy, the
-// coverage of earlier cases guides the generation of later cases.
+// case of a finding does not depend on the number of workers.
 
 import { joinWithAnd } from '../faults/describe.ts';
 import type { Generator } from '../generate/generate.ts';
-import { defaultPlan, generateCase, newGenerator, scenarioFrom } from '../generate/generate.ts';
+import { generateCase, newGenerator, scenarioFrom, strategyOf } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
 import { plannerFor } from '../plan/prepare.ts';
 import { isFatal } from '../run/fatal-error.ts';
@@ -30,17 +29,11 @@ import { withRecheck } from './findings/recheck.ts';
 import { Deadline, deadlineSecondsOf } from './execution/deadline.ts';
 import { enabledFaults, missingFaults, newExtraQueue } from './execution/extra-cases.ts';
 import { faultGaps } from './fault-gaps.ts';
+import { casesWithNewCoverage } from './statistics/coverage-attribution.ts';
 import type { Evidence } from './statistics/evidence.ts';
 import { addEvidence, emptyEvidence } from './statistics/evidence.ts';
 import type { ExaminerContext } from './findings/examiner.ts';
 import { Examiner, hasEnoughFindings, isUnfinishedCase } from './findings/examiner.ts';
-import type { NoveltySearch } from './execution/novelty.ts';
-import {
-  isCoverageGuided,
-  newNoveltySearch,
-  findNewCoverage,
-  INITIAL_NOVELTY_STATE,
-} from './execution/novelty.ts';
 import { isReported } from './findings/finding.ts';
 import type { StartedHosts } from './execution/hosts.ts';
 import { startHosts } from './execution/hosts.ts';
@@ -95,19 +88,11 @@ function recordBatch(
   tally: Tally,
   generator: Generator,
   { seed }: CampaignRequest,
-  { cases, plans }: PendingBatch,
   { sum }: BatchResult,
 ): void {
-  const newCoverage = findNewCoverage(tally.sum, sum);
-  const plansByCase = new Map(cases.map((index, position) => [index, plans?.[position]]));
-  for (const index of newCoverage.keys()) {
-    const { arm } = plansByCase.get(index) ?? defaultPlan(generator, seed, index);
-    tally.sum.tellers[index] = arm;
-  }
-  // The last batch may have stopped early.
-  tally.novelty?.recordBatch(cases.slice(0, sum.cases), plans ?? [], newCoverage);
+  for (const index of casesWithNewCoverage(tally.sum, sum))
+    tally.sum.tellers[index] = strategyOf(generator, seed, index);
   tally.sum = mergeSum(tally.sum, sum);
-  tally.novelty?.advanceEpoch(tally.sum);
 }
 
 /** The opening cases take as long as the user has asked, so the deadline follows them. */
@@ -146,7 +131,7 @@ async function processBatch(
   // A resumed campaign runs an unfinished case again.
   if (unfinished.length > 0) tally.finalState ??= frozenCheckpointOf(tally);
   tally.unfinished.push(...unfinished.map((each) => each.case));
-  recordBatch(tally, generator, request, next, result);
+  recordBatch(tally, generator, request, result);
   reserveTime(context, next);
   const hint = takeHint(result.waitHint);
   if (hint !== undefined) reporter.report('running', hint);
@@ -190,14 +175,6 @@ async function runCases(context: CampaignContext): Promise<void> {
 /** The batch size in the simulator. This many simulated cases take about one yield interval. */
 const SIMULATED_BATCH_SIZE = 8;
 
-function noveltySearchFor(
-  { seed, before }: CampaignRequest,
-  generator: Generator,
-): NoveltySearch | null {
-  if (!isCoverageGuided(generator)) return null;
-  return newNoveltySearch(generator, seed, before?.knowledge ?? INITIAL_NOVELTY_STATE);
-}
-
 function batchSettingsOf(
   { request: { seed, guarantees, statesMax }, generator, deadline, reporter }: ExaminerContext,
   { announcer }: Examiner,
@@ -238,8 +215,6 @@ function backendFor(context: ExaminerContext, examiner: Examiner, pool: Backend 
   return new PlannedBackend({
     backend,
     planner,
-    generator,
-    seed,
     observations,
     endsWithPlan,
     shouldStop,
@@ -270,7 +245,7 @@ async function runOnHosts(started: Omit<ExaminerContext, 'tally'>): Promise<Tall
   if (hasOpened(request, before?.sum.cases ?? 0))
     deadline.set(performance.now() + 1000 * deadlineSecondsOf(request));
   const planner = plannerFor(request, generator, before?.planStart ?? 0);
-  const tally = (reporter.tally = newTally(before, noveltySearchFor(request, generator), planner));
+  const tally = (reporter.tally = newTally(before, planner));
   const context = { ...started, tally };
   const examiner = new Examiner(context);
   const pool = poolFor(context, examiner);
@@ -318,7 +293,7 @@ function startFor(
 function interruptedStart(request: CampaignRequest, generator: Generator, error: unknown): Tally {
   if (!request.signal.aborted || !(error instanceof HostError)) throw error;
   const { seed, shard, before = null } = request;
-  const tally = newTally(before, null);
+  const tally = newTally(before);
   if (before === null) request.onState?.(frozenCheckpointOf(tally));
   const index = shard.index - 1 + tally.sum.cases * shard.of;
   const scenario = scenarioFrom(generateCase(generator, seed, index), { seed, case: index });
@@ -334,7 +309,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignRes
     ...(await generatorSettingsFor(system, host, replicas, limits.faults)),
     ...guaranteesField(system, request.guarantees),
   });
-  const reporter = new ProgressReporter(request, newTally(request.before ?? null, null));
+  const reporter = new ProgressReporter(request, newTally(request.before ?? null));
   const deadline = new Deadline(request.signal);
   let hosts: StartedHosts | null = null;
   try {

@@ -8,8 +8,8 @@ import { defaultSeed } from './default-seed.ts';
 import type { SearchLimits } from '../generate/generate.ts';
 import { DEFAULT_LIMITS, supportedStrategies } from '../generate/generate.ts';
 import { generatorSettingsFor } from '../generate/settings.ts';
-import type { CampaignStrategy } from '../generate/strategies.ts';
-import { PORTFOLIO, NOVELTY } from '../generate/strategies.ts';
+import type { Strategy } from '../generate/strategies.ts';
+import { PORTFOLIO } from '../generate/strategies.ts';
 import { defaultHost, faultsOn, hasPlan } from '../run/system.ts';
 import type { UnavailableFault } from '../run/system.ts';
 import { LINEARIZABLE, isEventual } from '../scenario/guarantee.ts';
@@ -131,20 +131,16 @@ async function chooseFaults(
 async function chooseStrategies(
   { system, host, limits }: CampaignRequest,
   frontEnd: FrontEnd,
-): Promise<readonly CampaignStrategy[]> {
+): Promise<readonly Strategy[]> {
   const { strategies = PORTFOLIO } = limits;
-  const supported: CampaignStrategy[] = [
-    ...supportedStrategies(await generatorSettingsFor(system, host, 1, [])),
-  ];
-  if (host !== 'live') supported.push(NOVELTY);
+  const supported = supportedStrategies(await generatorSettingsFor(system, host, 1, []));
   const usable = strategies.filter((name) => supported.includes(name));
   const unusable = strategies.filter((name) => !supported.includes(name));
-  if (host === 'live' && (usable.length === 0 || unusable.includes(NOVELTY))) {
-    const why = unusable.includes(NOVELTY)
-      ? 'novelty needs internal states, which the live host cannot observe'
-      : `${unusable.join(',')} needs a host that controls the schedule, but the host is live`;
-    throw frontEnd.reject('strategies', `${why}. Choose another strategy or host`);
-  }
+  if (host === 'live' && usable.length === 0)
+    throw frontEnd.reject(
+      'strategies',
+      `${unusable.join(',')} needs a host that controls the schedule, but the host is live. Choose another strategy or host`,
+    );
   if (unusable.length > 0 && strategies.join() !== PORTFOLIO.join())
     frontEnd.onNoEffect(
       'strategies',

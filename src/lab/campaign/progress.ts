@@ -1,7 +1,6 @@
 // Builds the progress reports of a running campaign.
 
 import type { Verdict } from '../run/check-run.ts';
-import type { Counts } from './statistics/counts.ts';
 import type { Tally } from './statistics/tally.ts';
 import { cachedDiscovery, ratePerSecond } from './statistics/tally.ts';
 
@@ -25,27 +24,10 @@ export interface Progress {
    * were observed.
    */
   readonly chanceOfNew: number | null;
-  /** Each strategy's share of the upcoming cases. Empty unless the campaign is coverage-guided. */
-  readonly strategies: Readonly<Record<string, StrategyProgress>>;
   /** Advice on making the campaign faster. Only one report has it. Default: none. */
   readonly hint?: string;
   /** Describes a run that has been waiting for more than five seconds, and when that wait ends. Default: none. */
   readonly waiting?: string;
-}
-
-export interface StrategyProgress {
-  readonly share: number;
-  /** The number of coverage items that this strategy reached first. */
-  readonly paid: number;
-}
-
-function strategyProgressOf({ novelty }: Tally, newCoverage: Counts): Progress['strategies'] {
-  const shares = [...(novelty?.shares() ?? [])];
-  return Object.fromEntries(
-    shares.map(
-      ([strategy, share]) => [strategy, { share, paid: newCoverage[strategy] ?? 0 }] as const,
-    ),
-  );
 }
 
 export function progressOf(
@@ -54,7 +36,7 @@ export function progressOf(
   phase: Progress['phase'],
 ): Progress {
   const { cases, virtualMs, verdicts, coverage } = tally.sum;
-  const { states, newCoverage } = cachedDiscovery(tally);
+  const states = cachedDiscovery(tally);
   return {
     phase,
     cases,
@@ -68,7 +50,6 @@ export function progressOf(
     marks: Object.keys(coverage.marks).length,
     states: states.seen,
     chanceOfNew: states.seen === 0 ? null : states.chance,
-    strategies: strategyProgressOf(tally, newCoverage),
   };
 }
 

@@ -12,8 +12,8 @@ import { draftArbitrary } from './draft-arbitrary.ts';
 import { composite, oneOf, sample } from './draw.ts';
 import { interpretWorkload } from './interpret.ts';
 import type { Interpret, GenerationHooks, WorkloadSettings } from './interpreter-types.ts';
-import type { CampaignStrategy, Strategy } from './strategies.ts';
-import { NOVELTY, PORTFOLIO, STRATEGIES, hasTriggers } from './strategies.ts';
+import type { Strategy } from './strategies.ts';
+import { PORTFOLIO, STRATEGIES, hasTriggers } from './strategies.ts';
 
 /** Controls the size of generated cases and the strategies and faults that they use. */
 export interface SearchLimits extends DraftLimits {
@@ -21,7 +21,7 @@ export interface SearchLimits extends DraftLimits {
    * The strategies among which cases are divided. Must not be empty. Default: `random-walk`,
    * `triggers`, `delay-bounded`, `pct` and, with triple weight, `scenes`.
    */
-  readonly strategies?: readonly CampaignStrategy[];
+  readonly strategies?: readonly Strategy[];
   /** The fault kinds to inject. Default: all of the system's `faults` that the host supports. */
   readonly faults?: readonly FaultKind[];
 }
@@ -81,42 +81,24 @@ export interface GeneratedCase {
   readonly draft: Draft;
   /** The strategy that converts the case's random input into a scenario. */
   readonly strategy: Strategy;
-  /**
-   * The strategy credited in statistics: `novelty` for a mutated case, otherwise the same as
-   * `strategy`.
-   */
-  readonly arm: CampaignStrategy;
   /** The family of the plan, for a case on servers. */
   readonly family?: string | undefined;
   readonly interpret: (draft: Draft) => Scenario;
 }
 
-/** Specifies how to generate one case of a campaign that learns from earlier cases. */
+/** The case that the plan for servers assigns to a case number. */
 export interface Plan {
-  /** The strategy that the campaign selected, which may be `novelty`. */
-  readonly arm: CampaignStrategy;
-  /** The strategy that converts the draft into a fault schedule. */
-  readonly strategy: Strategy;
-  /** The mutated draft, or null to generate the draft from the seed and case index. */
-  readonly draft: Draft | null;
-  /** The index of the case that was mutated, or null for a fresh case. */
-  readonly parent: number | null;
-  /**
-   * For servers: the case's scenario, or null for a random one. The result of a probe must
-   * include its `observation`. Default: none.
-   */
-  readonly assigned?: {
-    readonly family?: string;
-    readonly scenario: Scenario | null;
-    readonly isProbe: boolean;
-  };
+  readonly family?: string;
+  /** Null for a random scenario. */
+  readonly scenario: Scenario | null;
+  /** The result of a probe must include its `observation`. */
+  readonly isProbe: boolean;
 }
 
 /** Returns the generator's strategies. Repeated entries give a strategy more weight. */
-export function strategiesOf({ settings }: Generator): readonly Strategy[] {
+function strategiesOf({ settings }: Generator): readonly Strategy[] {
   const supported = supportedStrategies(settings);
-  const isSupported = (arm: CampaignStrategy): arm is Strategy =>
-    arm !== NOVELTY && supported.includes(arm);
+  const isSupported = (name: Strategy): boolean => supported.includes(name);
   const requested = settings.strategies?.filter(isSupported) ?? [];
   return requested.length > 0 ? requested : PORTFOLIO.filter(isSupported);
 }
@@ -140,26 +122,20 @@ export function supportedStrategies(
   if (interpret !== undefined)
     return STRATEGIES.filter((name) => name !== 'pct' && !hasTriggers(name));
   // The other strategies reorder individual messages, which requires control of the schedule.
-  return ['random-walk', 'triggers', 'scenes', 'everything'];
+  return ['random-walk', 'triggers', 'scenes'];
 }
 
 /**
  * Selects a case's strategy by hashing its index. A shard runs every n-th case, so with round-robin
  * it might never use some strategies.
  */
-function strategyOf(generator: Generator, seed: number, index: number): Strategy {
+export function strategyOf(generator: Generator, seed: number, index: number): Strategy {
   const hash = newHash();
   mixWide(hash, seed);
   mix(hash, index);
   const strategies = strategiesOf(generator);
   mix(hash, strategies.length);
   return strategies[(hashNumber(hash) >>> 0) % strategies.length] ?? 'random-walk';
-}
-
-/** Returns the plan of a case without coverage feedback. */
-export function defaultPlan(generator: Generator, seed: number, index: number): Plan {
-  const strategy = strategyOf(generator, seed, index);
-  return { arm: strategy, strategy, draft: null, parent: null };
 }
 
 function interpreterOf(settings: GeneratorSettings): Interpret {
@@ -187,10 +163,7 @@ function withConnectionModes(scenario: Scenario): Scenario {
   return { ...scenario, faults: sample(faults, scenario.seed, 0xc044) };
 }
 
-/**
- * Generates case `index` for a seed. If `plan` is null (the default), the seed and index determine
- * the strategy and draft.
- */
+/** Generates case `index` for a seed. The scenario of `plan`, if it has one, replaces the random one. */
 export function generateCase(
   generator: Generator,
   seed: number,
@@ -200,15 +173,14 @@ export function generateCase(
   const { replicas, faults, hasSockets = false, guarantees, workload } = generator.settings;
   const interpreter = interpreterOf(generator.settings);
   const mayBeDense = allowsDenseCases(generator.settings);
-  const { arm, strategy, draft, assigned } = plan ?? defaultPlan(generator, seed, index);
+  const strategy = strategyOf(generator, seed, index);
   return {
     arbitrary: generator.arbitrary,
-    draft: draft ?? generateDraft(generator, seed, index),
+    draft: generateDraft(generator, seed, index),
     strategy,
-    arm,
-    family: assigned?.family,
+    family: plan?.family,
     interpret(candidate) {
-      if (assigned?.scenario) return assigned.scenario;
+      if (plan?.scenario) return plan.scenario;
       const scenario = {
         ...interpreter(candidate, { replicas, faults, strategy, index, mayBeDense }),
         ...(guarantees && { guarantees }),

@@ -32,7 +32,6 @@ import {
   writers,
 } from './schedules.ts';
 import type { Strategy } from './strategies.ts';
-import { KNOBS_MAX } from './draft.ts';
 import type { ScenarioParts, Stage } from './stage.ts';
 import { allowsFault, crashKindsOf, stageOf, withinDownLimit } from './stage.ts';
 
@@ -370,14 +369,14 @@ function strategyNoise(
   knobs: Knobs,
   supported: WorkloadSettings['noise'],
 ): Scenario['noise'] {
-  if (strategy !== 'pos' && strategy !== 'pct' && strategy !== 'delay-bounded')
+  if (strategy !== 'pct' && strategy !== 'delay-bounded')
     return noiseFor(knobs, supported);
   const delay = 1 + (knobs.delay % (DELAY_MS.length - 1));
   const noise = noiseFor(
     { ...knobs, delay },
     supported.filter((knob) => knob === 'delayMsMax'),
   );
-  return noise === null || strategy === 'pos' ? noise : { ...noise, pattern: strategy };
+  return noise && { ...noise, pattern: strategy };
 }
 
 /** Background delays must stay far below the timeouts of servers. The `delay` fault exceeds them. */
@@ -385,16 +384,14 @@ const SERVER_DELAY_MS_MAX = 10;
 
 function randomScenario(
   workload: WorkloadSettings,
-  generated: Draft,
+  draft: Draft,
   context: InterpretContext,
 ): Scenario {
   const { operations, triggers, runsServers = false, failoverMs = 0 } = workload;
   const { replicas } = context;
   // A system that declares no triggers gets a fixed mix of scripted and random cases.
-  const fixedMix = generated.seed % 4 === 3 ? 'random-walk' : 'scenes';
+  const fixedMix = draft.seed % 4 === 3 ? 'random-walk' : 'scenes';
   const strategy = triggers === undefined ? fixedMix : context.strategy;
-  const allKinds = { ...generated.knobs, faultKinds: KNOBS_MAX.faultKinds, mix: [1] };
-  const draft = strategy === 'everything' ? { ...generated, knobs: allKinds } : generated;
   const timed = generateFaults(workload, draft, context);
   // Elections and many log lines occur only because of another fault.
   const events =

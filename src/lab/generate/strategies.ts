@@ -11,44 +11,18 @@
  *   Rakamaric, POPL 2011).
  * - `pct`: every link has a priority, and at a few points one link falls behind all others
  *   (Burckhardt et al., ASPLOS 2010, applied to links instead of threads).
- * - `pos`: every message has an independent random priority, modeled as a delay (Yuan, Yang and Gu,
- *   CAV 2018).
  * - `scenes`: scripted compound faults, such as isolating the leader while the other replicas
  *   continue.
- * - `everything`: a random walk with every fault and operation kind enabled. The other strategies
- *   disable a random subset in each case (swarm testing; Groce et al., ISSTA 2012).
  *
- * The default portfolio omits `pos` and `everything`, because neither finds any bug in the mutation
- * benchmark much faster.
+ * Each case disables a random subset of the fault and operation kinds (swarm testing; Groce et al.,
+ * ISSTA 2012).
  */
-export const STRATEGIES = [
-  'random-walk',
-  'triggers',
-  'delay-bounded',
-  'pct',
-  'pos',
-  'scenes',
-  'everything',
-] as const;
+export const STRATEGIES = ['random-walk', 'triggers', 'delay-bounded', 'pct', 'scenes'] as const;
 /** The name of a strategy in `STRATEGIES`. */
 export type Strategy = (typeof STRATEGIES)[number];
 
-/**
- * The coverage-guided strategy, which mutates cases of any strategy that reached new coverage.
- *
- * It is not in the default portfolio. It reaches 50% more abstract states on unmodified kvpaxos,
- * but does not find bugs faster overall. Disk corruption bugs are found slightly earlier. Bugs that
- * need compound faults are found later, because `scenes` gets half as many cases.
- */
-export const NOVELTY = 'novelty';
-
-/**
- * All strategies that a campaign accepts: `STRATEGIES` and `novelty`. Including `novelty` makes the
- * campaign coverage-guided, so strategies that reach more new coverage get more cases.
- */
-export const CAMPAIGN_STRATEGIES = [...STRATEGIES, NOVELTY] as const;
-/** The name of a strategy that a campaign accepts, including `novelty`. */
-export type CampaignStrategy = (typeof CAMPAIGN_STRATEGIES)[number];
+/** The strategies of releases up to 0.8.0 that found no bug faster than the default mix. */
+export const REMOVED_STRATEGIES: readonly string[] = ['novelty', 'pos', 'everything'];
 
 /**
  * The default mix of strategies. `scenes` (scripted combinations of faults) is listed three times

@@ -16,7 +16,7 @@ import type { NodeFile, RunOutcome } from './outcome.ts';
 export { maskError, maskSecrets, rememberSecrets } from 'linlab/porcupine/internal/text';
 
 /** A replay or a resumed campaign reads these fields again, so it must be able to restore them. */
-const INPUT_FIELDS = new Set(['system', 'systemGiven', 'observations', 'knowledge', 'planStart']);
+const INPUT_FIELDS = new Set(['system', 'systemGiven', 'observations', 'planStart']);
 /** As strings, these fields are linlab's own tags and paths, which must work whatever they contain. */
 const OWN_FIELDS = new Set(['format', 'scenario', 'run', 'out']);
 

@@ -10,7 +10,7 @@ import { betterExample } from '../../lab/campaign/statistics/example.ts';
 import type { ChosenFaults } from '../../lab/campaign/options.ts';
 import type { SearchLimits } from '../../lab/generate/generate.ts';
 import { DEFAULT_LIMITS } from '../../lab/generate/generate.ts';
-import type { CampaignStrategy } from '../../lab/generate/strategies.ts';
+import type { Strategy } from '../../lab/generate/strategies.ts';
 import { saveStartLogsIn } from '../../lab/run/start-logs.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { attend } from '../attend.ts';
@@ -79,7 +79,7 @@ export interface CampaignConfig
   /** Identifies the campaign uniquely across machines. A resumed campaign keeps its ID. */
   readonly id: string;
   /** The strategies that generate cases. */
-  readonly strategies: readonly CampaignStrategy[];
+  readonly strategies: readonly Strategy[];
   /** The fault names passed to `--faults`. */
   readonly faultsNamed?: readonly string[];
   /** The `--system` argument as the user typed it. */

@@ -50,7 +50,6 @@ const STARTING: Progress = {
   marks: 0,
   states: 0,
   chanceOfNew: null,
-  strategies: {},
   verdicts: { linearizable: 0, holds: 0, violation: 0, unknown: 0 },
 };
 

@@ -84,7 +84,7 @@ export function newCheckpointer(
   let last: CampaignState | null = null;
   const save = (state: CampaignState): void => {
     const spentMs = earlierMs + performance.now() - startedAt;
-    const { sum, runningMs, knowledge, observations, planStart, others } = state;
+    const { sum, runningMs, observations, planStart, others } = state;
     const findings = findingOutputs(io, folder);
     // The directory also has the unfinished cases, which run again.
     const unknowns = unknownOutputs(io, folder.path, state.unknowns);
@@ -92,7 +92,6 @@ export function newCheckpointer(
       spentMs,
       runningMs,
       sum,
-      knowledge,
       observations,
       planStart,
       planVersion: planStart === undefined ? undefined : PLAN_VERSION,
@@ -179,7 +178,6 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
     spentMs,
     runningMs,
     sum,
-    knowledge,
     observations,
     planStart,
     planVersion: _planVersion,
@@ -198,7 +196,6 @@ export async function loadResumable(io: Workspace, folder: string): Promise<Resu
     findings,
     others,
     unknowns,
-    knowledge,
     observations,
     planStart,
   };

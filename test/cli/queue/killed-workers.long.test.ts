@@ -61,21 +61,4 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
     expect(expected.findings.length).toBeGreaterThan(0);
     expect(await redis.batches()).toEqual([]);
   });
-
-  // The campaign must run more than 256 cases (one epoch) before coverage feedback starts.
-  it('gives the same result with the novelty strategy when a worker is killed', async () => {
-    const cases = ['--seed', '11', '--cases', '330', '--strategy', 'novelty', '--json'];
-    const argv = ['run', '--host', 'sim', '--system', MUTANT, ...cases];
-    const localResult = await cli.run(...argv, '--workers', '1', '--out', 'here');
-    const running = cli.run(...argv, '--backend', redis.url, '--out', 'there');
-    const victim = startWorker();
-    await until(async () => (await redis.countCompleted()) > 8);
-    victim.kill('SIGKILL');
-    await victim.ended;
-    for (let index = 0; index < 2; index++) startWorker();
-    const baseline = normalizeCampaign(parseCampaign(localResult.stdout, 'stdout'));
-    expect(normalizeCampaign(parseCampaign((await running).stdout, 'stdout'))).toEqual(baseline);
-    expect(baseline.mix?.strategies['novelty']).toBeGreaterThan(0);
-    expect(await redis.batches()).toEqual([]);
-  });
 });

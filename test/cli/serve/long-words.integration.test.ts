@@ -44,7 +44,6 @@ const live: LiveOutput = {
     states: 0,
     chanceOfNew: null,
     verdicts: { linearizable: 1, holds: 0, violation: 0, unknown: 0 },
-    strategies: {},
   },
 };
 

@@ -28,15 +28,14 @@ const REQUEST = {
 
 /** Saves a state as a checkpoint and reads it again. Its findings have their own files, and stay. */
 export function roundTripState(state: CampaignState): CampaignState {
-  const { sum, runningMs, knowledge } = state;
+  const { sum, runningMs } = state;
   const noCases = { findings: [], others: [], unknowns: [] };
-  const file = { ...REQUEST, sum, runningMs, knowledge, ...noCases };
+  const file = { ...REQUEST, sum, runningMs, ...noCases };
   const parsed = parseProgress(JSON.stringify(file), 'progress.json');
   return {
     ...noCases,
     findings: state.findings,
     sum: parsed.sum,
     runningMs: parsed.runningMs,
-    knowledge: parsed.knowledge,
   };
 }

@@ -115,27 +115,6 @@ describe('generation strategies', () => {
     },
   );
 
-  test(
-    'the `everything` strategy uses more operation and fault kinds per case than random-walk',
-    { tags: 'slow' },
-    () => {
-      const hasAllOperationKinds = ({ clients }: Scenario): boolean => {
-        const allOperations = clients.flatMap(({ operations }) => operations);
-        return new Set(allOperations.map(({ operation: { kind } }) => kind)).size === 5;
-      };
-      const countFaultKinds = (strategy: Strategy): number => {
-        const kinds = casesOf(strategy).map(
-          ({ faults }) => new Set(faults.map(({ kind }) => kind)),
-        );
-        return kinds.reduce((sum, { size }) => sum + size, 0);
-      };
-      expect(fractionWhere('everything', hasAllOperationKinds)).toBeGreaterThan(
-        2 * fractionWhere('random-walk', hasAllOperationKinds),
-      );
-      expect(countFaultKinds('everything')).toBeGreaterThan(countFaultKinds('random-walk'));
-    },
-  );
-
   test('the `scenes` strategy usually includes a read-only client', () => {
     const hasReader = ({ clients }: Scenario): boolean =>
       clients.some(({ operations }) =>

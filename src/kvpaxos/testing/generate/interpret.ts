@@ -7,7 +7,6 @@ import type { Fault } from '../../../lab/faults/fault.ts';
 import type { ClientPlan, ClusterPlan, Scenario } from '../../../lab/scenario/scenario.ts';
 import { isDenseCase } from '../../../lab/generate/dense.ts';
 import type { Draft, Knobs } from '../../../lab/generate/draft.ts';
-import { KNOBS_MAX } from '../../../lab/generate/draft.ts';
 import type { Arbitrary } from '../../../lab/generate/draw.ts';
 import { chance, composite, sample } from '../../../lab/generate/draw.ts';
 import { faultContextOf } from '../../../lab/generate/faults.ts';
@@ -94,10 +93,7 @@ function generateFaults(
 }
 
 function knobsForStrategy(strategy: Strategy, draft: Draft, usesSpecialFaults: boolean): Knobs {
-  const { knobs } = draft;
-  if (strategy === 'scenes') return knobsForCompoundFault(draft, usesSpecialFaults);
-  if (strategy !== 'everything') return knobs;
-  return { ...knobs, mix: knobs.mix.map(() => 1), faultKinds: KNOBS_MAX.faultKinds };
+  return strategy === 'scenes' ? knobsForCompoundFault(draft, usesSpecialFaults) : draft.knobs;
 }
 
 function operationsMax({ values, commits, ttls, cluster }: Swarm): number {

@@ -129,39 +129,21 @@ function pctFaults({ faults }: Draft, context: FaultLimits): Arbitrary<Fault[]> 
   });
 }
 
-/**
- * Approximates partial order sampling (POS) with one fault that gives every message an independent
- * random delay.
- */
-const posFault = ({ horizonMs }: FaultLimits): Arbitrary<Fault> =>
-  oneOf(10, 30, 60, 120, 250).map((maxMs) => ({
-    kind: 'delay',
-    perMille: 1000,
-    maxMs,
-    atMs: 0,
-    forMs: horizonMs * 2,
-  }));
-
 function generateFaults(
   strategy: Strategy,
   draft: Draft,
   context: FaultLimits,
   usesSpecialFaults: boolean,
 ): Arbitrary<Fault[]> {
-  const randomWalk = (): Fault[] =>
-    draft.faults.flatMap((fault) => expandFaultDraft(fault, context));
   switch (strategy) {
     case 'random-walk':
-    case 'everything':
-      return fc.constant(randomWalk());
+      return fc.constant(draft.faults.flatMap((fault) => expandFaultDraft(fault, context)));
     case 'triggers':
       return fc.constant(draft.faults.flatMap((fault) => triggeredFaults(fault, context)));
     case 'delay-bounded':
       return fc.constant(delayBoundedFaults(draft, context));
     case 'pct':
       return pctFaults(draft, context);
-    case 'pos':
-      return posFault(context).map((delay) => [delay, ...randomWalk()]);
     case 'scenes':
       return oneOf(1, 2).map((count) =>
         draft.faults
@@ -218,7 +200,7 @@ export function generateDirectoryFaults(
  * message timing themselves. Disk latency is always kept.
  */
 export function noiseForStrategy(strategy: Strategy, knobs: Knobs, noise: Noise): Noise {
-  const isQuiet = strategy === 'delay-bounded' || strategy === 'pct' || strategy === 'pos';
+  const isQuiet = strategy === 'delay-bounded' || strategy === 'pct';
   // Noise usually disrupts the timing of scripted faults.
   const isMostlyQuiet = strategy === 'scenes' && knobs.drop + knobs.duplicate > 0;
   const isHalfQuiet = strategy === 'triggers' && knobs.drop % 2 === 0;

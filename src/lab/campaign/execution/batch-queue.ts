@@ -40,17 +40,11 @@ export function shouldStopCampaign(
 /**
  * Returns how many cases may have been dispatched in total after the next batch.
  *
- * Coverage is evaluated after each epoch (a block of `EPOCH_CASES` cases). If coverage can stop or
- * guide the campaign, a batch must not cross an epoch boundary. A coverage-guided campaign also
- * needs all results of one epoch before it starts the next.
+ * Coverage is evaluated after each epoch (a block of `EPOCH_CASES` cases). If coverage can stop the
+ * campaign, a batch must not cross an epoch boundary.
  */
-function dispatchLimit(
-  { casesMax, plateauChance }: DispatchLimits,
-  { novelty, sum }: Tally,
-  dispatchedCases: number,
-): number {
+function dispatchLimit({ casesMax, plateauChance }: DispatchLimits, dispatchedCases: number): number {
   const limit = casesMax ?? Infinity;
-  if (novelty !== null) return Math.min(limit, endOfEpoch(sum.cases));
   return plateauChance === null ? limit : Math.min(limit, endOfEpoch(dispatchedCases));
 }
 
@@ -65,7 +59,7 @@ function nextCases(
   size: number,
 ): number[] {
   if (shouldStopCampaign(request, tally)) return [];
-  const count = Math.min(size, dispatchLimit(request, tally, dispatchedCases) - dispatchedCases);
+  const count = Math.min(size, dispatchLimit(request, dispatchedCases) - dispatchedCases);
   const { index, of } = request.shard;
   return Array.from(
     { length: Math.max(0, count) },
@@ -110,13 +104,11 @@ export function newBatchQueue(request: DispatchLimits, backend: Backend, tally: 
       if (cases.length === 0) return;
       dispatchedCases += cases.length;
       unfinished++;
-      const { novelty } = tally;
-      const plans = novelty && cases.map((index) => novelty.plan(index));
-      const result = backend.run(cases, plans);
+      const result = backend.run(cases, null);
       // Ignore a rejection here. The campaign sees the error when this batch reaches the front of
       // the queue and its result is awaited.
       void result.then(onFinished, onFinished);
-      pendingBatches.push({ cases, plans, result });
+      pendingBatches.push({ cases, plans: null, result });
     }
   };
   const first = (): PendingBatch | null => {

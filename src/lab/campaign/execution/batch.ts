@@ -286,7 +286,7 @@ export function recordCase(
 ): MutableSum {
   const { outcome } = checkedRun;
   recordStates(sum.states, outcome.states, index);
-  recordMix(sum.mix, scenario, generatedCase.arm, outcome);
+  recordMix(sum.mix, scenario, generatedCase.strategy, outcome);
   recordServiceStats(sum.service, scenario, outcome);
   return mergeSum(sum, {
     ...sumOfCase(index, checkedRun),

@@ -59,7 +59,7 @@ function runOptionsOf(
   { generator, guarantees, watch }: BatchSettings,
   index: number,
   scenario: Scenario,
-  assigned: Plan['assigned'],
+  assigned: Plan | undefined,
 ): WatchOptions {
   return {
     hash: false,
@@ -95,8 +95,8 @@ export async function executeBatch(
   let feedback: Pick<BatchResult, 'observation' | 'missedPoint'> = {};
   for (const [position, index] of cases.entries()) {
     if (watch?.signal.aborted) break;
-    const generatedCase = generateCase(generator, seed, index, plans?.[position]);
-    const assigned = plans?.[position]?.assigned;
+    const assigned = plans?.[position];
+    const generatedCase = generateCase(generator, seed, index, assigned);
     const scenario = scenarioFrom(generatedCase, { seed, case: index });
     try {
       const options = runOptionsOf(settings, index, scenario, assigned);

@@ -5,7 +5,7 @@ import type { FaultKind } from '../../faults/fault.ts';
 import { listedKindOf } from '../../faults/fault.ts';
 import { composite, sample } from '../../generate/draw.ts';
 import type { Generator, Plan } from '../../generate/generate.ts';
-import { defaultPlan, generateScenario } from '../../generate/generate.ts';
+import { generateScenario } from '../../generate/generate.ts';
 import type { Entry } from '../../plan/entry.ts';
 import { openingTable } from '../../plan/opening.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
@@ -83,10 +83,7 @@ export function newExtraQueue(settings: Settings): BatchQueue {
       const scenario = signal.aborted ? null : nextScenario();
       if (scenario === null) return null;
       const index = shard.index - 1 + tally.sum.cases * shard.of;
-      const plan: Plan = {
-        ...defaultPlan(generator, seed, index),
-        assigned: { scenario, isProbe: false },
-      };
+      const plan: Plan = { scenario, isProbe: false };
       tally.extraCases++;
       onStart();
       return { cases: [index], plans: [plan], result: backend.run([index], [plan]) };

@@ -1,8 +1,7 @@
 // Runs the cases of a plan on any backend. Only the campaign's own process holds the plan. Workers
 // receive finished scenarios, and return the observations of the probes.
 
-import type { Generator, Plan } from '../../generate/generate.ts';
-import { defaultPlan } from '../../generate/generate.ts';
+import type { Plan } from '../../generate/generate.ts';
 import type { Observation } from '../../plan/observation.ts';
 import { NO_OBSERVATION } from '../../plan/observation.ts';
 import type { PlannedCase, Planner } from '../../plan/planner.ts';
@@ -13,8 +12,6 @@ import type { BatchResult } from './batch.ts';
 interface Settings {
   readonly backend: Backend;
   readonly planner: Planner;
-  readonly generator: Generator;
-  readonly seed: number;
   /** The observations that the planner needs, by case number. New ones are added. */
   readonly observations: Record<string, Observation>;
   readonly endsWithPlan: boolean;
@@ -43,11 +40,10 @@ export class PlannedBackend implements Backend {
 
   async run(
     [index = 0]: readonly number[],
-    plans: readonly Plan[] | null,
   ): Promise<BatchResult | null> {
     const dispatched = this.#dispatched.then(async () => {
       const planned = await this.#caseAt(index);
-      return { result: planned && this.#start(index, planned, plans?.[0]) };
+      return { result: planned && this.#start(index, planned) };
     });
     this.#dispatched = dispatched;
     return (await dispatched).result;
@@ -77,15 +73,11 @@ export class PlannedBackend implements Backend {
   #start(
     index: number,
     { family, entry, scenario }: PlannedCase,
-    given?: Plan,
   ): Promise<BatchResult | null> {
-    const { backend, generator, seed, observations, planner } = this.#settings;
+    const { backend, observations, planner } = this.#settings;
     const isAwaited = planner.awaits(index);
     const isProbe = entry?.expand !== undefined;
-    const plan: Plan = {
-      ...(given ?? defaultPlan(generator, seed, index)),
-      assigned: { family, scenario: scenario?.() ?? null, isProbe },
-    };
+    const plan: Plan = { family, scenario: scenario?.() ?? null, isProbe };
     const pending = backend.run([index], [plan]).then((result): BatchResult | null => {
       if (result === null) return null;
       if (!planner.settings.hasProbes) return { ...result, plans: [plan] };

@@ -8,15 +8,28 @@ import type { StatesSeen } from './discovery.ts';
 /** The strategy of each case that reached new coverage, by case index. */
 export type StrategyByCase = Readonly<Record<string, string>>;
 
-interface AttributedCoverage {
+interface SeenCoverage {
   readonly states: StatesSeen;
   readonly firstSeen: Readonly<Record<string, number>>;
+}
+
+interface AttributedCoverage extends SeenCoverage {
   readonly tellers: StrategyByCase;
 }
 
 /** Returns, for every coverage item, the index of the first case that reached it. */
-function firstCasesOf({ states, firstSeen }: Omit<AttributedCoverage, 'tellers'>): number[] {
+function firstCasesOf({ states, firstSeen }: SeenCoverage): number[] {
   return [...Object.values(states).map(([first]) => first), ...Object.values(firstSeen)];
+}
+
+/** Returns the cases of a batch that were the first to reach some coverage. `before` has all earlier batches. */
+export function casesWithNewCoverage(before: SeenCoverage, batch: SeenCoverage): Set<number> {
+  const cases = new Set<number>();
+  for (const [state, [first]] of Object.entries(batch.states))
+    if (before.states[state] === undefined) cases.add(first);
+  for (const [name, first] of Object.entries(batch.firstSeen))
+    if (before.firstSeen[name] === undefined) cases.add(first);
+  return cases;
 }
 
 /**

@@ -1,7 +1,7 @@
 // Counts the distribution of a campaign's cases by strategy, size, fault kind and operation kind.
 
 import type { RunOutcome } from '../../run/outcome.ts';
-import type { CampaignStrategy } from '../../generate/strategies.ts';
+import type { Strategy } from '../../generate/strategies.ts';
 import type { PlannedOperation, Scenario } from '../../scenario/scenario.ts';
 import { clusterSize } from '../../scenario/size.ts';
 import type { Counts } from './counts.ts';
@@ -97,7 +97,7 @@ export function recordFeatures(mix: MutableCaseMix, features: readonly string[])
 export function recordMix(
   mix: MutableCaseMix,
   scenario: Scenario,
-  strategy: CampaignStrategy,
+  strategy: Strategy,
   { faultPeriods }: RunOutcome,
 ): void {
   const { clients, faults } = scenario;

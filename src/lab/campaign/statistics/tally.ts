@@ -2,12 +2,9 @@
 
 import type { MutableSum, CaseStatistics } from '../execution/batch.ts';
 import { EMPTY_SUM, newSum, mergeSum } from '../execution/batch.ts';
-import type { Counts } from './counts.ts';
 import type { Discovery } from './discovery.ts';
 import { estimateDiscovery } from './discovery.ts';
-import type { NoveltySearch, NoveltyState } from '../execution/novelty.ts';
 import type { Finding, OtherFailure } from '../findings/finding.ts';
-import { newCoverageByStrategy } from './coverage-attribution.ts';
 import type { UnknownCase } from '../findings/unknown.ts';
 import type { Observation } from '../../plan/observation.ts';
 import type { Planner } from '../../plan/planner.ts';
@@ -22,8 +19,6 @@ export interface CampaignState {
   readonly others: readonly OtherFailure[];
   /** The first cases for which the checker reached no verdict. */
   readonly unknowns: readonly UnknownCase[];
-  /** The state of coverage-guided case generation, or null if the campaign does not use it. */
-  readonly knowledge: NoveltyState | null;
   /** For simulated servers: the observation of each probe of the plan, by case number. Default: none. */
   readonly observations?: Readonly<Record<string, Observation>> | undefined;
   /** For servers: the number of the plan's first case. Default: `0`. */
@@ -33,8 +28,6 @@ export interface CampaignState {
 /** The mutable state of a running campaign. */
 export interface Tally {
   sum: MutableSum;
-  /** Null if the campaign is not coverage-guided. */
-  readonly novelty: NoveltySearch | null;
   /** Null unless the campaign injects faults into servers. */
   readonly planner: Planner | null;
   readonly observations: Record<string, Observation>;
@@ -61,18 +54,16 @@ export interface Tally {
   extraCases: number;
   lastCaseAt: number;
   /** The cached discovery statistics and the time at which they were computed. */
-  discoveryCache: { readonly atMs: number; readonly seen: DiscoveryStats } | null;
+  discoveryCache: { readonly atMs: number; readonly seen: Discovery } | null;
 }
 
 export function newTally(
   before: CampaignState | null,
-  novelty: NoveltySearch | null,
   planner: Planner | null = null,
 ): Tally {
   const now = performance.now();
   return {
     sum: mergeSum(newSum(), before?.sum ?? EMPTY_SUM),
-    novelty,
     planner,
     observations: { ...before?.observations },
     findings: new Map(before?.findings.map((finding) => [finding.signature, finding])),
@@ -99,8 +90,7 @@ export function ratePerSecond(tally: Tally): number {
 }
 
 export function checkpointOf(tally: Tally): CampaignState {
-  const { sum, novelty } = tally;
-  const knowledge = novelty?.state() ?? null;
+  const { sum } = tally;
   const findings = [...tally.findings.values()];
   const unknowns = [...tally.unknowns.values()];
   const others = [...tally.others.values()];
@@ -111,7 +101,6 @@ export function checkpointOf(tally: Tally): CampaignState {
     findings,
     others,
     unknowns,
-    knowledge,
     ...(tally.planner && {
       observations: { ...tally.observations },
       planStart: tally.planner.settings.start,
@@ -130,19 +119,12 @@ export function frozenCheckpointOf(tally: Tally): CampaignState {
  */
 const DISCOVERY_CACHE_MS = 500;
 
-interface DiscoveryStats {
-  readonly states: Discovery;
-  /** The number of coverage items that each strategy reached first. */
-  readonly newCoverage: Counts;
-}
-
-export function cachedDiscovery(tally: Tally): DiscoveryStats {
+export function cachedDiscovery(tally: Tally): Discovery {
   const now = performance.now();
   const { discoveryCache, sum } = tally;
   if (discoveryCache !== null && now - discoveryCache.atMs < DISCOVERY_CACHE_MS)
     return discoveryCache.seen;
-  const states = estimateDiscovery(Object.values(sum.states), sum.cases);
-  const seen = { states, newCoverage: newCoverageByStrategy(sum) };
+  const seen = estimateDiscovery(Object.values(sum.states), sum.cases);
   tally.discoveryCache = { atMs: now, seen };
   return seen;
 }
