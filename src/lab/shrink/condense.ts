@@ -1,5 +1,5 @@
-// Builds a short scenario from some parts of a long run in real time. The parts keep their recorded
-// order, and the idle time between them is removed.
+// Builds a short scenario from some parts of a run in real time. The parts keep either their planned
+// schedule, or their recorded order without the idle time between them.
 
 import type { Fault } from '../faults/fault.ts';
 import { isLateTurn, stopPointOf, withoutEvents } from '../faults/fault.ts';
@@ -11,7 +11,8 @@ import { recordedEventsOf, withoutWait } from '../run/recorded-events.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import { swapReplicas } from './nearby.ts';
 import { createSpanRounder } from './order.ts';
-import type { TimedPart } from './timeline.ts';
+import type { TimedPart, Timeline } from './timeline.ts';
+import { activeClientsOf, excerptOf, isOperation } from './timeline.ts';
 
 /** The time that remains of a longer pause. A server may finish its work in the background. */
 const PAUSE_MS = 200;
@@ -70,6 +71,22 @@ function createIdleRemover(busy: readonly Span[]): <Timed extends Span>(span: Ti
   return (span) => {
     const cutMs = cuts.findLast(({ atMs }) => atMs <= span.fromMs)?.totalMs ?? 0;
     return { ...span, fromMs: span.fromMs - cutMs, toMs: span.toMs - cutMs };
+  };
+}
+
+/**
+ * Keeps the planned times, targets and triggers of the parts. Such a schedule follows the pace of the
+ * cluster, whereas a recorded order holds only if the next election takes as long.
+ */
+export function plannedExcerptOf(timeline: Timeline, kept: readonly TimedPart[]): Scenario {
+  const excerpt = excerptOf(timeline, kept);
+  const active = activeClientsOf(excerpt);
+  const endsWithClients = kept.some((each) => isOperation(each) && each.toMs >= timeline.violatedMs);
+  return {
+    // Without this field, the host would shorten the faults that the final checks have to follow.
+    ...(!endsWithClients && excerpt.faults.length > 0 && { backgroundMs: 0 }),
+    ...excerpt,
+    clients: active.length > 0 ? active : excerpt.clients.slice(0, 1),
   };
 }
 

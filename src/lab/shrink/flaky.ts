@@ -3,9 +3,11 @@
 
 import type { Operations } from '../run/operations.ts';
 import { mayBeSameFailure } from '../run/check-run.ts';
+import type { RunOptions } from '../run/outcome.ts';
 import type { Rate } from '../run/rate.ts';
 import { measureRate, failureRate } from '../run/rate.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { Timing } from './focus.ts';
 import { focusOnLongRun } from './focus.ts';
 import { sizeOf } from './parts.ts';
 import { runSequence } from './sequence.ts';
@@ -85,16 +87,21 @@ export interface FlakyShrinkResult {
   readonly failed?: FailedRun | undefined;
 }
 
-/**
- * Returns whether shrinking must stop, because it was aborted or the remaining time is needed for
- * the final measurement.
- */
-function isShortOfTime(
-  { msMax, times, elapsedMs, signal }: FlakyShrinkRequest,
-  { runs }: ShrinkState,
-): boolean {
-  const runMs = elapsedMs() / Math.max(1, runs);
-  return signal.aborted || elapsedMs() + Math.min(times * runMs, RATE_SHARE_MAX * msMax) >= msMax;
+/** In real time, the runs that measure the failure rate also supply the run for the report. */
+const REPORTED_RUN: RunOptions = { trace: true, hash: true, callSites: true };
+
+const meanRunMs = ({ elapsedMs }: FlakyShrinkRequest, { runs }: ShrinkState): number =>
+  elapsedMs() / Math.max(1, runs);
+
+/** Returns whether shrinking was aborted, or a further run would probably end after the time limit. */
+const isOver = (request: FlakyShrinkRequest, state: ShrinkState, reservedMs = 0): boolean =>
+  request.signal.aborted ||
+  request.elapsedMs() + meanRunMs(request, state) + reservedMs >= request.msMax;
+
+/** Returns whether the remaining time is needed for the final measurement. */
+function isShortOfTime(request: FlakyShrinkRequest, state: ShrinkState): boolean {
+  const { times, msMax } = request;
+  return isOver(request, state, Math.min(times * meanRunMs(request, state), RATE_SHARE_MAX * msMax));
 }
 
 /**
@@ -116,14 +123,18 @@ function smallestConflicts({ conflicts }: ShrinkState): Scenario[] {
 async function confirmSmallest(
   state: ShrinkState,
   request: FlakyShrinkRequest,
-  isOver: () => boolean,
 ): Promise<{ readonly scenario: Scenario; readonly rate: Rate } | null> {
-  const acceptedEntries = [...state.resultCache].filter(([, reproduces]) => reproduces).reverse();
-  const earlier = acceptedEntries.map(([text]) => JSON.parse(text) as Scenario);
-  for (const scenario of [state.current, ...earlier]) {
-    const attempt = (): Promise<boolean> => runOnce(state, scenario);
+  const { current, resultCache } = state;
+  const currentText = JSON.stringify(current);
+  const acceptedEntries = [...resultCache].filter(([, reproduces]) => reproduces).reverse();
+  const earlier = acceptedEntries.map(([text]) =>
+    text === currentText ? current : (JSON.parse(text) as Scenario),
+  );
+  const options = request.isRealTime ? REPORTED_RUN : undefined;
+  for (const scenario of [current, ...earlier]) {
+    const attempt = (): Promise<boolean> => runOnce(state, scenario, options);
     const remainingRuns = Math.min(request.times, request.runsMax - state.runs);
-    const { runs, reproduced } = await measureRate(attempt, remainingRuns, isOver);
+    const { runs, reproduced } = await measureRate(attempt, remainingRuns, () => isOver(request, state));
     if (reproduced > 0) return { scenario, rate: failureRate(reproduced, runs) };
     const tally = tallyOf(state, scenario);
     // No budget is left for new runs, so report the rate observed during shrinking.
@@ -169,8 +180,7 @@ export async function shrinkFlaky(
   request: FlakyShrinkRequest & Partial<Pick<ShrinkState, 'onError'>>,
 ): Promise<FlakyShrinkResult | null> {
   const { scenario, signature, guarantees, execute, operations = null, shrinking } = request;
-  const { times, runsMax, msMax, elapsedMs, signal, isRealTime = false } = request;
-  const isOver = (): boolean => signal.aborted || elapsedMs() >= msMax;
+  const { times, runsMax, msMax, elapsedMs, isRealTime = false } = request;
   const target = { signature, guarantees, statesMax: request.statesMax };
   const state: ShrinkState = newShrinkState(
     scenario,
@@ -188,22 +198,22 @@ export async function shrinkFlaky(
   state.lastFailedRun = knownFailure;
   const attempt = (): Promise<boolean> => runOnce(state, state.current);
   const rateBefore =
-    knownFailure === null ? await measureRate(attempt, initialRuns, isOver) : failureRate(1, 1);
+    knownFailure === null ? await measureRate(attempt, initialRuns, () => isOver(request, state)) : failureRate(1, 1);
   if (rateBefore.reproduced === 0) return null;
   state.runsMax = Math.max(state.runs, runsMax - times);
-  const original = state.current;
-  // A stalled run takes long because of its timeouts, however few parts it has.
-  if (knownFailure && (isLong(original) || knownFailure.judgement.anomaly === 'liveness')) {
-    const { virtualMs } = knownFailure.outcome;
-    state.isOutOfTime = isOver;
-    await runPass(state, () => focusOnLongRun(state, knownFailure));
-    if (state.current === original && elapsedMs() + times * virtualMs > msMax) return null;
-  }
   state.isOutOfTime = () => isShortOfTime(request, state);
-  if (state.current !== original) await runPass(state, shrinkExcerpt);
+  let timing: Timing | null = null;
+  // A stalled run takes long because of its timeouts, however few parts it has.
+  if (knownFailure && (isLong(scenario) || knownFailure.judgement.anomaly === 'liveness')) {
+    timing = await runPass(state, () => focusOnLongRun(state, knownFailure));
+    if (timing === null && elapsedMs() + times * knownFailure.outcome.virtualMs > msMax) return null;
+  }
+  if (timing !== null) await runPass(state, () => shrinkExcerpt(state, timing));
   else await runPass(state, () => reduce(state, request, rateBefore.reproduced / rateBefore.runs));
   const finished = !isBudgetExhausted(state);
-  const smallest = await confirmSmallest(state, request, isOver);
+  // The reported run needs its final reads, which a pass may have ignored.
+  state.execute = execute;
+  const smallest = await confirmSmallest(state, request);
   const { provenance } = scenario;
   const metadata = provenance === undefined ? {} : { provenance };
   const { runs } = state;

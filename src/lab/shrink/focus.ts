@@ -4,11 +4,11 @@
 import { listedKindOf, turnOf } from '../faults/fault.ts';
 import type { LeaderChange } from '../run/observations.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { condense } from './condense.ts';
+import { condense, plannedExcerptOf } from './condense.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import { swapReplicas } from './nearby.ts';
 import type { FailedRun, ShrinkState } from './state.ts';
-import { tryCandidates } from './state.ts';
+import { tryCandidate, tryCandidates } from './state.ts';
 import type { TimedPart, Timeline } from './timeline.ts';
 import { excerptOf, isBackground, isOperation, startAtOnce, timelineOf } from './timeline.ts';
 
@@ -26,6 +26,9 @@ const LEAD_MS = 300;
 
 /** The sizes of the excerpts of a long run: operations on the violation's key, and bursts of faults. */
 const EXCERPT = { few: 10, many: 40, bursts: 3 } as const;
+
+/** A planned schedule keeps its pauses, so it is tried only if its clients and faults ended within this time. */
+const PLANNED_MS_MAX = 15_000;
 
 /** Returns the parts, starting with those that are closest in time to the violation. */
 export function nearestFirst({ parts, violatedMs }: Timeline): TimedPart[] {
@@ -135,9 +138,15 @@ function silenceMsOf(operations: readonly TimedPart[]): number {
   return Math.min(...new Map(answers.map(({ node, toMs }) => [node, toMs])).values());
 }
 
-/** Returns selections from a long run, roughly in the order of their cost. */
-function longRunSelections(state: ShrinkState, run: FailedRun): TimedPart[][] {
-  const timeline = timelineOf(state.current, run);
+/** Whether an excerpt of a run in real time has the planned schedule of its parts, or their recorded order. */
+export type Timing = 'planned' | 'recorded';
+
+/** Returns selections from a long run for each timing, roughly in the order of their cost. */
+function longRunSelections(
+  state: ShrinkState,
+  run: FailedRun,
+  timeline: Timeline,
+): Record<Timing, TimedPart[][]> {
   const { keys, violatedMs } = timeline;
   const begun = run.outcome.faultPeriods.map(({ fault }) => state.current.faults[fault]);
   const hasKey = ({ part }: TimedPart): boolean =>
@@ -179,24 +188,38 @@ function longRunSelections(state: ShrinkState, run: FailedRun): TimedPart[][] {
   const lastMs = Math.max(...done.filter(isWrite).map(({ toMs }) => toMs));
   const next = parts.findLast((each) => each.isOk && isWrite(each) && each.fromMs > lastMs);
   const widest = later.reduce((most, burst) => (burst.length > most.length ? burst : most), []);
-  return [
-    [...few, ...(later[0] ?? bursts[0] ?? [])],
-    ...(widest.length > 1 ? [[...done, ...(next ? [next] : []), ...widest]] : []),
-    [...many, ...near],
-    [...many, ...oneOfEachKind(later).flat()],
-    [...many, ...load, ...near],
-    [...onKey, ...bursts.flat()],
-    parts,
-  ]
-    .map((kept) => [...new Set([...kept, ...turns])])
-    .filter((kept) => kept.length < timeline.parts.length);
+  const complete = (selections: TimedPart[][]): TimedPart[][] =>
+    selections
+      .map((kept) => [...new Set([...kept, ...turns])])
+      .filter((kept) => kept.length < timeline.parts.length);
+  // Any node may win the next election, so all writes on the key stay, including those that have failed.
+  const planned = [suspects, onKey].map((operations) => [...operations, ...bursts.flat()]);
+  return {
+    planned: keys.size > 0 && run.outcome.virtualMs <= PLANNED_MS_MAX ? complete(planned) : [],
+    recorded: complete([
+      [...few, ...(later[0] ?? bursts[0] ?? [])],
+      ...(widest.length > 1 ? [[...done, ...(next ? [next] : []), ...widest]] : []),
+      [...many, ...near],
+      [...many, ...oneOfEachKind(later).flat()],
+      [...many, ...load, ...near],
+      [...onKey, ...bursts.flat()],
+      parts,
+    ]),
+  };
 }
 
-/** Like `focusOnViolation`, for a run in real time that is too long to repeat. */
-export const focusOnLongRun = (state: ShrinkState, run: FailedRun): Promise<void> =>
-  tryCandidates(
-    state,
-    longRunSelections(state, run).map((kept) =>
-      condense(state.current, run.outcome, kept, state.shrinking),
-    ),
-  );
+/**
+ * Like `focusOnViolation`, for a run in real time that is too long to repeat. Returns the timing of the
+ * excerpt that has failed, or null if none has.
+ */
+export async function focusOnLongRun(state: ShrinkState, run: FailedRun): Promise<Timing | null> {
+  const { current, shrinking } = state;
+  const timeline = timelineOf(current, run);
+  const { planned, recorded } = longRunSelections(state, run, timeline);
+  for (const kept of planned)
+    if (await tryCandidate(state, plannedExcerptOf(timeline, kept))) return 'planned';
+  for (const kept of recorded)
+    if (await tryCandidate(state, condense(current, run.outcome, kept, shrinking)))
+      return 'recorded';
+  return null;
+}

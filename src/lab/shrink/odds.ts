@@ -6,7 +6,8 @@
 // parts then fails only sometimes, so a pass is weak evidence, and each retry gets another seed.
 
 import type { Scenario } from '../scenario/scenario.ts';
-import { condense } from './condense.ts';
+import { condense, plannedExcerptOf } from './condense.ts';
+import type { Timing } from './focus.ts';
 import { nearestFirst } from './focus.ts';
 import { countParts } from './parts.ts';
 import type { ShrinkState } from './state.ts';
@@ -78,17 +79,19 @@ function tryWithNewSeed(state: ShrinkState, variants: readonly Scenario[]): Prom
   }
 }
 
+/** For runs in real time, `runs` is the timing of the candidates. */
 export async function removeUnneeded(
   state: ShrinkState,
-  runs: 'stable' | 'chaotic' | 'real-time',
+  runs: 'stable' | 'chaotic' | Timing,
 ): Promise<void> {
+  const isRealTime = runs === 'planned' || runs === 'recorded';
   let evidence: number[] = [];
   while (!isBudgetExhausted(state)) {
     const run = await currentRun(state);
     if (run === null) return;
     const timeline = timelineOf(state.current, run);
     const startsMs = timeline.parts.map(({ fromMs }) => fromMs).filter((ms) => ms > 1);
-    const startsLate = runs !== 'real-time' && Math.min(...startsMs) > IDLE_MS;
+    const startsLate = !isRealTime && Math.min(...startsMs) > IDLE_MS;
     if (startsLate && (await tryCandidate(state, startAtOnce(state.current)))) continue;
     const { removed, chance } = selectRemoval(suspectsOf(timeline, evidence));
     if (removed.length === 0) return;
@@ -96,9 +99,11 @@ export async function removeUnneeded(
     const isKept = (_: unknown, index: number): boolean => !indexes.has(index);
     const kept = timeline.parts.filter(isKept);
     const [plain, merged = plain] =
-      runs === 'real-time'
+      runs === 'recorded'
         ? [condense(state.current, run.outcome, kept, state.shrinking)]
-        : [excerptOf(timeline, kept), mergeFaults(timeline, kept)];
+        : runs === 'planned'
+          ? [plannedExcerptOf(timeline, kept)]
+          : [excerptOf(timeline, kept), mergeFaults(timeline, kept)];
     const rate = runs === 'chaotic' && timeline.parts.length > FEW_PARTS ? CHAOTIC_RATE : 1;
     const isAccepted =
       rate < 1

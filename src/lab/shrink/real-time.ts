@@ -4,14 +4,15 @@
 import { sessionMapping } from '../run/guarantees.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { reduceToConflict } from './conflict.ts';
+import type { Timing } from './focus.ts';
 import { focusOnLongRun } from './focus.ts';
 import { removeUnneeded } from './odds.ts';
 import { withRecordedOrder, withoutProbes } from './order.ts';
 import { countParts, sizeOf } from './parts.ts';
-import { hasManyOperations } from './passes.ts';
 import { runSequence } from './sequence.ts';
 import type { FailedRun, ShrinkState } from './state.ts';
 import { isBudgetExhausted, runOnce } from './state.ts';
+import { activeClientsOf } from './timeline.ts';
 import { RUNS_TO_ACCEPT_MIN } from './sequential-test.ts';
 import { checkInterruptibly } from '../run/interruptible-check.ts';
 
@@ -20,12 +21,8 @@ import { checkInterruptibly } from '../run/interruptible-check.ts';
  * a client contacts matters to the system.
  */
 export function dropIdleClients(state: ShrinkState): void {
-  const { clients, replicas } = state.current;
-  const activeClients = clients
-    .map((plan, index) => ({ firstReplica: index % replicas, ...plan }))
-    .filter(({ operations }) => operations.length > 0);
-  if (activeClients.length < clients.length)
-    state.current = { ...state.current, clients: activeClients };
+  const clients = activeClientsOf(state.current);
+  if (clients.length < state.current.clients.length) state.current = { ...state.current, clients };
 }
 
 /**
@@ -98,19 +95,20 @@ const MANY_FAULTS = 10;
 
 /** Returns whether a scenario must get shorter before any run is spent on a failure rate. */
 export const isLong = (scenario: Scenario): boolean =>
-  hasManyOperations(scenario) || scenario.faults.length >= MANY_FAULTS;
+  countParts(scenario) > READABLE_PARTS || scenario.faults.length >= MANY_FAULTS;
 
 /** Shrinks an excerpt of a long run. One failing run accepts a candidate, and two once it is readable. */
-export async function shrinkExcerpt(state: ShrinkState): Promise<void> {
+export async function shrinkExcerpt(state: ShrinkState, first: Timing): Promise<void> {
   const isReadable = (): boolean => countParts(state.current) <= READABLE_PARTS;
   state.decide = async (attempt) =>
     (await attempt()) === true && (!isReadable() || (await attempt()) === true);
+  let timing = first;
   let before: Scenario;
   do {
     before = state.current;
     const run = state.failedRuns.get(before);
-    if (run && isLong(before)) await focusOnLongRun(state, run);
-    await removeUnneeded(state, 'real-time');
+    if (run && isLong(before)) timing = (await focusOnLongRun(state, run)) ?? timing;
+    await removeUnneeded(state, timing);
   } while (state.current !== before && !isReadable());
   state.repetition = 'excerpt';
   await runSequence(state);

@@ -205,9 +205,9 @@ async function runForSignature(
  * Runs a scenario once, even if the budget is exhausted, and returns whether it reproduced the
  * target failure.
  */
-export async function runOnce(state: ShrinkState, scenario: Scenario): Promise<boolean> {
+export async function runOnce(state: ShrinkState, scenario: Scenario, options?: RunOptions): Promise<boolean> {
   state.runs++;
-  const signature = await runForSignature(state, scenario);
+  const signature = await runForSignature(state, scenario, options);
   const isMatch = accepts(state, signature);
   const { runs, reproduced } = tallyOf(state, scenario);
   const tally = { runs: runs + 1, reproduced: reproduced + (isMatch ? 1 : 0) };

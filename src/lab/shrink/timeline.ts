@@ -120,14 +120,15 @@ const isScheduled = (fault: Fault): boolean => (fault.after ?? stopPointOf(fault
 /** A fault that starts with the run is a condition for all other parts, such as a slow network. */
 export const isBackground = (fault: Fault): boolean => fault.atMs === 0 && isScheduled(fault);
 
-/**
- * Removes idle clients and the time before the first operation or fault. The other clients keep
- * their nodes.
- */
-export function startAtOnce(scenario: Scenario): Scenario {
-  const active = scenario.clients
-    .map((plan, client): ClientPlan => ({ firstReplica: client % scenario.replicas, ...plan }))
+/** Returns the clients that have operations. They keep their nodes. */
+export const activeClientsOf = ({ clients, replicas }: Scenario): ClientPlan[] =>
+  clients
+    .map((plan, client): ClientPlan => ({ firstReplica: client % replicas, ...plan }))
     .filter(({ operations }) => operations.length > 0);
+
+/** Removes idle clients and the time before the first operation or fault. */
+export function startAtOnce(scenario: Scenario): Scenario {
+  const active = activeClientsOf(scenario);
   if (active.length === 0) return scenario;
   const isMovable = ({ after, atMs }: Fault): boolean => after === undefined && atMs > 0;
   const countsFromStart = (

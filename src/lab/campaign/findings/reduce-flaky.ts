@@ -1,6 +1,8 @@
 // Shrinks a failure whose runs differ. A candidate must fail in several runs, and the finding gets a
 // failure rate in place of an expected trace.
 
+import type { Repetition } from '../../run/determinism.ts';
+import type { RunOptions } from '../../run/outcome.ts';
 import { capabilitiesOf } from '../../run/system.ts';
 import { withoutOrigin } from '../../run/signature.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
@@ -33,8 +35,8 @@ const REPEATS: Readonly<Record<'virtual' | 'live', Repeats>> = {
 };
 
 /**
- * The limits on the attempts to reproduce a flaky failure with a trace. The time limit applies only
- * after `min` attempts, because the shrunk scenario is lost if none succeeds.
+ * The limits on the attempts to reproduce a flaky failure with a trace. In virtual time, the time limit
+ * applies only after `min` attempts, because the shrunk scenario is lost if none succeeds.
  */
 const TRACE_ATTEMPTS = { min: 10, max: 200, ms: 60_000, afterInterrupt: 3 } as const;
 
@@ -82,6 +84,9 @@ async function shrinkByRepeatedRuns(
   const shrinking = await system.shrinking?.();
   const isImpatient = mayBeImpatient(failure);
   const isStall = withoutOrigin(signature) === 'liveness';
+  // A real failure may not recur, so each run keeps the nodes' logs. A stall is another failure, and
+  // is not worth its full wait.
+  const liveOptions: RunOptions = { keepsFiles: true, purpose: { kind: 'screening', guarantees } };
   const startedAt = performance.now();
   // A result is worthless unless there is time to confirm it.
   const fullMs = isImpatient ? (judged?.outcome.failures.at(-1)?.atMs ?? 0) : 0;
@@ -99,7 +104,9 @@ async function shrinkByRepeatedRuns(
       // The recorded times of a patient run would make every candidate as slow, unless they are condensed.
       ...(run && (!isImpatient || isStall || isLong(scenario)) && { failed: run }),
       execute: (candidate, options) =>
-        (isImpatient ? impatient(running) : running).execute(candidate, options),
+        isImpatient
+          ? impatient(running).execute(candidate, options)
+          : running.execute(candidate, host === 'live' ? { ...liveOptions, ...options } : options),
       isRealTime: capabilitiesOf(system, host).followsOrder === true,
       runsMax: runsMax - nth * times,
       msMax: limitMs,
@@ -115,7 +122,7 @@ async function shrinkByRepeatedRuns(
 async function findingWithRate(
   failure: Failure,
   { scenario, run: recorded }: Start,
-  times: number,
+  { times, msMax }: Pick<Repeats, 'times' | 'msMax'>,
   runs: number,
   details: Pick<Finding, 'shrinkMs'> & Partial<Finding>,
 ): Promise<Finding | null> {
@@ -126,12 +133,23 @@ async function findingWithRate(
   const { failed, rate } = await repeat(
     isImpatient ? { ...failure, running: impatient(failure.running) } : failure,
     scenario,
-    (_, attempts, ms) => attempts >= times || ms > RATE_MS || isOver(),
+    (_, attempts, ms) => attempts >= times || ms > msMax || isOver(),
   );
   const run = isImpatient ? recorded : (failed ?? recorded);
   return (
     run && findingOf(failure, { scenario, runs, finished: false }, run, false, { ...details, rate })
   );
+}
+
+/** Repeats the result until it fails with a trace and the full wait. `leftMs` remain of the time limit. */
+function repeatWithTrace(failure: Failure, scenario: Scenario, leftMs: number): Promise<Repetition> {
+  const { min, max, ms: msMax, afterInterrupt } = TRACE_ATTEMPTS;
+  const runsMaxAt = (ms: number): number => {
+    if (failure.signal.aborted) return afterInterrupt;
+    if (failure.host === 'live') return ms > Math.min(msMax, leftMs) ? 1 : max;
+    return ms > msMax ? min : max;
+  };
+  return repeat(failure, scenario, ({ failed }, runs, ms) => failed !== null || runs >= runsMaxAt(ms));
 }
 
 /** `smaller` is a scenario that has failed once, and is tried before the original. */
@@ -140,7 +158,7 @@ export async function reduceFlaky(
   parting: string | null,
   smaller?: Scenario,
 ): Promise<Finding | null> {
-  const { system, host, signature, signal } = failure;
+  const { system, host, signature } = failure;
   const repeats = failure.repeats ?? REPEATS[host === 'live' ? 'live' : 'virtual'];
   const canShrink =
     host !== 'live' || capabilitiesOf(system, host).followsOrder || failure.repeats !== undefined;
@@ -154,21 +172,14 @@ export async function reduceFlaky(
         shrinkByRepeatedRuns(failure, starts, repeats),
       )
     : null;
-  const { max, ms: msMax, afterInterrupt } = TRACE_ATTEMPTS;
-  // A result that is still long, or that needs the full wait, is not worth many more minutes.
-  const isSlow = mayBeImpatient(failure) || (host === 'live' && shrunk && isLong(shrunk.scenario));
-  const min = isSlow ? 1 : TRACE_ATTEMPTS.min;
+  const leftMs = (): number => startedAt + repeats.msMax - performance.now();
+  const hasReportableRun =
+    capabilitiesOf(system, host).followsOrder === true && shrunk?.failed && !mayBeImpatient(failure);
   const traced =
-    shrunk &&
-    (await repeat(
-      failure,
-      shrunk.scenario,
-      ({ failed }, runs, ms) =>
-        failed !== null || runs >= (signal.aborted ? afterInterrupt : ms > msMax ? min : max),
-    ));
+    shrunk && !hasReportableRun ? await repeatWithTrace(failure, shrunk.scenario, leftMs()) : null;
   const details = { signature, parting, ...(shrunk && { rateBefore: shrunk.rateBefore }) };
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
-  const usesOwnRun = traced !== null && isLost(traced) && !mayBeImpatient(failure);
+  const usesOwnRun = traced === null || (isLost(traced) && !mayBeImpatient(failure));
   const shrunkRun = usesOwnRun ? shrunk?.failed : traced?.failed;
   if (shrunk && shrunkRun) {
     // The caller may have asked for repeated runs although they are identical.
@@ -181,5 +192,6 @@ export async function reduceFlaky(
     return findingOf(failure, shrunk, shrunkRun, isReplayable, { ...details, shrinkMs, rate });
   }
   const times = canShrink ? repeats.times : REPEAT_RUNS;
-  return findingWithRate(failure, start, times, shrunk?.runs ?? 0, { ...details, shrinkMs });
+  const limits = { times, msMax: host === 'live' ? Math.min(RATE_MS, leftMs()) : RATE_MS };
+  return findingWithRate(failure, start, limits, shrunk?.runs ?? 0, { ...details, shrinkMs });
 }
