@@ -11,7 +11,7 @@ import type { Timing } from './focus.ts';
 import { focusOnLongRun } from './focus.ts';
 import { sizeOf } from './parts.ts';
 import { runSequence } from './sequence.ts';
-import { dropIdleClients, isLong, selectBestReproduction, shrinkExcerpt } from './real-time.ts';
+import { dropIdleClients, isLong, preferOwnClients, selectBestReproduction, shrinkExcerpt } from './real-time.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import type { Execute, FailedRun, TargetFailure, ShrinkState } from './state.ts';
 import {
@@ -21,6 +21,7 @@ import {
   runPass,
   tryCandidates,
   tallyOf,
+  withSettings,
 } from './state.ts';
 import { createSequentialTest } from './sequential-test.ts';
 
@@ -90,18 +91,18 @@ export interface FlakyShrinkResult {
 /** In real time, the runs that measure the failure rate also supply the run for the report. */
 const REPORTED_RUN: RunOptions = { trace: true, hash: true, callSites: true };
 
-const meanRunMs = ({ elapsedMs }: FlakyShrinkRequest, { runs }: ShrinkState): number =>
+const meanRunMs = ({ elapsedMs }: FlakyShrinkRequest, runs: number): number =>
   elapsedMs() / Math.max(1, runs);
 
 /** Returns whether shrinking was aborted, or a further run would probably end after the time limit. */
-const isOver = (request: FlakyShrinkRequest, state: ShrinkState, reservedMs = 0): boolean =>
+const isOver = (request: FlakyShrinkRequest, runs: number, reservedMs = 0): boolean =>
   request.signal.aborted ||
-  request.elapsedMs() + meanRunMs(request, state) + reservedMs >= request.msMax;
+  request.elapsedMs() + meanRunMs(request, runs) + reservedMs >= request.msMax;
 
 /** Returns whether the remaining time is needed for the final measurement. */
-function isShortOfTime(request: FlakyShrinkRequest, state: ShrinkState): boolean {
+function isShortOfTime(request: FlakyShrinkRequest, runs: number): boolean {
   const { times, msMax } = request;
-  return isOver(request, state, Math.min(times * meanRunMs(request, state), RATE_SHARE_MAX * msMax));
+  return isOver(request, runs, Math.min(times * meanRunMs(request, runs), RATE_SHARE_MAX * msMax));
 }
 
 /**
@@ -134,7 +135,7 @@ async function confirmSmallest(
   for (const scenario of [current, ...earlier]) {
     const attempt = (): Promise<boolean> => runOnce(state, scenario, options);
     const remainingRuns = Math.min(request.times, request.runsMax - state.runs);
-    const { runs, reproduced } = await measureRate(attempt, remainingRuns, () => isOver(request, state));
+    const { runs, reproduced } = await measureRate(attempt, remainingRuns, () => isOver(request, state.runs));
     if (reproduced > 0) return { scenario, rate: failureRate(reproduced, runs) };
     const tally = tallyOf(state, scenario);
     // No budget is left for new runs, so report the rate observed during shrinking.
@@ -145,31 +146,35 @@ async function confirmSmallest(
   return null;
 }
 
-/**
- * Runs the shrink passes. `failureRate` is the fraction of runs in which the original scenario
- * failed.
- */
-async function reduce(
-  state: ShrinkState,
-  { isRealTime, times }: FlakyShrinkRequest,
-  failureRate: number,
-): Promise<void> {
-  if (isRealTime !== true || state.lastFailedRun === null) {
-    state.decide = createSequentialTest(failureRate, times);
-    await tryCandidates(state, smallestConflicts(state));
-    return runSequence(state);
-  }
-  const bestRate = await selectBestReproduction(state, state.lastFailedRun);
-  state.decide = createSequentialTest(bestRate, times);
+/** Runs the shrink passes on the reproduction of a run in real time that fails most often. */
+async function reduceInRealTime(state: ShrinkState, run: FailedRun, times: number): Promise<void> {
+  const bestRate = await selectBestReproduction(state, run);
   if (bestRate === 0) return;
   const { operations } = sizeOf(state.current);
-  await tryCandidates(
-    state,
-    smallestConflicts(state).filter((candidate) => sizeOf(candidate).operations < operations),
-  );
-  state.repetition = 'real-time';
-  await runSequence(state);
+  const conflicts = smallestConflicts(state).filter((each) => sizeOf(each).operations < operations);
+  const decide = createSequentialTest(bestRate, times);
+  await withSettings(state, { decide, repetition: 'real-time' }, async (tested) => {
+    await tryCandidates(tested, conflicts);
+    await runSequence(tested);
+  });
   dropIdleClients(state);
+}
+
+/** Runs the shrink passes. `rate` is the failure rate of the original scenario. */
+function reduce(
+  state: ShrinkState,
+  { isRealTime, failed = state.failedRuns.get(state.current), times }: FlakyShrinkRequest,
+  rate: Rate,
+): Promise<void> {
+  if (isRealTime && failed) {
+    const { run, execute } = preferOwnClients(state, failed);
+    return withSettings(state, { execute }, (own) => reduceInRealTime(own, run, times));
+  }
+  const decide = createSequentialTest(rate.reproduced / rate.runs, times);
+  return withSettings(state, { decide }, async (tested) => {
+    await tryCandidates(tested, smallestConflicts(tested));
+    await runSequence(tested);
+  });
 }
 
 /**
@@ -179,29 +184,21 @@ async function reduce(
 export async function shrinkFlaky(
   request: FlakyShrinkRequest & Partial<Pick<ShrinkState, 'onError'>>,
 ): Promise<FlakyShrinkResult | null> {
-  const { scenario, signature, guarantees, execute, operations = null, shrinking } = request;
-  const { times, runsMax, msMax, elapsedMs, isRealTime = false } = request;
-  const target = { signature, guarantees, statesMax: request.statesMax };
-  const state: ShrinkState = newShrinkState(
-    scenario,
-    target,
-    execute,
-    runsMax,
-    operations,
-    shrinking,
-  );
-  state.repetition = 'varying';
-  state.onError = request.onError ?? state.onError;
-  state.matchesTarget = (actual) => mayBeSameFailure(actual, signature);
+  const { scenario, signature, times, runsMax, msMax, elapsedMs, isRealTime = false } = request;
+  const state = newShrinkState(scenario, {
+    ...request,
+    // The last runs measure the failure rate of the result.
+    runsMax: runsMax - times,
+    repetition: 'varying',
+    matchesTarget: (actual) => mayBeSameFailure(actual, signature),
+    isOutOfTime: (runs) => isShortOfTime(request, runs),
+  });
   const initialRuns = Math.min(times, runsMax);
   const knownFailure = isRealTime ? (request.failed ?? null) : null;
-  state.lastFailedRun = knownFailure;
   const attempt = (): Promise<boolean> => runOnce(state, state.current);
   const rateBefore =
-    knownFailure === null ? await measureRate(attempt, initialRuns, () => isOver(request, state)) : failureRate(1, 1);
+    knownFailure === null ? await measureRate(attempt, initialRuns, () => isOver(request, state.runs)) : failureRate(1, 1);
   if (rateBefore.reproduced === 0) return null;
-  state.runsMax = Math.max(state.runs, runsMax - times);
-  state.isOutOfTime = () => isShortOfTime(request, state);
   let timing: Timing | null = null;
   // A stalled run takes long because of its timeouts, however few parts it has.
   if (knownFailure && (isLong(scenario) || knownFailure.judgement.anomaly === 'liveness')) {
@@ -209,10 +206,8 @@ export async function shrinkFlaky(
     if (timing === null && elapsedMs() + times * knownFailure.outcome.virtualMs > msMax) return null;
   }
   if (timing !== null) await runPass(state, () => shrinkExcerpt(state, timing));
-  else await runPass(state, () => reduce(state, request, rateBefore.reproduced / rateBefore.runs));
+  else await runPass(state, () => reduce(state, request, rateBefore));
   const finished = !isBudgetExhausted(state);
-  // The reported run needs its final reads, which a pass may have ignored.
-  state.execute = execute;
   const smallest = await confirmSmallest(state, request);
   const { provenance } = scenario;
   const metadata = provenance === undefined ? {} : { provenance };

@@ -3,7 +3,7 @@
 
 import type { Scenario } from '../scenario/scenario.ts';
 import type { ShrinkState } from './state.ts';
-import { compareSizes, runOnce } from './state.ts';
+import { compareSizes, runOnce, withSettings } from './state.ts';
 
 /**
  * Finds the smallest guess that also fails with the full wait, and returns whether none was wrong. It
@@ -24,16 +24,14 @@ async function confirmSmallest(state: ShrinkState, guesses: readonly Scenario[])
 }
 
 /** If a guess has misled `search`, it runs again from the smallest true failure, with the full wait. */
-export async function withGuesses(state: ShrinkState, search: () => Promise<void>): Promise<void> {
+export async function withGuesses(state: ShrinkState, search: (state: ShrinkState) => Promise<void>): Promise<void> {
   const guesses: Scenario[] = [];
-  state.guesses = guesses;
-  await search();
-  state.guesses = null;
+  await withSettings(state, { guesses }, search);
   for (const guess of guesses) {
     state.failedRuns.delete(guess);
     state.resultCache.delete(JSON.stringify(guess));
   }
   if (await confirmSmallest(state, guesses)) return;
   state.current = state.smallest;
-  await search();
+  await search(state);
 }

@@ -13,7 +13,7 @@ import { remapReplicas } from './replicas.ts';
 import { createChooser, rescheduleFault, rescheduleOperation } from './schedule.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import type { ShrinkState } from './state.ts';
-import { isBudgetExhausted, tryCandidate } from './state.ts';
+import { isBudgetExhausted, tryCandidate, withSettings } from './state.ts';
 
 /**
  * The search is skipped for a scenario with at most this many operations, faults and overrides in
@@ -139,12 +139,9 @@ function variationOf(scenario: Scenario, attempt: number, shrinking: ShrinkHooks
  * Performs a random walk over variations that reproduce the failure and are no larger. The current
  * scenario changes only if a smaller variation is found.
  */
-export async function searchNearby(state: ShrinkState): Promise<void> {
-  if (state.current.replicas < REPLICAS_MIN) return;
+async function walkNearby(state: ShrinkState): Promise<void> {
   let smallest = state.current;
   let attempts = 0;
-  // A long random walk would otherwise end at another bug with a related signature.
-  state.pinned = state.failedRuns.get(smallest)?.judgement.signature ?? null;
   while (countParts(smallest) > SMALL_ENOUGH_PARTS && !isBudgetExhausted(state)) {
     if (attempts++ >= Math.min(ATTEMPTS_MAX, ATTEMPTS_PER_PART * countParts(smallest))) break;
     await tryCandidate(state, variationOf(state.current, attempts, state.shrinking));
@@ -154,5 +151,11 @@ export async function searchNearby(state: ShrinkState): Promise<void> {
     attempts = 0;
   }
   state.current = smallest;
-  state.pinned = null;
+}
+
+export async function searchNearby(state: ShrinkState): Promise<void> {
+  if (state.current.replicas < REPLICAS_MIN) return;
+  // A long random walk would otherwise end at another bug with a related signature.
+  const pinned = state.failedRuns.get(state.current)?.judgement.signature ?? null;
+  await withSettings(state, { pinned }, walkNearby);
 }

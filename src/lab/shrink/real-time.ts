@@ -10,8 +10,8 @@ import { removeUnneeded } from './odds.ts';
 import { withRecordedOrder, withoutProbes } from './order.ts';
 import { countParts, sizeOf } from './parts.ts';
 import { runSequence } from './sequence.ts';
-import type { FailedRun, ShrinkState } from './state.ts';
-import { isBudgetExhausted, runOnce } from './state.ts';
+import type { Execute, FailedRun, ReproductionTest, ShrinkState } from './state.ts';
+import { isBudgetExhausted, runOnce, withSettings } from './state.ts';
 import { activeClientsOf } from './timeline.ts';
 import { RUNS_TO_ACCEPT_MIN } from './sequential-test.ts';
 import { checkInterruptibly } from '../run/interruptible-check.ts';
@@ -30,7 +30,10 @@ export function dropIdleClients(state: ShrinkState): void {
  * of each later run. Those final reads race with node recovery and miss the failure in about one
  * run in five. The shrinker must not remove a reliable client read and depend on them instead.
  */
-function preferOwnClients(state: ShrinkState, failedRun: FailedRun): FailedRun {
+export function preferOwnClients(
+  state: ShrinkState,
+  failedRun: FailedRun,
+): { readonly run: FailedRun; readonly execute: Execute } {
   const { execute, guarantees, current } = state;
   const outcome = withoutProbes(failedRun.outcome);
   const judgement = checkInterruptibly(
@@ -39,9 +42,11 @@ function preferOwnClients(state: ShrinkState, failedRun: FailedRun): FailedRun {
     sessionMapping(current),
     state.statesMax,
   );
-  if (!state.matchesTarget(judgement.signature)) return failedRun;
-  state.execute = async (scenario, options) => withoutProbes(await execute(scenario, options));
-  return { outcome, judgement };
+  if (!state.matchesTarget(judgement.signature)) return { run: failedRun, execute };
+  return {
+    run: { outcome, judgement },
+    execute: async (scenario, options) => withoutProbes(await execute(scenario, options)),
+  };
 }
 
 /**
@@ -64,10 +69,7 @@ export async function selectBestReproduction(
   failedRun: FailedRun,
 ): Promise<number> {
   let bestCount = 0;
-  for (const candidate of reproductionCandidates(
-    state.current,
-    preferOwnClients(state, failedRun),
-  )) {
+  for (const candidate of reproductionCandidates(state.current, failedRun)) {
     // A small candidate that fails in most runs is good enough, so skip the larger candidates.
     const isLarger = sizeOf(candidate).operations > sizeOf(state.current).operations;
     if (isLarger && 2 * bestCount > RUNS_TO_ACCEPT_MIN) break;
@@ -91,25 +93,27 @@ export async function selectBestReproduction(
 /** With at most this many parts, a reliable failure is worth more than a smaller one. */
 const READABLE_PARTS = 13;
 
+const isReadable = (scenario: Scenario): boolean => countParts(scenario) <= READABLE_PARTS;
+
 const MANY_FAULTS = 10;
 
 /** Returns whether a scenario must get shorter before any run is spent on a failure rate. */
 export const isLong = (scenario: Scenario): boolean =>
-  countParts(scenario) > READABLE_PARTS || scenario.faults.length >= MANY_FAULTS;
+  !isReadable(scenario) || scenario.faults.length >= MANY_FAULTS;
 
 /** Shrinks an excerpt of a long run. One failing run accepts a candidate, and two once it is readable. */
-export async function shrinkExcerpt(state: ShrinkState, first: Timing): Promise<void> {
-  const isReadable = (): boolean => countParts(state.current) <= READABLE_PARTS;
-  state.decide = async (attempt) =>
-    (await attempt()) === true && (!isReadable() || (await attempt()) === true);
-  let timing = first;
-  let before: Scenario;
-  do {
-    before = state.current;
-    const run = state.failedRuns.get(before);
-    if (run && isLong(before)) timing = (await focusOnLongRun(state, run)) ?? timing;
-    await removeUnneeded(state, timing);
-  } while (state.current !== before && !isReadable());
-  state.repetition = 'excerpt';
-  await runSequence(state);
+export async function shrinkExcerpt(outer: ShrinkState, first: Timing): Promise<void> {
+  const decide: ReproductionTest = async (attempt, current) =>
+    (await attempt()) === true && (!isReadable(current) || (await attempt()) === true);
+  await withSettings(outer, { decide, repetition: 'excerpt' }, async (state) => {
+    let timing = first;
+    let before: Scenario;
+    do {
+      before = state.current;
+      const run = state.failedRuns.get(before);
+      if (run && isLong(before)) timing = (await focusOnLongRun(state, run)) ?? timing;
+      await removeUnneeded(state, timing);
+    } while (state.current !== before && !isReadable(state.current));
+    await runSequence(state);
+  });
 }

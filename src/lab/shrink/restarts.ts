@@ -26,7 +26,7 @@ const WINNER_RUNS = 1000;
 export type OtherCase = (nth: number) => Scenario;
 
 const isDone = (state: ShrinkState): boolean =>
-  countAllParts(state.smallest, state.shrinking) <= SMALL_PARTS || state.isOutOfTime();
+  countAllParts(state.smallest, state.shrinking) <= SMALL_PARTS || state.isOutOfTime(state.runs);
 
 async function shrinkFrom(state: ShrinkState, start: Scenario, runs: number): Promise<Scenario> {
   state.current = start;

@@ -1,7 +1,7 @@
 // Decides from repeated runs whether a scenario fails often enough. It uses Wald's sequential
 // probability ratio test (1945), which stops as soon as the evidence is conclusive.
 
-import type { ReproductionTest } from './state.ts';
+import type { Attempt } from './state.ts';
 
 /**
  * The probability of a wrong decision when the true failure rate is one of the two hypothesized
@@ -31,7 +31,7 @@ export const RUNS_TO_ACCEPT_MIN = Math.ceil(BOUND / Math.log(RATE_RATIO));
  * Returns a test that accepts candidates with a failure rate of about `rate` or more, using at most
  * `runsMax` runs each.
  */
-export function createSequentialTest(rate: number, runsMax: number): ReproductionTest {
+export function createSequentialTest(rate: number, runsMax: number): (attempt: Attempt) => Promise<boolean> {
   const highRate = Math.min(RATE_MAX, Math.max(RATE_MIN, rate));
   const lowRate = highRate / RATE_RATIO;
   const gain = Math.log(highRate / lowRate);

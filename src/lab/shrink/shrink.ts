@@ -134,30 +134,34 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
   }
 }
 
+function stateFor(request: ShrinkRequest & ExaminationOptions): ShrinkState {
+  const { scenario, signature, willDo, isThrifty, faults, known = [] } = request;
+  return newShrinkState(scenario, {
+    ...request,
+    guarantees: request.guarantees ?? scenario.guarantees ?? LINEARIZABLE,
+    runsMax: request.runsMax ?? SHRINK_RUNS_MAX,
+    matchesTarget: (actual) => actual === signature || (actual !== null && willDo?.(actual) === true),
+    isOutOfTime: request.shouldStop,
+    recordsSteps: isThrifty && request.recordsSteps,
+    alternatives: faults && { faults, known },
+    guesses: request.isSuspected ? [] : null,
+  });
+}
+
 /**
  * Shrinks a failing scenario deterministically. The order of the candidates does not depend on the
  * budget, and the result is the smallest that failed, so a larger budget never gives a larger result.
  */
 export async function shrink(request: ShrinkRequest & ExaminationOptions): Promise<ShrinkResult> {
-  const { scenario, signature, statesMax, execute, drawn, failed, willDo, operations } = request;
-  const { guarantees = scenario.guarantees ?? LINEARIZABLE, runsMax = SHRINK_RUNS_MAX } = request;
-  const target = { signature, guarantees, statesMax };
-  const state = newShrinkState(scenario, target, execute, runsMax, operations, request.shrinking);
-  state.matchesTarget = (actual) =>
-    actual === signature || (actual !== null && willDo?.(actual) === true);
-  state.isOutOfTime = request.shouldStop ?? state.isOutOfTime;
-  state.onError = request.onError ?? state.onError;
-  state.isThrifty = request.isThrifty === true;
+  const { scenario, drawn, failed } = request;
+  const state = stateFor(request);
   if (failed !== undefined) state.failedRuns.set(state.current, failed);
-  state.recordsSteps = state.isThrifty && request.recordsSteps === true;
-  if (request.faults) state.alternatives = { faults: request.faults, known: request.known ?? [] };
   if (!state.isThrifty) await runPass(state, simplifyServerFaults);
   // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
   if (drawn && !state.isThrifty && !hasManyOperations(scenario))
     await runPass(state, () => shrinkDraft(state, drawn));
-  if (request.isSuspected) state.guesses = [];
   const confirmsGuesses = state.isThrifty && !request.isSuspected;
-  await (confirmsGuesses ? withGuesses(state, () => runSequence(state)) : runSequence(state));
+  await (confirmsGuesses ? withGuesses(state, runSequence) : runSequence(state));
   if (request.otherCase && !state.isThrifty) await restartFromOtherCases(state, request.otherCase);
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.

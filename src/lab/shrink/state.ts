@@ -21,11 +21,11 @@ import { checkInterruptibly } from '../run/interruptible-check.ts';
 /** Runs a scenario once and returns its outcome. */
 export type Execute = (scenario: Scenario, options?: RunOptions) => Promise<RunOutcome>;
 
-/**
- * Decides whether a candidate reproduces the target failure. `attempt` runs the candidate once and
- * returns whether that run reproduced it, or null if the budget is exhausted.
- */
-export type ReproductionTest = (attempt: () => Promise<boolean | null>) => Promise<boolean>;
+/** Runs a candidate once, and returns whether it reproduced the failure, or null if the budget is exhausted. */
+export type Attempt = () => Promise<boolean | null>;
+
+/** Decides whether a candidate reproduces the target failure, and may therefore replace `current`. */
+export type ReproductionTest = (attempt: Attempt, current: Scenario) => Promise<boolean>;
 
 /** A single run is enough to decide when runs are deterministic. */
 const singleRunTest: ReproductionTest = async (attempt) => (await attempt()) === true;
@@ -54,39 +54,38 @@ export interface FailedRun {
   readonly judgement: RunCheckResult;
 }
 
-export interface ShrinkState extends TargetFailure {
-  decide: ReproductionTest;
+/** The settings never change. Work that needs others gets them through `withSettings`. */
+interface ShrinkSettings extends TargetFailure {
+  readonly execute: Execute;
+  readonly decide: ReproductionTest;
   /** Returns whether a signature matches the target failure. */
-  matchesTarget: (signature: string | null) => boolean;
+  readonly matchesTarget: (signature: string | null) => boolean;
   /** If not null, the only one of the matching signatures that a candidate may have. */
-  pinned: string | null;
-  isOutOfTime: () => boolean;
+  readonly pinned: string | null;
+  /** Receives the number of runs so far. */
+  readonly isOutOfTime: (runs: number) => boolean;
   /** Receives the exception of a candidate or a pass. Shrinking continues unless it throws. */
-  onError: (error: unknown) => void;
-  execute: Execute;
+  readonly onError: (error: unknown) => void;
   /** The operation definitions of a user-defined system, or null for kvpaxos. */
   readonly operations: Operations | null;
   readonly shrinking: ShrinkHooks;
-  current: Scenario;
-  runs: number;
-  runsMax: number;
   /** Whether runs are expensive, so that searches for alternatives must be short. */
-  isThrifty: boolean;
+  readonly isThrifty: boolean;
   /** How alike the runs of one scenario are. An `excerpt` is part of a long run in real time. */
-  repetition: 'identical' | 'varying' | 'real-time' | 'excerpt';
+  readonly repetition: 'identical' | 'varying' | 'real-time' | 'excerpt';
   /** Whether `execute` supports `RunOptions.recording`. */
-  recordsSteps: boolean;
+  readonly recordsSteps: boolean;
   /** The scenarios of earlier failures, and the fault kinds that any replacement may use. */
-  alternatives: {
+  readonly alternatives: {
     readonly known: readonly Scenario[];
     readonly faults: readonly FaultKind[];
   } | null;
-  /** The smallest scenario that has reproduced the failure. A pass may move on to a larger one. */
-  smallest: Scenario;
-  /** The candidates that have failed only after a brief wait. Null if candidates get the full wait. */
-  guesses: Scenario[] | null;
-  /** The events of the runs that reproduced the failure, for the parts whose fault a candidate lacks. */
-  events: RecordedEvents;
+  /** Collects the candidates that have failed only after a brief wait. Null if candidates get the full wait. */
+  readonly guesses: Scenario[] | null;
+}
+
+/** The results of the runs so far. Only the functions that run a candidate add to them. */
+interface RunResults {
   /** A run of each candidate that reproduced the failure. */
   readonly failedRuns: WeakMap<Scenario, FailedRun>;
   /** Caches whether each candidate reproduced the target failure, keyed by the candidate's JSON. */
@@ -96,50 +95,71 @@ export interface ShrinkState extends TargetFailure {
    * For each run that reproduced the failure, its scenario reduced to the conflicting operations.
    */
   readonly conflicts: Scenario[];
-  /** The most recent run that reproduced the target failure. */
-  lastFailedRun: FailedRun | null;
   /** The first scenario seen for each other failure signature. These are separate findings. */
   readonly otherFailures: Map<string, Scenario>;
 }
 
-export function newShrinkState(
-  scenario: Scenario,
-  target: TargetFailure,
-  execute: Execute,
-  runsMax: number,
-  operations: Operations | null = null,
-  shrinking: ShrinkHooks = DEFAULT_SHRINK_HOOKS,
-): ShrinkState {
+export interface ShrinkState extends ShrinkSettings, RunResults {
+  current: Scenario;
+  /** The smallest scenario that has reproduced the failure. A pass may move on to a larger one. */
+  smallest: Scenario;
+  runs: number;
+  runsMax: number;
+  /** The events of the runs that reproduced the failure, for the parts whose fault a candidate lacks. */
+  events: RecordedEvents;
+}
+
+type GivenSettings = TargetFailure &
+  Pick<ShrinkState, 'execute' | 'runsMax'> & {
+    readonly [Name in keyof ShrinkSettings]?: ShrinkSettings[Name] | undefined;
+  };
+
+const rethrow = (error: unknown): never => {
+  throw error;
+};
+
+export function newShrinkState(scenario: Scenario, given: GivenSettings): ShrinkState {
   const { expected: _expected, provenance: _provenance, ...bare } = scenario;
+  const { signature, guarantees, statesMax, execute, runsMax } = given;
   return {
-    decide: singleRunTest,
-    matchesTarget: (signature) => signature === target.signature,
-    pinned: null,
-    isOutOfTime: () => false,
-    onError: (error) => {
-      throw error;
-    },
-    execute,
-    operations,
-    shrinking,
-    ...target,
-    current: bare,
-    runs: 0,
-    runsMax,
-    isThrifty: false,
-    repetition: 'identical',
-    recordsSteps: false,
-    alternatives: null,
-    smallest: bare,
-    guesses: null,
-    events: NO_EVENTS,
+    ...{ signature, guarantees, statesMax, execute, runsMax },
+    decide: given.decide ?? singleRunTest,
+    matchesTarget: given.matchesTarget ?? ((actual) => actual === signature),
+    pinned: given.pinned ?? null,
+    isOutOfTime: given.isOutOfTime ?? (() => false),
+    onError: given.onError ?? rethrow,
+    operations: given.operations ?? null,
+    shrinking: given.shrinking ?? DEFAULT_SHRINK_HOOKS,
+    isThrifty: given.isThrifty ?? false,
+    repetition: given.repetition ?? 'identical',
+    recordsSteps: given.recordsSteps ?? false,
+    alternatives: given.alternatives ?? null,
+    guesses: given.guesses ?? null,
     failedRuns: new WeakMap(),
     resultCache: new Map(),
     tallies: new Map(),
     conflicts: [],
-    lastFailedRun: null,
     otherFailures: new Map(),
+    current: bare,
+    smallest: bare,
+    runs: 0,
+    events: NO_EVENTS,
   };
+}
+
+/** Performs some work with other settings. `state` gets its progress, even if it throws. */
+export async function withSettings<Result>(
+  state: ShrinkState,
+  changed: Partial<ShrinkSettings & Pick<ShrinkState, 'runsMax'>>,
+  work: (state: ShrinkState) => Promise<Result>,
+): Promise<Result> {
+  const copy = { ...state, ...changed };
+  try {
+    return await work(copy);
+  } finally {
+    const { current, smallest, runs, events } = copy;
+    Object.assign(state, { current, smallest, runs, events });
+  }
 }
 
 /** Returns a negative number if `left` is the smaller scenario, and 0 if they are equally large. */
@@ -147,7 +167,7 @@ export const compareSizes = ({ shrinking }: ShrinkState, left: Scenario, right: 
   weightOf(left, shrinking) - weightOf(right, shrinking);
 
 export const isBudgetExhausted = (state: ShrinkState): boolean =>
-  state.runs >= state.runsMax || state.isOutOfTime();
+  state.runs >= state.runsMax || state.isOutOfTime(state.runs);
 
 const accepts = ({ pinned, matchesTarget }: ShrinkState, signature: string | null): boolean =>
   pinned === null ? matchesTarget(signature) : signature === pinned;
@@ -176,8 +196,7 @@ async function runForSignature(
       state.statesMax,
     );
     if (accepts(state, judgement.signature)) {
-      state.lastFailedRun = { outcome, judgement };
-      state.failedRuns.set(scenario, state.lastFailedRun);
+      state.failedRuns.set(scenario, { outcome, judgement });
       state.events = recordedEventsOf(scenario, outcome, state.events);
       if (isGuess) guesses.push(scenario);
       else if (compareSizes(state, scenario, state.smallest) <= 0) state.smallest = scenario;
@@ -237,11 +256,9 @@ export async function runPass<Result>(
   state: ShrinkState,
   pass: (state: ShrinkState) => Promise<Result>,
 ): Promise<Result | null> {
-  const { pinned } = state;
   try {
     return await pass(state);
   } catch (error) {
-    state.pinned = pinned;
     state.onError(error);
     return null;
   }
@@ -253,10 +270,8 @@ export async function withinRuns(
   runs: number,
   work: (state: ShrinkState) => Promise<void>,
 ): Promise<void> {
-  const { runsMax } = state;
-  state.runsMax = Math.min(runsMax, state.runs + runs);
-  await runPass(state, work);
-  state.runsMax = runsMax;
+  const runsMax = Math.min(state.runsMax, state.runs + runs);
+  await withSettings(state, { runsMax }, (limited) => runPass(limited, work));
 }
 
 /**
@@ -268,9 +283,7 @@ export async function reproducesFailure(state: ShrinkState, candidate: Scenario)
   const cached = state.resultCache.get(key);
   if (cached !== undefined) return cached;
   if (isBudgetExhausted(state)) return false;
-  const isMatch = await state.decide(async () => {
-    return isBudgetExhausted(state) ? null : runOnce(state, candidate);
-  });
+  const isMatch = await state.decide(async () => (isBudgetExhausted(state) ? null : runOnce(state, candidate)), state.current);
   state.resultCache.set(key, isMatch);
   return isMatch;
 }

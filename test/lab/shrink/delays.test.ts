@@ -38,9 +38,9 @@ async function resultOf(
   expect(signature).not.toBeNull();
   const state = newShrinkState(
     scenario,
-    { signature: String(signature), guarantees: ['linearizable'] },
-    async (candidate, options) => simulate(candidate, code, options),
-    100,
+    { signature: String(signature), guarantees: ['linearizable'],
+    execute: async (candidate, options) => simulate(candidate, code, options),
+    runsMax: 100 },
   );
   await pass(state);
   return state.current;

@@ -54,12 +54,11 @@ const PADDED_SCENARIO: Scenario = {
 function shrinkStateFor(scenario: Scenario): ShrinkState {
   const { signature } = checkRun(simulate(scenario, code));
   if (signature === null) throw new Error('expected the scenario to fail');
-  const target = { signature, guarantees: ['linearizable'] } as const;
   return newShrinkState(
     scenario,
-    target,
-    (candidate, options) => Promise.resolve(simulate(candidate, code, options)),
-    1000,
+    { signature, guarantees: ['linearizable'],
+    execute: (candidate, options) => Promise.resolve(simulate(candidate, code, options)),
+    runsMax: 1000 },
   );
 }
 
