@@ -59,7 +59,7 @@ async function shrinkCase(
     scenario,
     signature,
     execute,
-    drawn: generatedCase,
+    generatedCase,
     faults,
   });
   const ms = Math.round(cpuMs() - startedAt);

@@ -102,11 +102,11 @@ function firstFailure(name: string, wanted?: string) {
   const system = findSystem(`kvpaxos:${name}`);
   if (system === undefined) throw new Error(`Unknown mutant ${name}`);
   const [seed, start, from] = STARTING_POINTS[name] ?? [1, 0];
-  for (const drawn of casesFrom(generatorFor(system, PORTFOLIO_SET), seed, start, from)) {
-    const scenario = drawn.interpret(drawn.draft);
+  for (const generatedCase of casesFrom(generatorFor(system, PORTFOLIO_SET), seed, start, from)) {
+    const scenario = generatedCase.interpret(generatedCase.draft);
     const { signature } = checkRun(simulate(scenario, system.code, { hash: false }));
     if (signature !== null && signature === (wanted ?? signature))
-      return { system, drawn, scenario, signature };
+      return { system, generatedCase, scenario, signature };
   }
   throw new Error(`${name} passed ${MAX_CASES} generated cases`);
 }
@@ -128,13 +128,13 @@ test.each(
 )(
   'a failure of the mutant %s with %s shrinks to a small scenario that cannot shrink further',
   async (name, wanted) => {
-    const { system, drawn, scenario: original, signature } = firstFailure(name, wanted);
+    const { system, generatedCase, scenario: original, signature } = firstFailure(name, wanted);
     const request: Omit<ShrinkRequest, 'scenario'> = {
       signature,
       faults: system.faults,
       execute: (scenario, options) => Promise.resolve(simulate(scenario, system.code, options)),
     };
-    const { scenario } = await shrink({ ...request, drawn, scenario: original });
+    const { scenario } = await shrink({ ...request, generatedCase, scenario: original });
     expect(checkRun(simulate(scenario, system.code)).signature).toBe(signature);
     expect(partsOf(scenario).length).toBeLessThanOrEqual(6);
     const secondPass = await shrink({ ...request, scenario });

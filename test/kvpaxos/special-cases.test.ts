@@ -30,7 +30,7 @@ test.each<[SpecialCase, RegExp]>([
   const cases = indices.filter((index) => selectSpecialCase(index) === kind);
   const scenarios = cases.map((index) => generateScenario(generator, SEED, index));
   expect(scenarios.some((scenario) => expectedPattern.test(JSON.stringify(scenario)))).toBe(true);
-  const code = { ...CORRECT_CODE, hasForerunners: true };
+  const code = { ...CORRECT_CODE, checksEarlyWarnings: true };
   const failed = scenarios.flatMap((scenario) => {
     const { verdict, explanation } = checkRun(simulate(scenario, code, { hash: false }));
     return verdict === 'linearizable' ? [] : [explanation];

@@ -70,14 +70,14 @@ interface Candidate {
 async function shrinkToCandidate(
   system: KvpaxosSystem,
   scenario: Scenario,
-  drawn?: GeneratedCase,
+  generatedCase?: GeneratedCase,
 ): Promise<Candidate | null> {
   const { signature } = checkRun(simulate(scenario, system.code));
   if (signature === null) return null;
   const shrunk = await shrink({
     scenario,
     signature,
-    ...(drawn === undefined ? {} : { drawn }),
+    ...(generatedCase === undefined ? {} : { generatedCase }),
     execute: (candidate, options) => Promise.resolve(simulate(candidate, system.code, options)),
     faults: system.faults,
     runsMax: RUNS_MAX,
@@ -89,10 +89,10 @@ async function shrinkToCandidate(
 async function firstFinding(system: KvpaxosSystem, seed: number): Promise<Candidate | null> {
   const generator = generatorFor(system, PORTFOLIO_SET);
   for (let index = 0; index < cases; index++) {
-    const drawn = generateCase(generator, seed, index);
-    const scenario = drawn.interpret(drawn.draft);
+    const generatedCase = generateCase(generator, seed, index);
+    const scenario = generatedCase.interpret(generatedCase.draft);
     if (checkRun(simulate(scenario, system.code)).signature === null) continue;
-    const candidate = await shrinkToCandidate(system, scenario, drawn);
+    const candidate = await shrinkToCandidate(system, scenario, generatedCase);
     if (candidate === null) return null;
     return { ...candidate, scenario: { ...candidate.scenario, provenance: { seed, case: index } } };
   }

@@ -141,7 +141,7 @@ export interface Rules extends Partial<DirectoryRules> {
    * Returns whether a voter that rejects a candidate also sends it decided commands to help it
    * catch up. `theirs` is the candidate's configuration number, and `ours` is the voter's.
    */
-  tellsNews(theirs: number, ours: number): boolean;
+  sendsMissedDecisions(theirs: number, ours: number): boolean;
   /**
    * Returns whether learning that `decided` was chosen at `slot` proves that the leader has been
    * superseded. `proposed` is the leader's pending proposal for the slot. It is undefined if the
@@ -442,7 +442,7 @@ export const CORRECT_RULES: Rules = {
   // such a change.
   endsOpening: isNextConfiguration,
   awaitsSuccessorMs: (electionMs) => electionMs,
-  tellsNews: (theirs, ours) => theirs < ours,
+  sendsMissedDecisions: (theirs, ours) => theirs < ours,
   // A command that this leader did not propose can only have been chosen in a higher ballot (P2b).
   // If the leader continued, followers would mistake its proposal for the chosen command (see
   // `isDecidedAs`).

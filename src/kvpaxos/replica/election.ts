@@ -92,7 +92,7 @@ export function onPreVoteRequest(step: Step, from: ReplicaId, message: MessageOf
   const mayPromise = replica.rules.mayPromise(replica.acceptor.promised, ballot);
   if (isBehind || !mayPromise || hasActiveLeader(step) || awaitsLease(step, ballot)) {
     recordCoverage(step, 'refused-canvass');
-    if (replica.rules.tellsNews(message.configuration, configurationNumber))
+    if (replica.rules.sendsMissedDecisions(message.configuration, configurationNumber))
       sendLatestDecisions(step, from);
     sendNack(step, from, ballot);
     return;

@@ -14,7 +14,7 @@ export interface ProtocolRules {
    * Whether runs also check early-warning invariants, which detect states that can lead to a safety
    * violation. Default: `false`.
    */
-  readonly hasForerunners?: boolean;
+  readonly checksEarlyWarnings?: boolean;
 }
 
 /** The replica and client session rules of unmodified kvpaxos. */

@@ -144,7 +144,7 @@ export function kvpaxos(variant: Variant): KvpaxosSystem {
     rules: { ...CORRECT_CODE.rules, ...variant.rules },
     sessionRules: { ...CORRECT_CODE.sessionRules, ...variant.sessionRules },
     // An early warning would end a mutant's run before its bug has a visible effect.
-    hasForerunners: variant.expected === 'linearizable',
+    checksEarlyWarnings: variant.expected === 'linearizable',
   };
   const module = variant.module ?? null;
   const start: SystemUnderTest['start'] = (host) =>

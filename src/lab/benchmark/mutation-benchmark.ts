@@ -63,7 +63,7 @@ function cpuMs(): number {
   return (user + system) / 1000;
 }
 
-interface FirstFailure extends Pick<ExecutedCase, 'scenario' | 'drawn' | 'index'> {
+interface FirstFailure extends Pick<ExecutedCase, 'scenario' | 'generatedCase' | 'index'> {
   readonly signature: string;
 }
 
@@ -74,9 +74,9 @@ async function findFirstFailure(
   { casesMax, signal }: TrialSettings,
 ): Promise<FirstFailure | null> {
   if (casesMax === 0 || signal.aborted) return null;
-  for await (const { index, drawn, scenario, judgement } of searchCases(running, generator, seed)) {
+  for await (const { index, generatedCase, scenario, judgement } of searchCases(running, generator, seed)) {
     const { signature } = judgement;
-    if (signature !== null) return { scenario, drawn, signature, index };
+    if (signature !== null) return { scenario, generatedCase, signature, index };
     if (index + 1 >= casesMax || signal.aborted) return null;
   }
   return null;
@@ -105,13 +105,13 @@ export async function runTrial(
     if (settings.signal.aborted) return null;
     if (failure === null)
       return { seed, cases: settings.casesMax, cpuMs: searchCpuMs, found: null };
-    const { scenario, drawn, signature, index } = failure;
+    const { scenario, generatedCase, signature, index } = failure;
     const startedAt = performance.now();
     const shrunk = await shrink({
       scenario,
       signature,
       execute: (candidate, options) => running.execute(candidate, options),
-      drawn,
+      generatedCase,
       ...shrinkOptions,
     });
     const shrinkMs = performance.now() - startedAt;

@@ -10,7 +10,7 @@ import type { CheckedRun } from './execution/batch.ts';
 
 export interface ExecutedCase extends CheckedRun {
   readonly index: number;
-  readonly drawn: GeneratedCase;
+  readonly generatedCase: GeneratedCase;
   readonly scenario: Scenario;
 }
 
@@ -21,9 +21,9 @@ export async function* searchCases(
   seed: number,
 ): AsyncGenerator<ExecutedCase, never> {
   for (let index = 0; ; index++) {
-    const drawn = generateCase(generator, seed, index);
-    const scenario = scenarioFrom(drawn, { seed, case: index });
+    const generatedCase = generateCase(generator, seed, index);
+    const scenario = scenarioFrom(generatedCase, { seed, case: index });
     const outcome = await running.execute(scenario, { hash: false });
-    yield { index, drawn, scenario, outcome, judgement: checkRun(outcome) };
+    yield { index, generatedCase, scenario, outcome, judgement: checkRun(outcome) };
   }
 }

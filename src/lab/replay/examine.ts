@@ -80,7 +80,7 @@ export async function examineSavedFailure(saved: SavedFailure): Promise<Examinat
       judged,
       repeats: { ...repeats, runsMax: repeats.runsMax - runs },
       firstCase: scenario.provenance?.case ?? 0,
-      drawn: null,
+      generatedCase: null,
       statesMax: null,
       secondsMax: Infinity,
       findingsMax: 1,

@@ -17,7 +17,7 @@ const FAULT_LENGTH_MS = [100, 200, 500, 1000] as const;
 const PAUSE_MS = [0, 0, 20, 50, 100, 200, 300, 400, 600] as const;
 
 /** The number of schedules to try. The default is enough to hit a bug with a wide timing window. */
-const SCHEDULES = { default: 150, thrifty: 25 } as const;
+const SCHEDULES = { default: 150, expensive: 25 } as const;
 
 /**
  * A noise-free scenario with at most this many overrides is already readable and is not
@@ -98,7 +98,7 @@ function reschedule(scenario: Scenario, choose: Choose, useTriggers: boolean): S
 export async function rescheduleWithoutNoise(state: ShrinkState): Promise<void> {
   const { current } = state;
   if (current.noise === null && current.overrides.length <= FEW_OVERRIDES) return;
-  const schedules = state.isThrifty ? SCHEDULES.thrifty : SCHEDULES.default;
+  const schedules = state.hasExpensiveRuns ? SCHEDULES.expensive : SCHEDULES.default;
   for (let attempt = 0; attempt < schedules && !isBudgetExhausted(state); attempt++) {
     const useTriggers = attempt % 2 === 1;
     if (await tryCandidate(state, reschedule(current, createChooser(attempt), useTriggers))) return;

@@ -61,9 +61,9 @@ const inVirtualTime: Condition = ({ repetition }) =>
 
 const ifIdentical: Condition = ({ repetition }) => repetition === 'identical';
 
-const ifCheap: Condition = (state) => ifIdentical(state) && !state.isThrifty;
+const ifCheap: Condition = (state) => ifIdentical(state) && !state.hasExpensiveRuns;
 
-const ifExpensive: Condition = (state) => ifIdentical(state) && state.isThrifty;
+const ifExpensive: Condition = (state) => ifIdentical(state) && state.hasExpensiveRuns;
 
 const ifLateTrigger: Condition = (state) => ifIdentical(state) && awaitsLateResponse(state.current);
 

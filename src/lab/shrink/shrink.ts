@@ -46,7 +46,7 @@ export interface ShrinkRequest {
    * Returns whether a different failure signature is also acceptable. Default: only `signature` is
    * accepted.
    */
-  readonly willDo?: (signature: string) => boolean;
+  readonly acceptsSignature?: (signature: string) => boolean;
   /** The guarantees to check in each run. Default: those of the scenario, or `['linearizable']`. */
   readonly guarantees?: readonly Guarantee[];
   /**
@@ -58,9 +58,9 @@ export interface ShrinkRequest {
   readonly execute: Execute;
   /**
    * The generated case behind the scenario. If set, fast-check's shrinker runs first, unless
-   * `isThrifty` is set. Default: none.
+   * `hasExpensiveRuns` is set. Default: none.
    */
-  readonly drawn?: GeneratedCase;
+  readonly generatedCase?: GeneratedCase;
   /**
    * The fault kinds that the system supports. If set, the system's predefined scenarios with these
    * faults are also tried, so that one bug tends to shrink to the same scenario. Default: only the
@@ -72,7 +72,7 @@ export interface ShrinkRequest {
    * tried as replacements before the system's predefined scenarios. Default: `[]`.
    */
   readonly known?: readonly Scenario[];
-  /** With `isThrifty`, a failed run of the scenario, which saves repeating it. Default: none. */
+  /** With `hasExpensiveRuns`, a failed run of the scenario, which saves repeating it. Default: none. */
   readonly failed?: FailedRun;
   /** Ends shrinking early by returning true. Default: only `runsMax` ends it early. */
   readonly shouldStop?: () => boolean;
@@ -82,8 +82,8 @@ export interface ShrinkRequest {
    * Set this if runs are expensive. Candidates then get a brief wait, and a scenario of at most three
    * parts skips the passes that need many runs. Default: `false`.
    */
-  readonly isThrifty?: boolean;
-  /** With `isThrifty`, whether `execute` supports `RunOptions.recording`. Default: `false`. */
+  readonly hasExpensiveRuns?: boolean;
+  /** With `hasExpensiveRuns`, whether `execute` supports `RunOptions.recording`. Default: `false`. */
   readonly recordsSteps?: boolean;
   /**
    * The operation definitions, if the system defines its own operations. Default: the key-value
@@ -135,14 +135,14 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
 }
 
 function stateFor(request: ShrinkRequest & ExaminationOptions): ShrinkState {
-  const { scenario, signature, willDo, isThrifty, faults, known = [] } = request;
+  const { scenario, signature, acceptsSignature, hasExpensiveRuns, faults, known = [] } = request;
   return newShrinkState(scenario, {
     ...request,
     guarantees: request.guarantees ?? scenario.guarantees ?? LINEARIZABLE,
     runsMax: request.runsMax ?? SHRINK_RUNS_MAX,
-    matchesTarget: (actual) => actual === signature || (actual !== null && willDo?.(actual) === true),
+    matchesTarget: (actual) => actual === signature || (actual !== null && acceptsSignature?.(actual) === true),
     isOutOfTime: request.shouldStop,
-    recordsSteps: isThrifty && request.recordsSteps,
+    recordsSteps: hasExpensiveRuns && request.recordsSteps,
     alternatives: faults && { faults, known },
     guesses: request.isSuspected ? [] : null,
   });
@@ -153,16 +153,16 @@ function stateFor(request: ShrinkRequest & ExaminationOptions): ShrinkState {
  * budget, and the result is the smallest that failed, so a larger budget never gives a larger result.
  */
 export async function shrink(request: ShrinkRequest & ExaminationOptions): Promise<ShrinkResult> {
-  const { scenario, drawn, failed } = request;
+  const { scenario, generatedCase, failed } = request;
   const state = stateFor(request);
   if (failed !== undefined) state.failedRuns.set(state.current, failed);
-  if (!state.isThrifty) await runPass(state, simplifyServerFaults);
+  if (!state.hasExpensiveRuns) await runPass(state, simplifyServerFaults);
   // The draft of a dense case does not describe its operations, so shrinking it only wastes long runs.
-  if (drawn && !state.isThrifty && !hasManyOperations(scenario))
-    await runPass(state, () => shrinkDraft(state, drawn));
-  const confirmsGuesses = state.isThrifty && !request.isSuspected;
+  if (generatedCase && !state.hasExpensiveRuns && !hasManyOperations(scenario))
+    await runPass(state, () => shrinkDraft(state, generatedCase));
+  const confirmsGuesses = state.hasExpensiveRuns && !request.isSuspected;
   await (confirmsGuesses ? withGuesses(state, runSequence) : runSequence(state));
-  if (request.otherCase && !state.isThrifty) await restartFromOtherCases(state, request.otherCase);
+  if (request.otherCase && !state.hasExpensiveRuns) await restartFromOtherCases(state, request.otherCase);
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
   const hasRun = !confirmsGuesses || (await currentRun(state)) !== null;

@@ -70,7 +70,7 @@ interface ShrinkSettings extends TargetFailure {
   readonly operations: Operations | null;
   readonly shrinking: ShrinkHooks;
   /** Whether runs are expensive, so that searches for alternatives must be short. */
-  readonly isThrifty: boolean;
+  readonly hasExpensiveRuns: boolean;
   /** How alike the runs of one scenario are. An `excerpt` is part of a long run in real time. */
   readonly repetition: 'identical' | 'varying' | 'real-time' | 'excerpt';
   /** Whether `execute` supports `RunOptions.recording`. */
@@ -130,7 +130,7 @@ export function newShrinkState(scenario: Scenario, given: GivenSettings): Shrink
     onError: given.onError ?? rethrow,
     operations: given.operations ?? null,
     shrinking: given.shrinking ?? DEFAULT_SHRINK_HOOKS,
-    isThrifty: given.isThrifty ?? false,
+    hasExpensiveRuns: given.hasExpensiveRuns ?? false,
     repetition: given.repetition ?? 'identical',
     recordsSteps: given.recordsSteps ?? false,
     alternatives: given.alternatives ?? null,

@@ -6,7 +6,7 @@ import type { ShrinkRequest } from './shrink.ts';
 
 type SystemShrinkOptions = Pick<
   ShrinkRequest,
-  'faults' | 'known' | 'operations' | 'shrinking' | 'runsMax' | 'isThrifty' | 'recordsSteps'
+  'faults' | 'known' | 'operations' | 'shrinking' | 'runsMax' | 'hasExpensiveRuns' | 'recordsSteps'
 >;
 
 /**
@@ -19,7 +19,7 @@ export async function loadShrinkOptions(system: SystemUnderTest): Promise<System
   const options = {
     ...(shrinking === undefined ? {} : { shrinking }),
     ...(system.shrinkRunsMax === undefined ? {} : { runsMax: system.shrinkRunsMax }),
-    isThrifty: capabilitiesOf(system, 'sim').isExpensive === true,
+    hasExpensiveRuns: capabilitiesOf(system, 'sim').isExpensive === true,
     recordsSteps: capabilitiesOf(system, 'sim').recordsSteps === true,
   };
   if (system.operations !== undefined) return { operations: system.operations, ...options };

@@ -14,7 +14,7 @@ import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';
 import type { SearchResponse, SearchWorkerData, SearchRequest } from './worker-messages.ts';
 
 const SEED = 700_000;
-const code = { ...CORRECT_CODE, hasForerunners: true };
+const code = { ...CORRECT_CODE, checksEarlyWarnings: true };
 const limits = { ...DEFAULT_LIMITS, ...STORE_CASES, replicas: 3, faults: FAULT_KINDS };
 
 const { startedCases: begun, saved } = workerData as SearchWorkerData;

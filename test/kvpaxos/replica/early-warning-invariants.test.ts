@@ -285,7 +285,7 @@ function violatedInvariants(rules: Partial<Rules>, cases: number): Set<Invariant
     const code = {
       ...CORRECT_CODE,
       rules: { ...CORRECT_CODE.rules, ...rules },
-      hasForerunners: true,
+      checksEarlyWarnings: true,
     };
     const { failures } = simulate(scenario, code);
     for (const failure of failures) if (failure.kind === 'invariant') violations.add(failure.id);

@@ -27,7 +27,7 @@ const MUTANT_SYSTEM = mutant('volatile-acceptance');
 
 interface FailingCase {
   readonly scenario: Scenario;
-  readonly drawn: GeneratedCase;
+  readonly generatedCase: GeneratedCase;
   readonly signature: string;
 }
 
@@ -35,10 +35,10 @@ interface FailingCase {
 function firstFailure(seed: number): FailingCase {
   const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
   for (let index = 0; ; index++) {
-    const drawn = generateCase(generator, seed, index);
-    const scenario = drawn.interpret(drawn.draft);
+    const generatedCase = generateCase(generator, seed, index);
+    const scenario = generatedCase.interpret(generatedCase.draft);
     const { signature } = checkRun(simulate(scenario, MUTANT_SYSTEM.code, { hash: false }));
-    if (signature !== null) return { scenario, drawn, signature };
+    if (signature !== null) return { scenario, generatedCase, signature };
   }
 }
 

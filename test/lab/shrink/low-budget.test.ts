@@ -43,7 +43,7 @@ async function shrinkWhere(
     scenario,
     signature: failed.judgement.signature ?? 'none',
     failed,
-    isThrifty: true,
+    hasExpensiveRuns: true,
     execute: async (candidate) => (candidates.push(candidate), run(candidate)),
     ...options,
   });
@@ -98,12 +98,12 @@ describe('shrinking with expensive runs', () => {
 });
 
 it.each([true, false])(
-  'a larger budget continues with the same candidates when isThrifty is %s',
-  async (isThrifty) => {
+  'a larger budget continues with the same candidates when hasExpensiveRuns is %s',
+  async (hasExpensiveRuns) => {
     const noise = { delayMsMax: 5, dropPerMille: 0, duplicatePerMille: 0, diskMsMax: 0 };
     const fails = (each: Scenario): boolean => each.noise !== null && hasCrashes(each, 2, 9);
     const within = (runsMax: number) =>
-      shrinkWhere({ ...STORM, noise }, fails, { runsMax, isThrifty });
+      shrinkWhere({ ...STORM, noise }, fails, { runsMax, hasExpensiveRuns });
     const [small, large] = [await within(30), await within(120)];
     expect(small.candidates).toEqual(large.candidates.slice(0, 30));
     expect(countParts(large.scenario)).toBeLessThanOrEqual(countParts(small.scenario));

@@ -68,7 +68,7 @@ it('neither adopts nor reports a case with another signature', async () => {
 
 it.each([
   ['the result is small', 4, {}],
-  ['runs are expensive', 6, { isThrifty: true }],
+  ['runs are expensive', 6, { hasExpensiveRuns: true }],
 ])('tries no other case if %s', async (_, parts, options) => {
   const otherCase = casesOf(caseNeeding(1));
   await shrinkWith(parts, { ...options, otherCase });

@@ -38,7 +38,7 @@ const CASES = 300;
 
 interface FailingCase {
   readonly scenario: Scenario;
-  readonly drawn: GeneratedCase;
+  readonly generatedCase: GeneratedCase;
   readonly signature: string;
 }
 
@@ -56,10 +56,10 @@ function executeOn({ code }: KvpaxosSystem): Execute {
 function firstFailure(system: KvpaxosSystem, seed: number): FailingCase {
   const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: system.faults });
   for (let index = 0; index < CASES; index++) {
-    const drawn = generateCase(generator, seed, index);
-    const scenario = drawn.interpret(drawn.draft);
+    const generatedCase = generateCase(generator, seed, index);
+    const scenario = generatedCase.interpret(generatedCase.draft);
     const { signature } = checkRun(simulate(scenario, system.code, { hash: false }));
-    if (signature !== null) return { scenario, drawn, signature };
+    if (signature !== null) return { scenario, generatedCase, signature };
   }
   throw new Error(`no failure of ${system.name} in ${String(CASES)} cases of seed ${String(seed)}`);
 }

@@ -36,7 +36,7 @@ async function shrunk(scenario: Scenario): Promise<ShrinkResult> {
   const result = await shrink({
     scenario,
     signature: judgement.signature ?? '',
-    isThrifty: true,
+    hasExpensiveRuns: true,
     failed: { outcome, judgement },
     runsMax: 100,
     execute(candidate, options) {

@@ -55,7 +55,7 @@ const RULE_INPUTS: InputFormatters = {
   isReadQuorum: describeVoteCount,
   mayHaveChosen: (count) => `${String(count)} with unknown state`,
   chooseCommand: (accepted) => accepted.map(describeReport).join(', '),
-  tellsNews: (theirs, ours) =>
+  sendsMissedDecisions: (theirs, ours) =>
     `the candidate has configuration ${String(theirs)}, the voter has ${String(ours)}`,
   showsGap: (fromSlot, firstUndecided) =>
     `the message starts at slot ${String(fromSlot)}, and slot ${String(firstUndecided)} is undecided`,

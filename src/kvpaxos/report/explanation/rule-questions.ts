@@ -33,7 +33,7 @@ const REPLICA_QUESTIONS: Readonly<Record<keyof Rules, string>> = {
   endsOpening: 'Is this recovered command the last that the new leader may propose in its term?',
   awaitsSuccessorMs:
     'How long does a former leader wait for a successor before starting an election?',
-  tellsNews: 'Is a candidate with this configuration sent the decisions that it missed?',
+  sendsMissedDecisions: 'Is a candidate with this configuration sent the decisions that it missed?',
   showsGap: 'Does this message reveal a gap in the log?',
   isDecidedAs: 'Is the locally accepted command the one that was decided for this slot?',
   nextToApply: 'Which slot may be executed now?',

@@ -26,7 +26,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     cites:
       'Ongaro, Consensus (2014), 4.2.3: servers that do not know that they were removed; found in kvpaxos',
     shows: ['liveness'],
-    rules: { tellsNews: () => false },
+    rules: { sendsMissedDecisions: () => false },
   },
   {
     name: 'gap-unnoticed',

@@ -266,7 +266,7 @@ export function runWorld(
       // The other audits assume that a replica has no reason to doubt its state.
       if (world.invariants.injectedDigest !== 0)
         (divergence ??= new DivergenceAudit(world, actors.replicas)).checkStep(action, result);
-      else if (code.hasForerunners === true) audit(world, actors, audits, action, result);
+      else if (code.checksEarlyWarnings === true) audit(world, actors, audits, action, result);
     }
     return outcomeOf(world);
   }, 'the simulator');

@@ -247,7 +247,7 @@ export function fireTriggers(
 export function newWorld(
   original: Scenario,
   options: RunOptions = {},
-  { rules, hasForerunners = false }: Partial<ProtocolRules> = {},
+  { rules, checksEarlyWarnings = false }: Partial<ProtocolRules> = {},
 ): World {
   assertStoreScenario(original);
   const scenario = expandRounds(original);
@@ -274,7 +274,7 @@ export function newWorld(
     faultsEndedMs: Infinity,
     wire: isFullStack(scenario) ? new WireCopier() : null,
     hasHellos: scenario.faults.some(({ kind }) => OPERATOR_FAULTS.some((each) => each === kind)),
-    invariants: newInvariants(clusterSize(scenario), hasForerunners),
+    invariants: newInvariants(clusterSize(scenario), checksEarlyWarnings),
     trace: options.hash === false ? null : newTraceHash(),
     history: [],
     failures: [],

@@ -113,8 +113,8 @@ export class Examiner {
     const { request, hosts, generator, tally, deadline, reporter } = this.#context;
     const { system, host, seed, guarantees, statesMax, findingsMax, shrink = true } = request;
     const { case: index, signature, judged } = failing;
-    const drawn = this.#regenerate(index);
-    const scenario = scenarioFrom(drawn, { seed, case: index });
+    const generatedCase = this.#regenerate(index);
+    const scenario = scenarioFrom(generatedCase, { seed, case: index });
     if (hasEnoughFindings(request, tally)) {
       tally.others.set(signature, { signature, case: index, scenario });
       return [];
@@ -129,7 +129,7 @@ export class Examiner {
       secondsMax: request.examineSeconds ?? request.secondsMax,
       firstCase: index,
       scenario,
-      drawn,
+      generatedCase,
       otherCase(nth) {
         const { interpret, draft } = generateCase(generator, seed, index + 1 + nth);
         return interpret(draft);

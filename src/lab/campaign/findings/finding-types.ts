@@ -100,7 +100,7 @@ export interface Examination extends Omit<StartedHosts, 'stop'> {
   /** The maximum number of states that the checker may explore per run, or null for the default. */
   readonly statesMax: number | null;
   /** Null for a saved scenario. */
-  readonly drawn: GeneratedCase | null;
+  readonly generatedCase: GeneratedCase | null;
   /** Supplies further cases of the campaign, from which shrinking may start again. */
   readonly otherCase?: OtherCase;
   /** The failing run, or null if a custom backend did not keep it. */

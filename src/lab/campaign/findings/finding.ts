@@ -52,7 +52,7 @@ export interface ExaminationResult {
 
 type PendingFailure = Pick<
   Examination,
-  'signature' | 'scenario' | 'drawn' | 'judged' | 'isSuspected'
+  'signature' | 'scenario' | 'generatedCase' | 'judged' | 'isSuspected'
 >;
 
 async function withExplanation(
@@ -160,7 +160,7 @@ export async function examineFailure(request: Examination): Promise<ExaminationR
       queue.push({
         signature: other,
         scenario: failing,
-        drawn: null,
+        generatedCase: null,
         judged: null,
         isSuspected: false,
       });

@@ -66,12 +66,12 @@ function repeatSlowly(failure: Failure, scenario: Scenario, run: RunOutcome): Pr
 /** Shrinks a failure, and accepts each candidate after one failing run. */
 async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<ShrinkResult> {
   const { system, running, scenario, signature, guarantees, statesMax, acceptsSignature } = failure;
-  const { drawn, judged, budget, otherCase, isSuspected = false, endMs = Infinity } = failure;
+  const { generatedCase, judged, budget, otherCase, isSuspected = false, endMs = Infinity } = failure;
   const isReserving = isSuspected && endMs < Infinity;
   return shrink({
     ...(await loadShrinkOptions(system)),
-    ...{ scenario, signature, guarantees, statesMax, willDo: acceptsSignature },
-    ...(drawn && { drawn }),
+    ...{ scenario, signature, guarantees, statesMax, acceptsSignature },
+    ...(generatedCase && { generatedCase }),
     ...(judged && { failed: judged }),
     ...(budget && { runsMax: budget.runsMax }),
     otherCase,

@@ -25,7 +25,7 @@ function runWithFaults(faults: readonly Fault[], rules: Partial<Rules> = {}) {
   const code = {
     ...CORRECT_CODE,
     rules: { ...CORRECT_CODE.rules, ...rules },
-    hasForerunners: true,
+    checksEarlyWarnings: true,
   };
   const outcome = simulate(scenario, code, { trace: true });
   const starts = (outcome.trace ?? []).flatMap((entry) =>

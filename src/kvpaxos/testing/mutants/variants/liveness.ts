@@ -15,7 +15,7 @@ export const LIVENESS_VARIANTS: readonly CorrectVariant[] = [
     twinOf: 'refused-without-news',
     description:
       'a voter also sends decided commands to a rejected candidate whose configuration is current: duplicate decisions are harmless',
-    rules: { tellsNews: (theirs, ours) => theirs <= ours },
+    rules: { sendsMissedDecisions: (theirs, ours) => theirs <= ours },
   },
   {
     name: 'asks-after-repeats',
