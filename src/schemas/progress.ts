@@ -108,10 +108,7 @@ export const progressSchema = (scenarioSchema: z.ZodType<Scenario>) =>
     host: z.enum(['sim', 'zeromq', 'live']),
     seed: count('Seed of the campaign.'),
     replicas: count('Replicas in the cluster.'),
-    strategies: z
-      .array(z.enum(STRATEGIES))
-      .min(1)
-      .describe('Strategies used to generate cases.'),
+    strategies: z.array(z.enum(STRATEGIES)).min(1).describe('Strategies used to generate cases.'),
     faultsNamed: z.array(z.string()).optional().describe('Fault kinds given to --faults.'),
     allowInconclusive: allowInconclusiveSchema,
     shrink: z.boolean().optional().describe('False if the campaign runs with --no-shrink.'),

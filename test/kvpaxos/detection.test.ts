@@ -90,9 +90,10 @@ function* casesFrom(
   from = 0,
 ): Iterable<GeneratedCase> {
   const first = generateCase(generator, seed, start);
+  const alike = { ...generator, settings: { ...generator.settings, strategies: [first.strategy] } };
   for (let nth = from; nth < MAX_CASES; nth++) {
     yield generateCase(generator, seed, start + nth);
-    const repeated = generateCase(generator, seed, start + nth, { ...first, parent: null });
+    const repeated = { ...generateCase(alike, seed, start + nth), draft: first.draft };
     if (nth < 50) yield repeated;
     yield { ...repeated, draft: { ...first.draft, seed: nth } };
   }

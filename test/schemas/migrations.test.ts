@@ -5,6 +5,7 @@ import { parseProgress } from '../../src/builtin/formats.ts';
 import { EMPTY_SUM } from '../../src/lab/campaign/execution/batch.ts';
 import { emptyEvidence } from '../../src/lab/campaign/statistics/evidence.ts';
 import { campaignVerdict } from '../../src/lab/campaign/verdict.ts';
+import { PORTFOLIO } from '../../src/lab/generate/strategies.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { PLAN_VERSION } from '../../src/schemas/progress.ts';
 import { mapSystem } from '../lab/campaign/map-system.ts';
@@ -140,6 +141,14 @@ describe('an old checkpoint', () => {
   ])('with plan version %i continues a plan that starts at case %i', (planVersion, planStart) => {
     expect(progressWith({ planVersion, planStart: 0 }).planStart).toBe(planStart);
   });
+
+  it.each(['pos', 'everything'])(
+    'with the strategy %s continues with the standard mix and a new plan',
+    (name) => {
+      const fields = { strategies: ['scenes', name], planVersion: PLAN_VERSION, planStart: 0 };
+      expect(progressWith(fields)).toMatchObject({ strategies: PORTFOLIO, planStart: 14 });
+    },
+  );
 
   it('keeps its doubts as gaps', () => {
     const corpus = { folder: 'corpus', recordsStatus: false, results: [DOUBTFUL.result] };

@@ -3,7 +3,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { parseRun } from '../../src/builtin/formats.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
@@ -146,4 +146,15 @@ describe.each(RELEASES)('files written by release %s', (release) => {
     const texts = tables.map((name) => readFileSync(join(cli.folder, 'zoo', name), 'utf8'));
     expect(texts.join('\n')).toContain('minority-quorum');
   });
+});
+
+it('resumes a campaign of the strategy novelty with the standard mix', async () => {
+  const cli = createCliHarness();
+  onTestFinished(cli.clear);
+  const killed = unpack('0.8.0', 'killed-novelty', cli.folder);
+  expect((await cli.run('watch', killed)).code).toBe(2);
+  await cli.run('run', '--resume', killed, '--workers', '1');
+  const { cases } = parseCampaign(cli.read('killed-novelty/campaign.json'), 'campaign.json');
+  expect(cases).toBe(12);
+  expect(cli.read('killed-novelty/again.txt')).not.toContain('--strategy');
 });

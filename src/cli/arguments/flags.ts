@@ -211,8 +211,7 @@ function parseStrategies(text: string): readonly Strategy[] {
   const names = parseNames(text);
   if (names.join() === 'portfolio') return PORTFOLIO;
   const unknown = names.find((name) => !STRATEGIES.some((strategy) => strategy === name));
-  if (unknown === undefined)
-    return STRATEGIES.filter((strategy) => names.includes(strategy));
+  if (unknown === undefined) return STRATEGIES.filter((strategy) => names.includes(strategy));
   if (REMOVED_STRATEGIES.includes(unknown))
     throw new InvalidArgumentError(
       `The strategy ${unknown} was removed, because it found bugs no faster than the standard mix. Omit --strategy to use that mix.`,

@@ -13,7 +13,7 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { summarizeOverrides } from '../../lab/narrative/scenario-size.ts';
 import { shrunkSize } from '../../lab/scenario/size.ts';
 import type { Colors } from '../io/io.ts';
-import { formatDecimal, formatPercent, formatShare, pluralize } from '../../base/numbers.ts';
+import { formatShare, pluralize } from '../../base/numbers.ts';
 import { isTooSlowToConfirm } from '../../lab/campaign/findings/confirm-live.ts';
 import type { CampaignOutput } from '../../schemas/output.ts';
 import { describeStoppedStage, subjectOf } from '../../report/campaign/stages.ts';

@@ -74,7 +74,11 @@ async function findFirstFailure(
   { casesMax, signal }: TrialSettings,
 ): Promise<FirstFailure | null> {
   if (casesMax === 0 || signal.aborted) return null;
-  for await (const { index, generatedCase, scenario, judgement } of searchCases(running, generator, seed)) {
+  for await (const { index, generatedCase, scenario, judgement } of searchCases(
+    running,
+    generator,
+    seed,
+  )) {
     const { signature } = judgement;
     if (signature !== null) return { scenario, generatedCase, signature, index };
     if (index + 1 >= casesMax || signal.aborted) return null;

@@ -369,8 +369,7 @@ function strategyNoise(
   knobs: Knobs,
   supported: WorkloadSettings['noise'],
 ): Scenario['noise'] {
-  if (strategy !== 'pct' && strategy !== 'delay-bounded')
-    return noiseFor(knobs, supported);
+  if (strategy !== 'pct' && strategy !== 'delay-bounded') return noiseFor(knobs, supported);
   const delay = 1 + (knobs.delay % (DELAY_MS.length - 1));
   const noise = noiseFor(
     { ...knobs, delay },

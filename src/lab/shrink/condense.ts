@@ -81,7 +81,9 @@ function createIdleRemover(busy: readonly Span[]): <Timed extends Span>(span: Ti
 export function plannedExcerptOf(timeline: Timeline, kept: readonly TimedPart[]): Scenario {
   const excerpt = excerptOf(timeline, kept);
   const active = activeClientsOf(excerpt);
-  const endsWithClients = kept.some((each) => isOperation(each) && each.toMs >= timeline.violatedMs);
+  const endsWithClients = kept.some(
+    (each) => isOperation(each) && each.toMs >= timeline.violatedMs,
+  );
   return {
     // Without this field, the host would shorten the faults that the final checks have to follow.
     ...(!endsWithClients && excerpt.faults.length > 0 && { backgroundMs: 0 }),

@@ -11,7 +11,13 @@ import type { Timing } from './focus.ts';
 import { focusOnLongRun } from './focus.ts';
 import { sizeOf } from './parts.ts';
 import { runSequence } from './sequence.ts';
-import { dropIdleClients, isLong, preferOwnClients, selectBestReproduction, shrinkExcerpt } from './real-time.ts';
+import {
+  dropIdleClients,
+  isLong,
+  preferOwnClients,
+  selectBestReproduction,
+  shrinkExcerpt,
+} from './real-time.ts';
 import type { ShrinkHooks } from './hooks.ts';
 import type { Execute, FailedRun, TargetFailure, ShrinkState } from './state.ts';
 import {
@@ -135,7 +141,9 @@ async function confirmSmallest(
   for (const scenario of [current, ...earlier]) {
     const attempt = (): Promise<boolean> => runOnce(state, scenario, options);
     const remainingRuns = Math.min(request.times, request.runsMax - state.runs);
-    const { runs, reproduced } = await measureRate(attempt, remainingRuns, () => isOver(request, state.runs));
+    const { runs, reproduced } = await measureRate(attempt, remainingRuns, () =>
+      isOver(request, state.runs),
+    );
     if (reproduced > 0) return { scenario, rate: failureRate(reproduced, runs) };
     const tally = tallyOf(state, scenario);
     // No budget is left for new runs, so report the rate observed during shrinking.
@@ -197,13 +205,16 @@ export async function shrinkFlaky(
   const knownFailure = isRealTime ? (request.failed ?? null) : null;
   const attempt = (): Promise<boolean> => runOnce(state, state.current);
   const rateBefore =
-    knownFailure === null ? await measureRate(attempt, initialRuns, () => isOver(request, state.runs)) : failureRate(1, 1);
+    knownFailure === null
+      ? await measureRate(attempt, initialRuns, () => isOver(request, state.runs))
+      : failureRate(1, 1);
   if (rateBefore.reproduced === 0) return null;
   let timing: Timing | null = null;
   // A stalled run takes long because of its timeouts, however few parts it has.
   if (knownFailure && (isLong(scenario) || knownFailure.judgement.anomaly === 'liveness')) {
     timing = await runPass(state, () => focusOnLongRun(state, knownFailure));
-    if (timing === null && elapsedMs() + times * knownFailure.outcome.virtualMs > msMax) return null;
+    if (timing === null && elapsedMs() + times * knownFailure.outcome.virtualMs > msMax)
+      return null;
   }
   if (timing !== null) await runPass(state, () => shrinkExcerpt(state, timing));
   else await runPass(state, () => reduce(state, request, rateBefore));

@@ -24,7 +24,10 @@ async function confirmSmallest(state: ShrinkState, guesses: readonly Scenario[])
 }
 
 /** If a guess has misled `search`, it runs again from the smallest true failure, with the full wait. */
-export async function withGuesses(state: ShrinkState, search: (state: ShrinkState) => Promise<void>): Promise<void> {
+export async function withGuesses(
+  state: ShrinkState,
+  search: (state: ShrinkState) => Promise<void>,
+): Promise<void> {
   const guesses: Scenario[] = [];
   await withSettings(state, { guesses }, search);
   for (const guess of guesses) {

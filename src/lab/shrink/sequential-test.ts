@@ -31,7 +31,10 @@ export const RUNS_TO_ACCEPT_MIN = Math.ceil(BOUND / Math.log(RATE_RATIO));
  * Returns a test that accepts candidates with a failure rate of about `rate` or more, using at most
  * `runsMax` runs each.
  */
-export function createSequentialTest(rate: number, runsMax: number): (attempt: Attempt) => Promise<boolean> {
+export function createSequentialTest(
+  rate: number,
+  runsMax: number,
+): (attempt: Attempt) => Promise<boolean> {
   const highRate = Math.min(RATE_MAX, Math.max(RATE_MIN, rate));
   const lowRate = highRate / RATE_RATIO;
   const gain = Math.log(highRate / lowRate);

@@ -140,7 +140,8 @@ function stateFor(request: ShrinkRequest & ExaminationOptions): ShrinkState {
     ...request,
     guarantees: request.guarantees ?? scenario.guarantees ?? LINEARIZABLE,
     runsMax: request.runsMax ?? SHRINK_RUNS_MAX,
-    matchesTarget: (actual) => actual === signature || (actual !== null && acceptsSignature?.(actual) === true),
+    matchesTarget: (actual) =>
+      actual === signature || (actual !== null && acceptsSignature?.(actual) === true),
     isOutOfTime: request.shouldStop,
     recordsSteps: hasExpensiveRuns && request.recordsSteps,
     alternatives: faults && { faults, known },
@@ -162,7 +163,8 @@ export async function shrink(request: ShrinkRequest & ExaminationOptions): Promi
     await runPass(state, () => shrinkDraft(state, generatedCase));
   const confirmsGuesses = state.hasExpensiveRuns && !request.isSuspected;
   await (confirmsGuesses ? withGuesses(state, runSequence) : runSequence(state));
-  if (request.otherCase && !state.hasExpensiveRuns) await restartFromOtherCases(state, request.otherCase);
+  if (request.otherCase && !state.hasExpensiveRuns)
+    await restartFromOtherCases(state, request.otherCase);
   const { current, smallest } = state;
   // An expensive failure may not recur, so its result must be a scenario whose run is at hand.
   const hasRun = !confirmsGuesses || (await currentRun(state)) !== null;

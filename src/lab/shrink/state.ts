@@ -224,7 +224,11 @@ async function runForSignature(
  * Runs a scenario once, even if the budget is exhausted, and returns whether it reproduced the
  * target failure.
  */
-export async function runOnce(state: ShrinkState, scenario: Scenario, options?: RunOptions): Promise<boolean> {
+export async function runOnce(
+  state: ShrinkState,
+  scenario: Scenario,
+  options?: RunOptions,
+): Promise<boolean> {
   state.runs++;
   const signature = await runForSignature(state, scenario, options);
   const isMatch = accepts(state, signature);
@@ -283,7 +287,10 @@ export async function reproducesFailure(state: ShrinkState, candidate: Scenario)
   const cached = state.resultCache.get(key);
   if (cached !== undefined) return cached;
   if (isBudgetExhausted(state)) return false;
-  const isMatch = await state.decide(async () => (isBudgetExhausted(state) ? null : runOnce(state, candidate)), state.current);
+  const isMatch = await state.decide(
+    async () => (isBudgetExhausted(state) ? null : runOnce(state, candidate)),
+    state.current,
+  );
   state.resultCache.set(key, isMatch);
   return isMatch;
 }

@@ -1,6 +1,5 @@
 // Tests long Redis campaigns whose workers are killed mid-batch.
 
-import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { STALLS_MAX } from '../../../src/runner/queue/batch-job.ts';
@@ -14,7 +13,6 @@ import { startRedis } from './redis.ts';
 import { spawnWorker } from './workers.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
-const MUTANT = resolve(import.meta.dirname, '../fixtures/simulated-only.ts');
 const KILL_EVERY_MS = 5_000;
 
 let cli: CliHarness;

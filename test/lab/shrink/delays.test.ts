@@ -36,12 +36,12 @@ async function resultOf(
   const { code } = findSystem(`kvpaxos:${mutant}`) as KvpaxosSystem;
   const { signature } = checkRun(simulate(scenario, code));
   expect(signature).not.toBeNull();
-  const state = newShrinkState(
-    scenario,
-    { signature: String(signature), guarantees: ['linearizable'],
+  const state = newShrinkState(scenario, {
+    signature: String(signature),
+    guarantees: ['linearizable'],
     execute: async (candidate, options) => simulate(candidate, code, options),
-    runsMax: 100 },
-  );
+    runsMax: 100,
+  });
   await pass(state);
   return state.current;
 }

@@ -8,7 +8,7 @@ import type { Failure } from '../../../src/lab/campaign/findings/repetition.ts';
 import { reduceFailure } from '../../../src/lab/campaign/findings/reduction.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { checkRun, checkVerdict } from '../../../src/lab/run/check-run.ts';
-import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
+import type { RunOptions, RunOutcome } from '../../../src/lab/run/outcome.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { SYSTEM_SCENARIO_FORMAT } from '../../../src/lab/scenario/scenario.ts';
 import { FIRST_PROBE_PROCESS } from '../../../src/lab/scenario/size.ts';
@@ -86,7 +86,13 @@ function run({ clients, faults }: Scenario, bug: Bug): RunOutcome {
   } as unknown as RunOutcome;
 }
 
-async function shrinkLong(bug: Bug, later = bug, long = LONG) {
+/** `later` selects the bug of each further run. Such a run takes `startMs` longer than its schedule. */
+async function shrinkLong(
+  bug: Bug,
+  later: (options: RunOptions) => Bug = () => bug,
+  long: Scenario = LONG,
+  startMs = 0,
+) {
   const original = run(long, bug);
   const judgement = checkVerdict(original);
   // A worker cannot send the model. A node that exits makes the candidates impatient.
@@ -95,10 +101,10 @@ async function shrinkLong(bug: Bug, later = bug, long = LONG) {
   let elapsedMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => elapsedMs);
   onTestFinished(() => clock.mockRestore());
-  const execute = (candidate: Scenario): Promise<RunOutcome> => {
-    const result = run(candidate, later);
+  const execute = (candidate: Scenario, options: RunOptions = {}): Promise<RunOutcome> => {
+    const result = run(candidate, later(options));
     tried.push(candidate);
-    elapsedMs += result.virtualMs;
+    elapsedMs += startMs + result.virtualMs;
     return Promise.resolve(result);
   };
   const { finding } = await reduceFailure({
@@ -139,7 +145,7 @@ it('tries a later restart of all nodes second, with the write that follows those
     atMs: 70_000,
     forMs: 50,
   }));
-  const { tried } = await shrinkLong('loss', 'loss', {
+  const { tried } = await shrinkLong('loss', () => 'loss', {
     ...LONG,
     replicas: 3,
     faults: [...FAULTS, ...restart],
@@ -153,10 +159,41 @@ it('tries a later restart of all nodes second, with the write that follows those
 });
 
 it('reports the original run if the failure never recurs', async () => {
-  const { finding, size, elapsedMs } = await shrinkLong('loss', 'none');
+  const { finding, size, elapsedMs } = await shrinkLong('loss', () => 'none');
   expect(size).toEqual(sizeOf(LONG));
   expect(finding?.record.history).toEqual(run(LONG, 'loss').history);
   expect(elapsedMs).toBeLessThan(180_000);
+});
+
+/** A case of a few seconds, in which each key has its own client. */
+const SHORT: Scenario = {
+  ...LONG,
+  replicas: 3,
+  clients: WRITES.slice(0, 20).map((write, nth) => ({
+    operations: [{ ...write, span: { fromMs: 10 * nth } }],
+  })),
+  faults: [{ kind: 'crash', target: 0, atMs: 1000, forMs: 3000, untilFailover: true }],
+};
+
+it('tries the planned schedule of the violated key first, without the other clients', async () => {
+  const { tried } = await shrinkLong('loss', () => 'loss', SHORT);
+  const first = tried.find(({ faults }) => faults.length > 0);
+  expect(first?.clients).toEqual([{ firstReplica: 0, ...SHORT.clients[3] }]);
+  expect(first?.faults).toEqual(SHORT.faults);
+});
+
+it('keeps the result and the time limit if the failure does not recur with a trace', async () => {
+  const later = ({ trace }: RunOptions): Bug => (trace ? 'none' : 'loss');
+  const { size, elapsedMs } = await shrinkLong('loss', later, SHORT, 20_000);
+  expect(size).toEqual({ operations: 1, faults: 1 });
+  // One empty run supplies the model before shrinking starts.
+  expect(elapsedMs - 20_400).toBeLessThanOrEqual(180_000);
+});
+
+it('gives no candidate the full wait for a stall that is not the failure', async () => {
+  const purposes: unknown[] = [];
+  await shrinkLong('loss', ({ purpose }) => (purposes.push(purpose?.kind), 'loss'), SHORT);
+  expect(new Set(purposes.slice(1))).toEqual(new Set(['screening']));
 });
 
 it('condense keeps one-shot clients, simultaneous faults and the role of each target', () => {

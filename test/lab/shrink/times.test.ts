@@ -54,12 +54,12 @@ const PADDED_SCENARIO: Scenario = {
 function shrinkStateFor(scenario: Scenario): ShrinkState {
   const { signature } = checkRun(simulate(scenario, code));
   if (signature === null) throw new Error('expected the scenario to fail');
-  return newShrinkState(
-    scenario,
-    { signature, guarantees: ['linearizable'],
+  return newShrinkState(scenario, {
+    signature,
+    guarantees: ['linearizable'],
     execute: (candidate, options) => Promise.resolve(simulate(candidate, code, options)),
-    runsMax: 1000 },
-  );
+    runsMax: 1000,
+  });
 }
 
 const countOperations = ({ clients }: Scenario): number =>

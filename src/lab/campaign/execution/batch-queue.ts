@@ -43,7 +43,10 @@ export function shouldStopCampaign(
  * Coverage is evaluated after each epoch (a block of `EPOCH_CASES` cases). If coverage can stop the
  * campaign, a batch must not cross an epoch boundary.
  */
-function dispatchLimit({ casesMax, plateauChance }: DispatchLimits, dispatchedCases: number): number {
+function dispatchLimit(
+  { casesMax, plateauChance }: DispatchLimits,
+  dispatchedCases: number,
+): number {
   const limit = casesMax ?? Infinity;
   return plateauChance === null ? limit : Math.min(limit, endOfEpoch(dispatchedCases));
 }

@@ -38,9 +38,7 @@ export class PlannedBackend implements Backend {
     return this.#settings.backend.ahead;
   }
 
-  async run(
-    [index = 0]: readonly number[],
-  ): Promise<BatchResult | null> {
+  async run([index = 0]: readonly number[]): Promise<BatchResult | null> {
     const dispatched = this.#dispatched.then(async () => {
       const planned = await this.#caseAt(index);
       return { result: planned && this.#start(index, planned) };
@@ -70,10 +68,7 @@ export class PlannedBackend implements Backend {
     return null;
   }
 
-  #start(
-    index: number,
-    { family, entry, scenario }: PlannedCase,
-  ): Promise<BatchResult | null> {
+  #start(index: number, { family, entry, scenario }: PlannedCase): Promise<BatchResult | null> {
     const { backend, observations, planner } = this.#settings;
     const isAwaited = planner.awaits(index);
     const isProbe = entry?.expand !== undefined;

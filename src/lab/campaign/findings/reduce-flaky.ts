@@ -142,14 +142,22 @@ async function findingWithRate(
 }
 
 /** Repeats the result until it fails with a trace and the full wait. `leftMs` remain of the time limit. */
-function repeatWithTrace(failure: Failure, scenario: Scenario, leftMs: number): Promise<Repetition> {
+function repeatWithTrace(
+  failure: Failure,
+  scenario: Scenario,
+  leftMs: number,
+): Promise<Repetition> {
   const { min, max, ms: msMax, afterInterrupt } = TRACE_ATTEMPTS;
   const runsMaxAt = (ms: number): number => {
     if (failure.signal.aborted) return afterInterrupt;
     if (failure.host === 'live') return ms > Math.min(msMax, leftMs) ? 1 : max;
     return ms > msMax ? min : max;
   };
-  return repeat(failure, scenario, ({ failed }, runs, ms) => failed !== null || runs >= runsMaxAt(ms));
+  return repeat(
+    failure,
+    scenario,
+    ({ failed }, runs, ms) => failed !== null || runs >= runsMaxAt(ms),
+  );
 }
 
 /** `smaller` is a scenario that has failed once, and is tried before the original. */
@@ -174,7 +182,9 @@ export async function reduceFlaky(
     : null;
   const leftMs = (): number => startedAt + repeats.msMax - performance.now();
   const hasReportableRun =
-    capabilitiesOf(system, host).followsOrder === true && shrunk?.failed && !mayBeImpatient(failure);
+    capabilitiesOf(system, host).followsOrder === true &&
+    shrunk?.failed &&
+    !mayBeImpatient(failure);
   const traced =
     shrunk && !hasReportableRun ? await repeatWithTrace(failure, shrunk.scenario, leftMs()) : null;
   const details = { signature, parting, ...(shrunk && { rateBefore: shrunk.rateBefore }) };

@@ -66,7 +66,14 @@ function repeatSlowly(failure: Failure, scenario: Scenario, run: RunOutcome): Pr
 /** Shrinks a failure, and accepts each candidate after one failing run. */
 async function shrinkBySingleRuns(failure: Failure, isSlow: boolean): Promise<ShrinkResult> {
   const { system, running, scenario, signature, guarantees, statesMax, acceptsSignature } = failure;
-  const { generatedCase, judged, budget, otherCase, isSuspected = false, endMs = Infinity } = failure;
+  const {
+    generatedCase,
+    judged,
+    budget,
+    otherCase,
+    isSuspected = false,
+    endMs = Infinity,
+  } = failure;
   const isReserving = isSuspected && endMs < Infinity;
   return shrink({
     ...(await loadShrinkOptions(system)),

@@ -57,10 +57,7 @@ export interface Tally {
   discoveryCache: { readonly atMs: number; readonly seen: Discovery } | null;
 }
 
-export function newTally(
-  before: CampaignState | null,
-  planner: Planner | null = null,
-): Tally {
+export function newTally(before: CampaignState | null, planner: Planner | null = null): Tally {
   const now = performance.now();
   return {
     sum: mergeSum(newSum(), before?.sum ?? EMPTY_SUM),
