@@ -122,7 +122,7 @@ async function shrinkByRepeatedRuns(
 async function findingWithRate(
   failure: Failure,
   { scenario, run: recorded }: Start,
-  { times, msMax }: Pick<Repeats, 'times' | 'msMax'>,
+  times: number,
   runs: number,
   details: Pick<Finding, 'shrinkMs'> & Partial<Finding>,
 ): Promise<Finding | null> {
@@ -133,7 +133,7 @@ async function findingWithRate(
   const { failed, rate } = await repeat(
     isImpatient ? { ...failure, running: impatient(failure.running) } : failure,
     scenario,
-    (_, attempts, ms) => attempts >= times || ms > msMax || isOver(),
+    (_, attempts, ms) => attempts >= times || ms > RATE_MS || isOver(),
   );
   const run = isImpatient ? recorded : (failed ?? recorded);
   return (
@@ -180,13 +180,13 @@ export async function reduceFlaky(
         shrinkByRepeatedRuns(failure, starts, repeats),
       )
     : null;
-  const leftMs = (): number => startedAt + repeats.msMax - performance.now();
+  const limitMs = startedAt + repeats.msMax;
   const hasReportableRun =
     capabilitiesOf(system, host).followsOrder === true &&
     shrunk?.failed &&
     !mayBeImpatient(failure);
   const traced =
-    shrunk && !hasReportableRun ? await repeatWithTrace(failure, shrunk.scenario, leftMs()) : null;
+    shrunk && !hasReportableRun ? await repeatWithTrace(failure, shrunk.scenario, limitMs - performance.now()) : null;
   const details = { signature, parting, ...(shrunk && { rateBefore: shrunk.rateBefore }) };
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
   const usesOwnRun = traced === null || (isLost(traced) && !mayBeImpatient(failure));
@@ -202,6 +202,6 @@ export async function reduceFlaky(
     return findingOf(failure, shrunk, shrunkRun, isReplayable, { ...details, shrinkMs, rate });
   }
   const times = canShrink ? repeats.times : REPEAT_RUNS;
-  const limits = { times, msMax: host === 'live' ? Math.min(RATE_MS, leftMs()) : RATE_MS };
-  return findingWithRate(failure, start, limits, shrunk?.runs ?? 0, { ...details, shrinkMs });
+  const endMs = Math.min(failure.endMs ?? Infinity, shrinks && host === 'live' ? limitMs : Infinity);
+  return findingWithRate({ ...failure, endMs }, start, times, shrunk?.runs ?? 0, { ...details, shrinkMs });
 }
