@@ -79,7 +79,11 @@ function createIdleRemover(busy: readonly Span[]): <Timed extends Span>(span: Ti
  * cluster, whereas a recorded order holds only if the next election takes as long.
  */
 export function plannedExcerptOf(timeline: Timeline, kept: readonly TimedPart[]): Scenario {
-  const excerpt = excerptOf(timeline, kept);
+  const keptParts = new Set(kept.map(({ part }) => part));
+  const excerpt = excerptOf(
+    timeline,
+    timeline.parts.filter(({ part }) => keptParts.has(part)),
+  );
   const active = activeClientsOf(excerpt);
   const endsWithClients = kept.some(
     (each) => isOperation(each) && each.toMs >= timeline.violatedMs,

@@ -40,11 +40,13 @@ type Bug = 'loss' | 'crash' | 'liveness' | 'none';
 /** A crash causes the bug. A loss affects only the key `k3`. */
 function run({ clients, faults }: Scenario, bug: Bug): RunOutcome {
   const crashMs = faults.find(({ kind }) => kind === 'crash')?.atMs ?? Infinity;
-  const writes = clients.flatMap(({ operations }, process) => operations.map((planned) => ({
+  const writes = clients.flatMap(({ operations }, process) =>
+    operations.map((planned) => ({
       process,
       input: planned.operation,
       time: spanOf(planned)?.fromMs ?? planned.afterMs,
-    })));
+    })),
+  );
   const endMs =
     400 + Math.max(0, ...writes.map(({ time }) => time), ...faults.map(({ atMs }) => atMs));
   const history: object[] = writes.flatMap(({ process, input, time }) => [

@@ -186,7 +186,9 @@ export async function reduceFlaky(
     shrunk?.failed &&
     !mayBeImpatient(failure);
   const traced =
-    shrunk && !hasReportableRun ? await repeatWithTrace(failure, shrunk.scenario, limitMs - performance.now()) : null;
+    shrunk && !hasReportableRun
+      ? await repeatWithTrace(failure, shrunk.scenario, limitMs - performance.now())
+      : null;
   const details = { signature, parting, ...(shrunk && { rateBefore: shrunk.rateBefore }) };
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
   const usesOwnRun = traced === null || (isLost(traced) && !mayBeImpatient(failure));
@@ -202,6 +204,12 @@ export async function reduceFlaky(
     return findingOf(failure, shrunk, shrunkRun, isReplayable, { ...details, shrinkMs, rate });
   }
   const times = canShrink ? repeats.times : REPEAT_RUNS;
-  const endMs = Math.min(failure.endMs ?? Infinity, shrinks && host === 'live' ? limitMs : Infinity);
-  return findingWithRate({ ...failure, endMs }, start, times, shrunk?.runs ?? 0, { ...details, shrinkMs });
+  const endMs = Math.min(
+    failure.endMs ?? Infinity,
+    shrinks && host === 'live' ? limitMs : Infinity,
+  );
+  return findingWithRate({ ...failure, endMs }, start, times, shrunk?.runs ?? 0, {
+    ...details,
+    shrinkMs,
+  });
 }
