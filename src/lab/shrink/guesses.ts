@@ -30,10 +30,10 @@ export async function withGuesses(
 ): Promise<void> {
   const guesses: Scenario[] = [];
   await withSettings(state, { guesses }, search);
-  for (const guess of guesses) {
-    state.failedRuns.delete(guess);
-    state.resultCache.delete(JSON.stringify(guess));
-  }
+  const keys = new Set(guesses.map((guess) => JSON.stringify(guess)));
+  for (const key of keys) state.resultCache.delete(key);
+  for (const kept of [state.current, state.smallest])
+    if (keys.has(JSON.stringify(kept))) state.failedRuns.delete(kept);
   if (await confirmSmallest(state, guesses)) return;
   state.current = state.smallest;
   await search(state);

@@ -198,7 +198,8 @@ async function runForSignature(
     if (accepts(state, judgement.signature)) {
       state.failedRuns.set(scenario, { outcome, judgement });
       state.events = recordedEventsOf(scenario, outcome, state.events);
-      if (isGuess) guesses.push(scenario);
+      // The list gets a copy, because `failedRuns` keeps a run for as long as its key is in use.
+      if (isGuess) guesses.push({ ...scenario });
       else if (compareSizes(state, scenario, state.smallest) <= 0) state.smallest = scenario;
       const conflict = reduceToConflict(scenario, outcome, judgement);
       if (conflict !== null) state.conflicts.push(conflict);

@@ -107,6 +107,9 @@ const TOO_MANY_OPEN: CallOutcome = {
   isSkipped: true,
 };
 
+/** Equal results of at least this many characters share their memory within a run. */
+const SHARED_LENGTH_MIN = 100_000;
+
 export class ClientDriver {
   readonly history: ClientEvent[] = [];
   /** The node that responded to each operation, in invocation order. */
@@ -119,6 +122,7 @@ export class ClientDriver {
    */
   probesTogether: 'never' | 'after-attempt' | 'after-probe' = 'never';
   readonly #host: ClientHost;
+  readonly #longResults = new Map<string, string>();
   /** The number of one-shot writes that are pending or indeterminate. */
   #openWrites = 0;
   #backgroundCount = 0;
@@ -227,6 +231,13 @@ export class ClientDriver {
     finishOne();
   }
 
+  /** Each read of a large value returns a new copy, and shrinking keeps several runs in memory. */
+  #shared(output: unknown): unknown {
+    if (typeof output !== 'string' || output.length < SHARED_LENGTH_MIN) return output;
+    if (!this.#longResults.has(output)) this.#longResults.set(output, output);
+    return this.#longResults.get(output);
+  }
+
   /** Records an invocation. The returned function records its outcome, and returns the event's type. */
   #record(call: Call): (outcome: CallOutcome) => CallOutcome['type'] {
     const host = this.#host;
@@ -238,7 +249,7 @@ export class ClientDriver {
       const time = host.nowMs();
       const type =
         outcome.type === 'info' && host.isReadOnly?.(input) === true ? 'fail' : outcome.type;
-      const result = outcome.type === 'ok' && { output: outcome.output };
+      const result = outcome.type === 'ok' && { output: this.#shared(outcome.output) };
       const note = outcome.note !== undefined && { note: outcome.note };
       const event = { process, type, time, ...result, ...note };
       // The field is not enumerable, because saved trace hashes cover the history's JSON.
