@@ -37,7 +37,7 @@ import { createSequentialTest } from './sequential-test.ts';
  */
 const CONFLICTS_MAX = 3;
 
-/** The largest share of the time limit that is reserved for the result's failure rate. */
+/** The share of the time limit for the result's failure rate. Only a result that has not failed again gets more. */
 const RATE_SHARE_MAX = 0.25;
 
 /**
@@ -138,12 +138,15 @@ async function confirmSmallest(
     text === currentText ? current : (JSON.parse(text) as Scenario),
   );
   const options = request.isRealTime ? REPORTED_RUN : undefined;
+  const enoughAtMs = request.elapsedMs() + RATE_SHARE_MAX * request.msMax;
   for (const scenario of [current, ...earlier]) {
     const attempt = (): Promise<boolean> => runOnce(state, scenario, options);
     const remainingRuns = Math.min(request.times, request.runsMax - state.runs);
-    const { runs, reproduced } = await measureRate(attempt, remainingRuns, () =>
-      isOver(request, state.runs),
-    );
+    const before = tallyOf(state, scenario).reproduced;
+    const isDone = (): boolean =>
+      isOver(request, state.runs) ||
+      (request.elapsedMs() > enoughAtMs && tallyOf(state, scenario).reproduced > before);
+    const { runs, reproduced } = await measureRate(attempt, remainingRuns, isDone);
     if (reproduced > 0) return { scenario, rate: failureRate(reproduced, runs) };
     const tally = tallyOf(state, scenario);
     // No budget is left for new runs, so report the rate observed during shrinking.

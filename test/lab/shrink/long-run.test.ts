@@ -191,6 +191,11 @@ it('keeps the result and the time limit if the failure does not recur with a tra
   expect(elapsedMs - 20_400).toBeLessThanOrEqual(180_000);
 });
 
+it('measures the failure rate of slow runs for a quarter of the time limit', async () => {
+  const { finding } = await shrinkLong('loss', () => 'loss', SHORT, 15_000);
+  expect(finding?.rate).toMatchObject({ runs: 3, reproduced: 3 });
+});
+
 it('gives no candidate the full wait for a stall that is not the failure', async () => {
   const purposes: unknown[] = [];
   await shrinkLong('loss', ({ purpose }) => (purposes.push(purpose?.kind), 'loss'), SHORT);
