@@ -2,7 +2,7 @@
 // only between epochs, so they do not depend on how cases are batched.
 
 /** The number of cases per epoch, enough to give several workers a few batches each. */
-export const EPOCH_CASES = 256;
+const EPOCH_CASES = 256;
 
 /** Returns whether an epoch ends after exactly this many cases. */
 export function isEpochBoundary(cases: number): boolean {
