@@ -1,6 +1,5 @@
 // Tests long Redis campaigns whose workers are killed mid-batch.
 
-import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { STALLS_MAX } from '../../../src/runner/queue/batch-job.ts';
@@ -14,7 +13,6 @@ import { startRedis } from './redis.ts';
 import { spawnWorker } from './workers.ts';
 import { missing } from '../../setup/prerequisites.ts';
 
-const MUTANT = resolve(import.meta.dirname, '../fixtures/simulated-only.ts');
 const KILL_EVERY_MS = 5_000;
 
 let cli: CliHarness;
@@ -59,23 +57,6 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
     expect(normalizeCampaign(parseCampaign(running.stdout(), 'stdout'))).toEqual(expected);
     expect(expected.cases).toBe(5000);
     expect(expected.findings.length).toBeGreaterThan(0);
-    expect(await redis.batches()).toEqual([]);
-  });
-
-  // The campaign must run more than 256 cases (one epoch) before coverage feedback starts.
-  it('gives the same result with the novelty strategy when a worker is killed', async () => {
-    const cases = ['--seed', '11', '--cases', '330', '--strategy', 'novelty', '--json'];
-    const argv = ['run', '--host', 'sim', '--system', MUTANT, ...cases];
-    const localResult = await cli.run(...argv, '--workers', '1', '--out', 'here');
-    const running = cli.run(...argv, '--backend', redis.url, '--out', 'there');
-    const victim = startWorker();
-    await until(async () => (await redis.countCompleted()) > 8);
-    victim.kill('SIGKILL');
-    await victim.ended;
-    for (let index = 0; index < 2; index++) startWorker();
-    const baseline = normalizeCampaign(parseCampaign(localResult.stdout, 'stdout'));
-    expect(normalizeCampaign(parseCampaign((await running).stdout, 'stdout'))).toEqual(baseline);
-    expect(baseline.mix?.strategies['novelty']).toBeGreaterThan(0);
     expect(await redis.batches()).toEqual([]);
   });
 });

@@ -1,6 +1,8 @@
 // Shrinks a failure whose runs differ. A candidate must fail in several runs, and the finding gets a
 // failure rate in place of an expected trace.
 
+import type { Repetition } from '../../run/determinism.ts';
+import type { RunOptions } from '../../run/outcome.ts';
 import { capabilitiesOf } from '../../run/system.ts';
 import { withoutOrigin } from '../../run/signature.ts';
 import { withShortWait } from '../../run/rate.ts';
@@ -34,8 +36,8 @@ const REPEATS: Readonly<Record<'virtual' | 'live', Repeats>> = {
 };
 
 /**
- * The limits on the attempts to reproduce a flaky failure with a trace. The time limit applies only
- * after `min` attempts, because the shrunk scenario is lost if none succeeds.
+ * The limits on the attempts to reproduce a flaky failure with a trace. In virtual time, the time limit
+ * applies only after `min` attempts, because the shrunk scenario is lost if none succeeds.
  */
 const TRACE_ATTEMPTS = { min: 10, max: 200, ms: 60_000, afterInterrupt: 3 } as const;
 
@@ -83,6 +85,9 @@ async function shrinkByRepeatedRuns(
   const shrinking = await system.shrinking?.();
   const isImpatient = mayBeImpatient(failure);
   const isStall = withoutOrigin(signature) === 'liveness';
+  // A real failure may not recur, so each run keeps the nodes' logs. A stall is another failure, and
+  // is not worth its full wait.
+  const liveOptions: RunOptions = { keepsFiles: true, purpose: { kind: 'screening', guarantees } };
   const startedAt = performance.now();
   // A result is worthless unless there is time to confirm it.
   const fullMs = isImpatient ? (judged?.outcome.failures.at(-1)?.atMs ?? 0) : 0;
@@ -100,7 +105,9 @@ async function shrinkByRepeatedRuns(
       // The recorded times of a patient run would make every candidate as slow, unless they are condensed.
       ...(run && (!isImpatient || isStall || isLong(scenario)) && { failed: run }),
       execute: (candidate, options) =>
-        (isImpatient ? impatient(running) : running).execute(candidate, options),
+        isImpatient
+          ? impatient(running).execute(candidate, options)
+          : running.execute(candidate, host === 'live' ? { ...liveOptions, ...options } : options),
       isRealTime: capabilitiesOf(system, host).followsOrder === true,
       runsMax: runsMax - nth * times,
       msMax: limitMs,
@@ -142,13 +149,32 @@ async function findingWithRate(
   );
 }
 
+/** Repeats the result until it fails with a trace and the full wait. `leftMs` remain of the time limit. */
+function repeatWithTrace(
+  failure: Failure,
+  scenario: Scenario,
+  leftMs: number,
+): Promise<Repetition> {
+  const { min, max, ms: msMax, afterInterrupt } = TRACE_ATTEMPTS;
+  const runsMaxAt = (ms: number): number => {
+    if (failure.signal.aborted) return afterInterrupt;
+    if (failure.host === 'live') return ms > Math.min(msMax, leftMs) ? 1 : max;
+    return ms > msMax ? min : max;
+  };
+  return repeat(
+    failure,
+    scenario,
+    ({ failed }, runs, ms) => failed !== null || runs >= runsMaxAt(ms),
+  );
+}
+
 /** `smaller` is a scenario that has failed once, and is tried before the original. */
 export async function reduceFlaky(
   failure: Failure,
   parting: string | null,
   smaller?: Scenario,
 ): Promise<Finding | null> {
-  const { system, host, signature, signal } = failure;
+  const { system, host, signature } = failure;
   const repeats = failure.repeats ?? REPEATS[host === 'live' ? 'live' : 'virtual'];
   const canShrink =
     host !== 'live' || capabilitiesOf(system, host).followsOrder || failure.repeats !== undefined;
@@ -162,21 +188,18 @@ export async function reduceFlaky(
         shrinkByRepeatedRuns(failure, starts, repeats),
       )
     : null;
-  const { max, ms: msMax, afterInterrupt } = TRACE_ATTEMPTS;
-  // A result that is still long, or that needs the full wait, is not worth many more minutes.
-  const isSlow = mayBeImpatient(failure) || (host === 'live' && shrunk && isLong(shrunk.scenario));
-  const min = isSlow ? 1 : TRACE_ATTEMPTS.min;
+  const limitMs = startedAt + repeats.msMax;
+  const hasReportableRun =
+    capabilitiesOf(system, host).followsOrder === true &&
+    shrunk?.failed &&
+    !mayBeImpatient(failure);
   const traced =
-    shrunk &&
-    (await repeat(
-      failure,
-      shrunk.scenario,
-      ({ failed }, runs, ms) =>
-        failed !== null || runs >= (signal.aborted ? afterInterrupt : ms > msMax ? min : max),
-    ));
+    shrunk && !hasReportableRun
+      ? await repeatWithTrace(failure, shrunk.scenario, limitMs - performance.now())
+      : null;
   const details = { signature, parting, ...(shrunk && { rateBefore: shrunk.rateBefore }) };
   const shrinkMs = shrinks ? performance.now() - startedAt : 0;
-  const usesOwnRun = traced !== null && isLost(traced) && !mayBeImpatient(failure);
+  const usesOwnRun = traced === null || (isLost(traced) && !mayBeImpatient(failure));
   const shrunkRun = usesOwnRun ? shrunk?.failed : traced?.failed;
   if (shrunk && shrunkRun) {
     // The caller may have asked for repeated runs although they are identical.
@@ -189,5 +212,12 @@ export async function reduceFlaky(
     return findingOf(failure, shrunk, shrunkRun, isReplayable, { ...details, shrinkMs, rate });
   }
   const times = canShrink ? repeats.times : REPEAT_RUNS;
-  return findingWithRate(failure, start, times, shrunk?.runs ?? 0, { ...details, shrinkMs });
+  const endMs = Math.min(
+    failure.endMs ?? Infinity,
+    shrinks && host === 'live' ? limitMs : Infinity,
+  );
+  return findingWithRate({ ...failure, endMs }, start, times, shrunk?.runs ?? 0, {
+    ...details,
+    shrinkMs,
+  });
 }
