@@ -21,7 +21,7 @@ import type { CampaignRequest, RunnerOptions } from './request.ts';
  * also continues until it has applied every enabled fault.
  */
 export type CampaignOptions = Pick<CampaignRequest, 'system'> & {
-  readonly [Name in Exclude<keyof CampaignRequest, 'system' | 'limits' | keyof RunnerOptions>]?:
+  readonly [Name in keyof CampaignRequest as Exclude<Name, 'system' | 'limits' | keyof RunnerOptions>]?:
     | CampaignRequest[Name]
     | undefined;
 } & { readonly limits?: Partial<Omit<SearchLimits, 'knobs'>> };
