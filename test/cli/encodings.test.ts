@@ -37,6 +37,6 @@ describe('scenario file encodings', () => {
     const result = await cli.run('replay', save('old.json', Buffer.from(text, 'latin1')));
     expect(result.code).toBe(254);
     expect(result.stderr).toContain(`old.json:${String(line)}:`);
-    expect(result.stderr).toContain('0xfc is not valid UTF-8');
+    expect(result.stderr).toContain('not valid UTF-8');
   });
 });

@@ -49,14 +49,14 @@ it('stops reading soon after an event that is never closed', () => {
 
 it('rejects a character that an ASCII chunk interrupts, and keeps a later byte-order mark', () => {
   const decode = (...chunks: string[]): string =>
-    [...decodeChunks(chunks.map((chunk) => Buffer.from(chunk, 'latin1')))].join('');
+    [...decodeChunks(() => chunks.map((chunk) => Buffer.from(chunk, 'latin1')))].join('');
   expect(() => decode('a\xc3', 'b', '\xa9')).toThrow('not valid UTF-8');
   expect(decode('a', 'b', '\xef\xbb\xbf', 'c')).toBe('ab\ufeffc');
 });
 
 it('decodes a character that spans chunks, and names the line of an invalid one', () => {
   const decode = (bytes: Buffer): string =>
-    [...decodeChunks([bytes.subarray(0, 5), bytes.subarray(5)])].join('');
+    [...decodeChunks(() => [bytes.subarray(0, 5), bytes.subarray(5)])].join('');
   expect(decode(Buffer.from('a\nb\né'))).toBe('a\nb\né');
   expect(decode(Buffer.from('\ufeffabé', 'utf16le'))).toBe('abé');
   for (const text of ['a\nbcd\né!', 'a\nbcd\né'])
@@ -65,7 +65,7 @@ it('decodes a character that spans chunks, and names the line of an invalid one'
     expect(() => decode(Buffer.from(text, 'latin1'))).toThrow(
       expect.objectContaining({
         column: text.indexOf('é') - 1,
-        message: expect.stringContaining('0xe9'),
+        message: expect.stringContaining('not valid UTF-8'),
       }),
     );
 });

@@ -27,9 +27,7 @@ describe('text decoding', () => {
   it.each([
     ['UTF-8', Buffer.from(TEXT)],
     ['UTF-8 with a BOM', Buffer.from(`\ufeff${TEXT}`)],
-    ['UTF-16, little-endian', utf16(TEXT)],
     ['UTF-16, little-endian, with a BOM', utf16(`\ufeff${TEXT}`)],
-    ['UTF-16, big-endian', utf16(TEXT).swap16()],
     ['UTF-16, big-endian, with a BOM', utf16(`\ufeff${TEXT}`).swap16()],
     ['gzipped UTF-8', gzipSync(TEXT)],
     [
@@ -43,7 +41,7 @@ describe('text decoding', () => {
 
   it('decodes empty and very short input', () => {
     expect(decodeText(bytes())).toBe('');
-    expect(decodeText(utf16('[]'))).toBe('[]');
+    expect(decodeText(utf16('\ufeff[]'))).toBe('[]');
   });
 
   it('accepts a literal U+FFFD replacement character', () => {
@@ -54,8 +52,15 @@ describe('text decoding', () => {
     const content = Buffer.concat([Buffer.from('ä\n\ufffd "'), latin1('é"\nü')]);
     expect(decodeError(content)).toMatchObject({ line: 2, column: 4 });
     expect(decodeError(content).message).toContain(
-      '0xe9 is not valid UTF-8. The file may be in Latin-1',
+      'not valid UTF-8. The file may be in Latin-1',
     );
+  });
+
+  it('locates invalid bytes far into a file, in either encoding', () => {
+    const valid = `${'€\n'.repeat(20_000)}ab`;
+    const position = { line: 20_001, column: 3 };
+    expect(decodeError(Buffer.concat([Buffer.from(valid), latin1('é\n')]))).toMatchObject(position);
+    expect(decodeError(utf16(`\ufeff${valid}\ud800c\n`))).toMatchObject(position);
   });
 
   it('reports the position of a truncated multi-byte character', () => {
@@ -79,7 +84,9 @@ describe('binary input', () => {
     ['UTF-32', bytes(0xff, 0xfe, 0, 0, 0x5b, 0, 0, 0)],
     ['UTF-32', bytes(0, 0, 0, 0x5b, 0, 0, 0, 0x5d)],
     ['NUL bytes', bytes(0x5b, 0, 0, 0, 0x5d, 0, 0, 0)],
-    ['looks like UTF-16LE but contains invalid bytes', utf16('[]').subarray(0, 3)],
+    ['not valid UTF-16LE', utf16('\ufeff[]').subarray(0, 5)],
+    ['UTF-16 without a byte order mark', utf16(TEXT)],
+    ['UTF-16 without a byte order mark', utf16(TEXT).swap16()],
   ])('rejects undecodable input with a message that contains "%s"', (message, content) => {
     expect(decodeError(content).message).toContain(message);
   });
