@@ -1,4 +1,4 @@
-// Builds porcupine-ts into dist/. The package has no dependencies with which to convert modules at
+// Builds porcupine-ts into dist/. The package has no compiler with which to convert modules at
 // run time, so the library is also written as CommonJS, for jest and for Node before 20.19.
 
 import { join, resolve } from 'node:path';
@@ -31,6 +31,7 @@ resetToDeclarations(root, 'tsconfig.json');
 const command = await bundle(root, [], {
   entryPoints: ['src/cli/porcupine-ts.ts', 'src/cli/check-process.ts', 'src/cli/check-thread.ts'],
   chunkNames: 'cli/[name]-[hash]',
+  packages: 'external',
   minify: true,
 });
 for (const { path, text } of command) writeFile(path, text);

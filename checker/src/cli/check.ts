@@ -3,12 +3,13 @@
  */
 
 import { availableParallelism } from 'node:os';
-import type { Arguments } from './arguments.ts';
+import type { CheckArguments } from './arguments.ts';
 import { EXIT, mostSevereExitCode } from './exit-codes.ts';
 import type { ExitCode } from './exit-codes.ts';
 import type { Io } from './io.ts';
+import { warn } from './io.ts';
+import { checkIsolationOfAll } from './isolation.ts';
 import type { CheckReport, CheckRequest } from './check-report.ts';
-import { resolveInputs } from './load.ts';
 import type { HistoryInput } from './load.ts';
 import { toErrorOutput, Refusal } from './errors.ts';
 import { checkPagePath, savePage } from './save.ts';
@@ -19,11 +20,13 @@ import { createReporter } from './reporter.ts';
 /**
  * Checks every file and returns the most severe exit code. Throws `Refusal` for invalid arguments.
  */
-export async function checkCommand(io: Io, args: Arguments): Promise<ExitCode> {
-  const { files, html } = args;
-  if (files.length === 0)
-    throw new Refusal('arguments', 'check requires a FILE, or - for standard input', '');
-  const entries = resolveInputs(io, files);
+export async function checkCommand(
+  io: Io,
+  args: CheckArguments,
+  entries: readonly HistoryInput[],
+): Promise<ExitCode> {
+  const { html, isolation } = args;
+  warn(io, args.warnings);
   if (html !== null && entries.length > 1) {
     throw new Refusal(
       'arguments',
@@ -32,7 +35,11 @@ export async function checkCommand(io: Io, args: Arguments): Promise<ExitCode> {
     );
   }
   if (html !== null) await checkPagePath(html);
-  return mostSevereExitCode(await checkAll(io, args, entries));
+  return mostSevereExitCode(
+    await (isolation === null
+      ? checkAll(io, args, entries)
+      : checkIsolationOfAll(io, args, entries, isolation)),
+  );
 }
 
 /**
@@ -41,7 +48,7 @@ export async function checkCommand(io: Io, args: Arguments): Promise<ExitCode> {
  */
 async function checkAll(
   io: Io,
-  args: Arguments,
+  args: CheckArguments,
   entries: readonly HistoryInput[],
 ): Promise<readonly ExitCode[]> {
   const names = entries.map(({ name }) => name);
@@ -70,7 +77,7 @@ async function checkAll(
 
 async function checkEntry(
   worker: CheckWorker,
-  args: Arguments,
+  args: CheckArguments,
   entry: HistoryInput | undefined,
   onVerdict: (verdict: CheckReport) => void,
 ): Promise<CheckOutcome> {

@@ -3,10 +3,10 @@
  */
 
 import { OUTPUT_FORMATS } from '../internal/formats.ts';
+import type { OutputFormat } from '../internal/formats.ts';
 import { textChunks } from '../internal/text.ts';
-import type { Arguments } from './arguments.ts';
-import { EXIT } from './exit-codes.ts';
-import type { ExitCode } from './exit-codes.ts';
+import { readOptionsOf } from './arguments.ts';
+import type { ReadFlags } from './flags.ts';
 import { printData, warn } from './io.ts';
 import type { Io } from './io.ts';
 import { resolveInputs } from './load.ts';
@@ -15,13 +15,24 @@ import { formatNote } from './remarks.ts';
 import { runJob } from './run-job.ts';
 import { saveHistory } from './save.ts';
 
+interface ConvertFlags extends ReadFlags {
+  readonly to?: OutputFormat;
+  readonly out?: string;
+  readonly json?: true;
+}
+
 /**
  * Throws `Refusal` for invalid arguments or file errors, and `FormatError` if the history cannot be
  * parsed or converted. Throws `AmbiguityError` if the output would settle an open verdict.
  */
-export async function convertCommand(io: Io, args: Arguments): Promise<ExitCode> {
-  const { files, to, out, readOptions } = args;
-  if (to === null) {
+export async function convertCommand(
+  io: Io,
+  files: readonly string[],
+  flags: ConvertFlags,
+): Promise<void> {
+  const { to, out } = flags;
+  const readOptions = readOptionsOf(flags);
+  if (to === undefined) {
     const formatList = OUTPUT_FORMATS.join(', ');
     throw new Refusal('arguments', `convert requires --to with one of ${formatList}`, '--to');
   }
@@ -39,8 +50,7 @@ export async function convertCommand(io: Io, args: Arguments): Promise<ExitCode>
     options: { to, readOptions },
   });
   warn(io, [...warnings, ...notes.map(formatNote)]);
-  if (args.isJson) warn(io, ['--json has no effect on the output of convert, only on errors']);
-  if (out === null) await printData(io, textChunks(content));
+  if (flags.json) warn(io, ['--json has no effect on the output of convert, only on errors']);
+  if (out === undefined) await printData(io, textChunks(content));
   else await saveHistory(out, content);
-  return EXIT.linearizable;
 }

@@ -5,18 +5,18 @@ import type { IsolationVerdict } from '../internal/index.ts';
 import { ISOLATION_LEVELS } from '../internal/index.ts';
 import { formatTransactionAnomaly } from '../index.ts';
 import { renderIsolationPage } from '../page/index.ts';
-import type { Arguments } from './arguments.ts';
+import type { CheckArguments } from './arguments.ts';
 import { Refusal, toErrorOutput } from './errors.ts';
 import type { ExitCode } from './exit-codes.ts';
-import { EXIT, mostSevereExitCode } from './exit-codes.ts';
+import { EXIT } from './exit-codes.ts';
 import type { Io } from './io.ts';
 import { colorize, formatInteger, print } from './io.ts';
 import type { IsolationReport } from './isolation-report.ts';
-import { resolveInputs } from './load.ts';
+import type { HistoryInput } from './load.ts';
 import { formatNote } from './remarks.ts';
 import { printError } from './reporter.ts';
 import { runJob } from './run-job.ts';
-import { checkPagePath, savePage } from './save.ts';
+import { savePage } from './save.ts';
 import { MEMORY_HINT } from './subprocess.ts';
 
 const FORMAT = 'porcupine-ts/isolation@1';
@@ -40,20 +40,13 @@ const VERDICTS: Readonly<
   unknown: ['unknown', 'yellow', EXIT.unknown],
 };
 
-export async function isolationCommand(
+/** Returns the exit code of each history. Throws `Refusal` for an invalid initial value. */
+export async function checkIsolationOfAll(
   io: Io,
-  args: Arguments,
+  args: CheckArguments,
+  entries: readonly HistoryInput[],
   isolation: IsolationLevel,
-): Promise<ExitCode> {
-  const entries = resolveInputs(io, args.files);
-  if (entries.length === 0)
-    throw new Refusal('arguments', 'check requires a FILE, or - for standard input', '');
-  if (args.html !== null && entries.length > 1)
-    throw new Refusal(
-      'arguments',
-      `--html supports only one history, but received ${entries.length}. Check each file separately.`,
-      '--html',
-    );
+): Promise<ExitCode[]> {
   const { readOptions } = args;
   const { initial = null } = readOptions;
   const { maxMemoryBytes: _, ...limits } = args.limits;
@@ -63,7 +56,6 @@ export async function isolationCommand(
       `with --isolation, --initial must be one value for all registers, but received ${JSON.stringify(initial)}. For other data, record a first transaction that writes it.`,
       '--initial',
     );
-  if (args.html !== null) await checkPagePath(args.html);
   const codes: ExitCode[] = [];
   for (const entry of entries) {
     try {
@@ -88,10 +80,10 @@ export async function isolationCommand(
       );
     }
   }
-  return mostSevereExitCode(codes);
+  return codes;
 }
 
-function printLost(io: Io, file: string, { isolation, isJson }: Arguments): ExitCode {
+function printLost(io: Io, file: string, { isolation, isJson }: CheckArguments): ExitCode {
   const output = {
     format: FORMAT,
     file,

@@ -63,7 +63,8 @@ function isDirectory(name: string): boolean {
   }
 }
 
-async function loadPath(io: Io, name: string): Promise<LoadedHistory> {
+/** Opens a file, a directory, or standard input for `-`. Throws `Refusal` if it cannot be read. */
+export async function loadPath(io: Io, name: string): Promise<LoadedHistory> {
   if (name === '-')
     return { name: 'standard input', files: await loadFiles(['<stdin>'], io.readStdin()) };
   if (!isDirectory(name)) return { name, files: await loadFiles([name]) };

@@ -41,26 +41,27 @@ async function runCli(args: string, input?: string): Promise<CliResult> {
 describe('arguments', () => {
   it.each([
     ['', 'missing command; expected one of check, convert, page, models'],
-    ['chekc x', 'unknown command chekc (did you mean check?)'],
-    ['check x --modle kv', 'unknown flag --modle (did you mean --model?)'],
-    ['check x --model regster', 'unknown --model regster; expected one of register, '],
-    ['check x --model regster', '(did you mean register?)'],
-    ['check x --model', '--model requires a value'],
-    ['check x --model --nil', '--model requires a value'],
-    ['check x --json=1', '--json does not take a value'],
-    ['check x --nil maybe', 'unknown --nil maybe; expected one of absent, anything'],
+    ['chekc x', "unknown command 'chekc' (Did you mean check?)"],
+    ['check x --modle kv', "unknown option '--modle' (Did you mean --model?)"],
+    ['check x --model regster', "'regster' is invalid. Allowed choices are register, "],
+    ['check x --html --strict', "'--html <file>' argument missing"],
+    ['check x --json=1', "unknown option '--json=1'"],
+    ['check x --nil maybe', "'maybe' is invalid. Allowed choices are absent, anything"],
+    ['check x --independent --no-independent', 'was specified more than once'],
+    ['check x --eventual --html p', '--html cannot show the result of --eventual'],
     ['check x --max-ms 0', '--max-ms must be a positive integer, but received "0"'],
     ['check x --max-states many', '--max-states must be a positive integer, but received "many"'],
-    ['check x --nil absent --nil anything', '--nil was specified more than once'],
-    ['check x --to lin-hist', 'check does not support --to'],
-    ['check', 'check requires a FILE'],
+    ['check x --nil absent --nil anything', "'--nil <meaning>' was specified more than once"],
+    ['check x --to lin-hist', "unknown option '--to'"],
+    ['check', "missing required argument 'files'"],
     ['check x y --html p', '--html supports only one history'],
     ['convert x', 'convert requires --to with one of lin-hist, jepsen-edn, linlab'],
-    ['convert --to lin-hist', 'convert requires exactly one FILE'],
-    ['page', 'page requires exactly one FILE'],
-    ['models --model kv', 'models does not support --model'],
+    ['convert x y --to lin-hist', 'convert requires exactly one FILE'],
+    ['page', "missing required argument 'file'"],
+    ['models --model kv', "unknown option '--model'"],
+    ['models kv', 'too many arguments'],
     ['check /nowhere/x', 'file not found: /nowhere/x'],
-    ['check -x', 'unknown flag -x'],
+    ['check x -x', "unknown option '-x'"],
   ])('rejects the arguments %j with "%s"', async (args, message) => {
     const { code, out, err } = await runCli(args);
     expect([code, out]).toEqual([254, '']);
@@ -77,8 +78,8 @@ describe('arguments', () => {
 
 describe('other commands', () => {
   it('--help prints the usage and --version prints the version', async () => {
-    expect((await runCli('--help')).out).toContain('porcupine-ts check FILE');
-    expect((await runCli('check --help')).out).toBe((await runCli('help')).out);
+    expect((await runCli('--help')).out).toContain('check [options] <files...>');
+    expect((await runCli('check --help')).out).toBe((await runCli('help check')).out);
     expect((await runCli('--version')).out).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 

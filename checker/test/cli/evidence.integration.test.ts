@@ -42,12 +42,12 @@ it.each(['check -', 'convert - --to linlab'])(
   },
 );
 
-it.each(['models kv', '--version --json', 'convert --independent --no-independent'])(
-  'the command "%s" warns about its unused argument',
-  async (line) => {
-    expect((await runInProcess(line.split(' '))).stderr).toContain('has no effect');
-  },
-);
+it.each([
+  ['--isolation serializable --no-independent', '--no-independent has no effect with --isolation'],
+  ['--eventual --max-states 5', '--max-states has no effect with --eventual'],
+])('check %s warns about its unused flag', async (flags, warning) => {
+  expect((await runInProcess(['check', '-', ...flags.split(' ')])).stderr).toContain(warning);
+});
 
 it('needs overlapping clients only with --strict', async () => {
   const input = '0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 1\n';

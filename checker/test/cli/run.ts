@@ -50,6 +50,10 @@ async function buildBundle(): Promise<string> {
     splitting: true,
     platform: 'node',
     format: 'esm',
+    // Commander is a CommonJS package.
+    banner: {
+      js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+    },
   });
   return outdir;
 }

@@ -1,7 +1,9 @@
 // Renders the CLI reference from the definitions that `--help` prints.
 
 import type { Command } from 'commander';
-import { HELP, MODEL_DESCRIPTIONS } from '../../../checker/src/cli/help.ts';
+import type { Io } from '../../../checker/src/cli/io.ts';
+import { newProgram as newCheckerProgram } from '../../../checker/src/cli/main.ts';
+import { MODEL_DESCRIPTIONS } from '../../../checker/src/cli/models.ts';
 import type { Context } from '../../../src/cli/io/context.ts';
 import { newProgram } from '../../../src/cli/main.ts';
 import { newStoreProgram } from '../../../src/cli/store/program.ts';
@@ -98,9 +100,9 @@ export const kvpaxosCliPage = (): string => commanderPage(newStoreProgram(NO_CON
 export function checkerCliPage(): string {
   const models = Object.entries(MODEL_DESCRIPTIONS).map(([name, text]) => [code(name), text]);
   return paragraphs(
-    '# porcupine-ts command reference',
-    'This page lists every command and option, as printed by `npx porcupine-ts --help`.',
-    codeBlock('text', HELP.trimEnd()),
+    commanderPage(newCheckerProgram({} as Io, () => undefined)),
+    '## Options of every command',
+    '`--json` prints exactly one JSON object per history, including for errors.',
     '## Models',
     '`--model` accepts these names. An arrow points from an operation to its result.',
     table(['Model', 'Operations'], models),
