@@ -70,16 +70,7 @@ describe('command-line arguments', () => {
   it('--help and --version print to stdout and succeed', async () => {
     const help = await cli.run('--help');
     expect(help.code).toBe(0);
-    for (const name of [
-      'demo',
-      'run',
-      'replay',
-      'shrink',
-      'recheck',
-      'report',
-      'check',
-      'systems',
-    ]) {
+    for (const name of ['demo', 'run', 'replay', 'shrink', 'report', 'check|recheck', 'systems']) {
       expect(help.stdout).toContain(`  ${name} `);
     }
     expect(help.stdout).toContain('254  bad arguments');

@@ -153,10 +153,10 @@ it("replay lists the findings of a campaign's directory", async () => {
   ]);
 });
 
-it('check names recheck for the record of a run', async () => {
+it('check reads the record of a run', async () => {
   const run = cli.write('run.json', formatRun(simulateRecord(STALE_READ, 'local-reads', false)));
-  const { code, stderr } = await cli.run('check', run);
-  expect([code, stderr]).toEqual([254, expect.stringContaining('"linlab recheck"')]);
+  const { code, stdout } = await cli.run('check', run);
+  expect([code, stdout]).toEqual([1, expect.stringContaining('violation')]);
 });
 
 it('a time in seconds may have a unit', () => {

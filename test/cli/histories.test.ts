@@ -76,15 +76,64 @@ describe('check', () => {
     expect([code, stderr]).toEqual([254, expect.stringContaining('Omit --guarantee')]);
   });
 
-  it("requires --spec for linlab's format", async () => {
-    const { code, stderr } = await cli.run('check', cli.write('r.json', historyJson()));
-    expect([code, stderr]).toEqual([254, expect.stringContaining('needs --spec with one of kv')]);
+  it.each([[[]], [['--max-ms', '60000']]])(
+    "infers the model of linlab's format with the flags %j",
+    async (flags) => {
+      const name = cli.write('r.json', historyJson(...writeEvents, ...readEvents(null)));
+      const result = await cli.run('check', name, '--json', ...flags);
+      expect(parseJsonOutput(result)).toMatchObject({
+        format: 'linlab/check@1',
+        classification: 'stale-read',
+        conflict: [0, 2],
+      });
+    },
+  );
+
+  it("applies --initial to linlab's format, as porcupine-ts does", async () => {
+    const name = cli.write('r.json', historyJson(...readEvents(5)));
+    expect((await cli.run('check', name, '--initial', '5')).code).toBe(0);
+    expect((await cli.run('check', name, '--initial', '6')).code).toBe(1);
   });
+
+  it('checks several files, and reports an error in its own format', async () => {
+    const name = cli.write('r.json', historyJson(...writeEvents, ...readEvents(1)));
+    const { code, stdout } = await cli.run('recheck', name, 'absent.edn', '--json');
+    expect(code).toBe(254);
+    expect(
+      stdout
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line) as unknown),
+    ).toMatchObject([
+      { format: 'linlab/check@1', verdict: 'linearizable' },
+      { format: 'linlab/error@1', code: 'file' },
+    ]);
+  });
+
+  it.each([
+    [['--eventual'], '--eventual applies neither'],
+    [['other.edn'], 'needs exactly one file'],
+  ])('refuses a weaker guarantee with %j', async (args, message) => {
+    const name = cli.write('w.txt', '0 :invoke :write 1\n');
+    const { code, stderr } = await cli.run('check', name, ...args, '--guarantee', 'sequential');
+    expect([code, stderr]).toEqual([254, expect.stringContaining(message)]);
+  });
+
+  it.each([[[]], [['--json']]])(
+    'masks a secret in the explanation with the flags %j',
+    async (flags) => {
+      const url = 'postgres://me:hunter2hunter2@db/x';
+      const name = cli.write('s.csv', `op,value,start,end\nwrite,a,0,1\nread,${url},2,3\n`);
+      const { stdout } = await cli.run('check', name, ...flags);
+      expect(stdout).toContain('postgres://me:');
+      expect(stdout).not.toContain('hunter2');
+    },
+  );
 
   it('counts the events that the reader skipped', async () => {
     const name = cli.write('n.txt', '0 :invoke :write 1\n:nemesis :info :kill nil\n');
     const { stdout } = await cli.run('check', name, '--spec', 'register');
-    expect(stdout).toContain('note: events of the non-client process :nemesis: 1');
+    expect(stdout).toContain('1 event of the non-client process :nemesis');
   });
 
   it('gives no pass if a weaker guarantee cannot check the comparison of a cas to null', async () => {

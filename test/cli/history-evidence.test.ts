@@ -90,7 +90,7 @@ describe('file format detection', () => {
     const history = [invoke({ kind: 'pop' })];
     const text = JSON.stringify({ scenario, ...record, history, format: 'linlab/system-run@1' });
     const { code, stderr } = await cli.run('recheck', cli.write('run.json', text));
-    expect(stderr).toContain('recheck supports only the key-value model');
+    expect(stderr).toContain('a saved run supports only the key-value model');
     expect(code).toBe(254);
   });
 });

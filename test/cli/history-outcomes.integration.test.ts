@@ -128,6 +128,12 @@ it.each([
   ],
   ['a register of pairs', PAIRS, ['--no-independent'], 1],
   ['a queue', `${HEADER}enq,1,10,11,\nenq,2,12,13,\ndeq,2,14,15,`, [], 1],
+  [
+    'a converging counter',
+    'client,op,value,start,end\n0,add,1,0,1\n1,read,0,2,3\n1,read,1,4,5',
+    ['--eventual'],
+    0,
+  ],
   ['a counter', `${HEADER}add,1,0,1,\nread,6,2,3,`, ['--initial', '5'], 0],
   ['a failed write', call(0, 'write', '1', '1', 'fail') + call(0, 'read', 'nil', '1'), [], 1],
 ])('both commands report the same result for %s', async (_, text, flags, code) => {

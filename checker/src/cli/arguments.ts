@@ -56,7 +56,7 @@ const UNUSED_FLAGS = {
 } as const;
 
 /** Returns those of `names` that the user has given, as the user spells them. */
-function givenFlags(flags: CheckFlags, names: readonly (keyof CheckFlags)[]): string[] {
+export function givenFlags(flags: CheckFlags, names: readonly (keyof CheckFlags)[]): string[] {
   return names
     .filter((name) => flags[name] !== undefined)
     .map((name) => (flags[name] === false ? `--no-${name}` : `--${name}`))

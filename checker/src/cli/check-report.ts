@@ -6,13 +6,13 @@
 import { checkFile, explainFile, readSources, reviewVerdict } from '../formats/index.ts';
 import type { FileCheck, HistoryFile, ReadOptions, Source } from '../formats/index.ts';
 import { toCheckable } from '../internal/formats.ts';
-import type { InvariantCheck, Note } from '../internal/formats.ts';
 import { headOf, positionIn } from '../formats/syntax/streamed-source.ts';
 import { evidenceOfOperations, UNKNOWN } from '../index.ts';
-import type { CheckOptions, CheckResult, Model, Operation } from '../index.ts';
+import type { CheckOptions, Model, Operation } from '../index.ts';
 import type { Evidence } from '../internal/index.ts';
 import { isRaceFile } from '../internal/page.ts';
 import type { Limits } from './arguments.ts';
+import type { CheckOutput, CoreItem } from './check-output.ts';
 import { checkEventualFile, readEventualSources } from './eventual.ts';
 import { suggestEventual } from '../formats/verdict/hints.ts';
 import { renderCheckReport } from './html.ts';
@@ -26,66 +26,15 @@ export interface CheckRequest {
   readonly isStrict?: boolean;
   readonly isEventual: boolean;
   readonly wantsPage: boolean;
-}
-
-/** An operation in the core, the minimal subset of the history that shows the violation. */
-export interface CoreItem {
-  readonly process: number;
-  readonly operation: string;
-  readonly input: unknown;
-  /** The result, or null if the operation never returned. */
-  readonly output: unknown;
-  readonly call: number;
-  /** The return timestamp, or null if the operation never returned. */
-  readonly return: number | null;
-  /** The line number of the invocation in the file, or null if unknown. */
-  readonly line: number | null;
-}
-
-/** The JSON object that `check --json` prints for each history. */
-export interface CheckOutput {
-  readonly format: 'porcupine-ts/check@1';
-  /** A pass with `--eventual` is `holds`. */
-  readonly verdict: CheckResult['verdict'] | 'holds';
-  /** Present with `--eventual`. */
-  readonly guarantee?: 'eventual';
-  readonly cause: string | null;
-  readonly model: string;
-  readonly operations: number;
-  readonly partitions: number;
-  /** Milliseconds spent on the check and the explanation, excluding parsing. */
-  readonly ms: number;
-  readonly anomaly: string | null;
-  readonly explanation: string | null;
-  /** The operations that `explanation` describes. */
-  readonly conflict: readonly CoreItem[];
-  readonly core: readonly CoreItem[];
-  /**
-   * Whether every operation in `core` was shown to be necessary for the violation. Null if there is
-   * no core.
-   */
-  readonly minimal: boolean | null;
-  /** A shorter, more readable alternative to `core`, or null if there is none. See `explain()`. */
-  readonly closeUp: readonly CoreItem[] | null;
-  readonly states: number;
-  readonly file: string;
-  /** Counts of the input that the parser skipped or treated specially. */
-  readonly notes: readonly Note[];
-  /**
-   * Statistics on how strongly the history supports a pass. Null unless the history is
-   * linearizable.
-   */
-  readonly evidence: Evidence | null;
-  /** Warnings about options that had no effect. */
-  readonly warnings: readonly string[];
-  /** The invariants that were checked. Present if the search ended without a verdict. */
-  readonly checks?: readonly InvariantCheck[];
+  readonly wantsEvents?: boolean;
 }
 
 export interface CheckReport {
   readonly output: CheckOutput;
   readonly sentences: readonly string[];
   readonly page: string | null;
+  /** With `wantsEvents`, the position of each conflicting call among all calls and returns. */
+  readonly conflictEvents?: readonly number[];
 }
 
 /** The current phase of a check, for progress reporting. */
@@ -160,6 +109,7 @@ export async function checkSources(
   const buildReport = (found: FileCheck, ms: number): CheckReport => ({
     output: buildOutput({ model, operations }, found, { ...context, ms }),
     sentences: found.sentences,
+    ...eventsOf(request, history, found.conflict),
     page: null,
   });
   const verdict = buildReport(decision, checkMs);
@@ -182,6 +132,24 @@ export async function checkSources(
   const diagnosis = shouldExplain ? explainFile(history, decision, remainingLimits()) : decision;
   const ms = shouldExplain ? msSoFar() : checkMs;
   return withPage(buildReport(diagnosis, ms), diagnosis);
+}
+
+function eventsOf(
+  { wantsEvents }: CheckRequest,
+  history: HistoryFile,
+  conflict: readonly number[],
+): Pick<CheckReport, 'conflictEvents'> {
+  const operations: CheckInput['operations'] = history.operations;
+  const eventOf = (id: number): number => {
+    const time = operations[id]?.call ?? 0;
+    let index = 0;
+    operations.forEach((other, otherId) => {
+      if (other.call < time || (other.call === time && otherId < id)) index++;
+      if (other.return !== null && other.return < time) index++;
+    });
+    return index;
+  };
+  return wantsEvents ? { conflictEvents: conflict.map(eventOf) } : {};
 }
 
 const withoutPass = (check: FileCheck, sentences: readonly string[]): FileCheck => ({
@@ -221,7 +189,12 @@ function reportEventual(
   };
   const context = { request, history, sources, ms: msSoFar(), evidence: null };
   const output = buildOutput(toCheckable(history), found, context);
-  return { output: { ...output, guarantee: 'eventual' }, sentences, page: null };
+  return {
+    output: { ...output, guarantee: 'eventual' },
+    sentences,
+    ...eventsOf(request, history, core),
+    page: null,
+  };
 }
 
 function rejectRaceFiles(sources: readonly Source[]): void {

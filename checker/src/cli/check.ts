@@ -61,7 +61,7 @@ async function checkAll(
         const entryIndex = index;
         const onVerdict = (verdict: CheckReport): void =>
           reporter.reportVerdict(entryIndex, verdict);
-        const outcome = await checkEntry(worker, args, entries[index], onVerdict);
+        const outcome = await checkEntry(io, worker, args, entries[index], onVerdict);
         if (isInterrupted(outcome)) next = entries.length;
         reporter.reportOutcome(index, outcome);
       }
@@ -76,6 +76,7 @@ async function checkAll(
 }
 
 async function checkEntry(
+  io: Io,
   worker: CheckWorker,
   args: CheckArguments,
   entry: HistoryInput | undefined,
@@ -92,6 +93,7 @@ async function checkEntry(
     isStrict,
     isEventual,
     wantsPage: html !== null,
+    wantsEvents: args.isJson && io.host !== undefined,
   };
   try {
     const outcome = await worker.check(request, await entry.open(), onVerdict);

@@ -4,6 +4,10 @@
  */
 
 import { printable } from '../internal/text.ts';
+import type { CheckOutput, LostOutput } from './check-output.ts';
+import type { ErrorOutput } from './errors.ts';
+
+export type JsonOutput = CheckOutput | LostOutput | ErrorOutput;
 
 export interface OutputStream {
   readonly isTTY?: boolean;
@@ -21,6 +25,12 @@ export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Registers an interrupt listener and returns a function that removes it. */
   readonly onInterrupt: (listener: () => void) => () => void;
+  /** Set by a program that runs `check` as its own command. */
+  readonly host?: {
+    readonly name: string;
+    /** Prints a result in the program's format. See `CheckReport` for `conflictEvents`. */
+    readonly printJson: (output: JsonOutput, conflictEvents: readonly number[]) => void;
+  };
 }
 
 /**
@@ -46,7 +56,7 @@ export function printInline(io: Io, text: string): void {
 }
 
 /** Prints a line on standard error. */
-export function printStderr(io: Io, text: string): void {
+function printStderr(io: Io, text: string): void {
   io.stderr.write(`${sanitize(text)}\n`);
 }
 
@@ -92,7 +102,12 @@ export function createStatusLine({ stderr }: Io): StatusLine {
   };
 }
 
+/** Prints a line on standard error, after the name of the program. */
+export function printMessage(io: Io, text: string): void {
+  printStderr(io, `${io.host?.name ?? 'porcupine-ts'}: ${text}`);
+}
+
 /** Prints warnings on standard error. */
 export function warn(io: Io, warnings: readonly string[]): void {
-  for (const warning of warnings) printStderr(io, `porcupine-ts: warning: ${warning}`);
+  for (const warning of warnings) printMessage(io, `warning: ${warning}`);
 }

@@ -11,6 +11,7 @@ import type { Content } from '../text/content.ts';
 import { openContent, textChunks } from '../text/content.ts';
 import { TextError } from '../internal/text.ts';
 import type { Io } from './io.ts';
+import { printMessage } from './io.ts';
 import { Refusal } from './errors.ts';
 import { CLIENT_FILE, findHistoryFiles } from './find-history.ts';
 
@@ -71,7 +72,7 @@ export async function loadPath(io: Io, name: string): Promise<LoadedHistory> {
   const files = await findHistoryFiles(name);
   const [first = name] = files;
   if (files.length === 1 && relative(name, dirname(first)) !== '') {
-    io.stderr.write(`porcupine-ts: ${name}: reading the test in ${dirname(first)}\n`);
+    printMessage(io, `${name}: reading the test in ${dirname(first)}`);
   }
   return { name, files: await loadFiles(files) };
 }

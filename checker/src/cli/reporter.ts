@@ -12,10 +12,11 @@ import {
   print,
   printInline,
   createStatusLine,
-  printStderr,
+  printMessage,
 } from './io.ts';
-import type { Io, StatusLine } from './io.ts';
-import type { CheckOutput, CheckReport } from './check-report.ts';
+import type { Io, JsonOutput, StatusLine } from './io.ts';
+import type { CheckOutput, LostOutput } from './check-output.ts';
+import type { CheckReport } from './check-report.ts';
 import { formatCount, formatRemarks } from './remarks.ts';
 import { exitCodeOf } from './errors.ts';
 import { MEMORY_HINT } from './subprocess.ts';
@@ -85,10 +86,15 @@ export function createReporter(io: Io, isJson: boolean, names: readonly string[]
   };
 }
 
+function printOutput(io: Io, output: JsonOutput, conflictEvents: readonly number[] = []): void {
+  if (io.host) io.host.printJson(output, conflictEvents);
+  else print(io, JSON.stringify(output));
+}
+
 /** Prints an error as JSON or text and returns its exit code. */
 export function printError(io: Io, error: ErrorOutput, isJson: boolean): ExitCode {
-  if (isJson) print(io, JSON.stringify(error));
-  else printStderr(io, `porcupine-ts: ${error.message}`);
+  if (isJson) printOutput(io, error);
+  else printMessage(io, error.message);
   return exitCodeOf(error);
 }
 
@@ -150,7 +156,7 @@ function finishReport(
   name: string,
 ): ExitCode {
   const { report, isInterrupted, unwrittenPage } = outcome;
-  const warn = (text: string): void => printStderr(io, `porcupine-ts: ${name}: ${text}`);
+  const warn = (text: string): void => printMessage(io, `${name}: ${text}`);
   if (report.output.operations === 0)
     warn('the history has no operations, so there is nothing to check');
   if (unwrittenPage !== undefined)
@@ -165,15 +171,15 @@ function printJson(io: Io, outcome: CheckOutcome, name: string): ExitCode {
     case 'error':
       return printError(io, outcome.error, true);
     case 'lost':
-      print(io, JSON.stringify(noVerdictOutput(name, outcome.cause)));
+      printOutput(io, noVerdictOutput(name, outcome.cause));
       return outcome.cause === 'aborted' ? EXIT.interrupted : EXIT.unknown;
     case 'result':
-      print(io, JSON.stringify(outcome.report.output));
+      printOutput(io, outcome.report.output, outcome.report.conflictEvents);
       return finishReport(io, outcome, name);
   }
 }
 
-function noVerdictOutput(file: string, cause: string): Partial<CheckOutput> {
+function noVerdictOutput(file: string, cause: string): LostOutput {
   return {
     format: 'porcupine-ts/check@1',
     verdict: 'unknown',

@@ -36,13 +36,21 @@ export interface Subprocess {
   close(): Promise<unknown>;
 }
 
+/** The child runs the sources even if its parent is a bundle of them, as in tests. */
+async function findTsx(): Promise<string> {
+  const { createRequire } = await import('node:module');
+  const { pathToFileURL } = await import('node:url');
+  return pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
+}
+
 export async function startSubprocess(io: Io): Promise<Subprocess> {
   const { fork } = await import('node:child_process');
   const { fileURLToPath } = await import('node:url');
   const isSource = import.meta.url.endsWith('.ts');
-  const file = new URL(`./check-process.${isSource ? 'ts' : 'js'}`, import.meta.url);
+  const file = new URL(`../cli/check-process.${isSource ? 'ts' : 'js'}`, import.meta.url);
   const child = fork(fileURLToPath(file), {
     serialization: 'advanced',
+    execArgv: [...process.execArgv, ...(isSource ? ['--import', await findTsx()] : [])],
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
   let stderr = '';

@@ -5,7 +5,8 @@
 
 import { expect, it } from 'vitest';
 import type { Io } from '../../src/cli/io.ts';
-import type { CheckOutput, CheckReport } from '../../src/cli/check-report.ts';
+import type { CheckOutput } from '../../src/cli/check-output.ts';
+import type { CheckReport } from '../../src/cli/check-report.ts';
 import { createReporter } from '../../src/cli/reporter.ts';
 
 const output: CheckOutput = {

@@ -152,7 +152,7 @@ export const budgetFlag = (description: string): Option =>
 export const checkBudgetFlag = (): Option =>
   new Option(
     '--check-budget <states>',
-    'maximum number of states that the checker explores per history before the verdict is unknown (default: 2000000 for a run; up to 20000000 for a history file)',
+    'maximum number of states that the checker explores per history before the verdict is unknown (default: 2000000)',
   ).argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER));
 
 export const stepBudgetFlag = (): Option =>

@@ -1,126 +1,87 @@
-// `linlab check` checks a history recorded by any tool against a sequential specification.
+// `linlab check` runs the `check` command of porcupine-ts. It adds what only linlab can check: saved
+// runs, weaker guarantees, and its own histories with multi-key operations.
 
-import { openSource, parseOutcomes } from 'linlab/porcupine/formats';
-import { parseKey, parseNames, parseRename } from 'linlab/porcupine/internal/formats';
-import type { ReadOptions } from 'linlab/porcupine/formats';
-import type { ModelName, PlainValue } from 'linlab/porcupine/internal/formats';
-import { parseExactly } from 'linlab/porcupine/internal/text';
+import { resolve } from 'node:path';
+import * as checker from 'linlab/porcupine/internal/check';
+import { isLinearizabilityOnly, LINEARIZABLE } from '../../lab/scenario/guarantee.ts';
 import { CliError } from '../../runner/errors.ts';
-import { SPECS } from '../../schemas/specs.ts';
-import type { Context } from '../io/context.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
-import type { HistoryTask } from '../history/history-input.ts';
+import { detectFileKind } from '../../runner/load/load-file.ts';
+import { SPECS } from '../../schemas/specs.ts';
+import { checkerIo } from '../history/checker-io.ts';
+import { hasLinlabFormat } from '../history/foreign-history.ts';
+import { UNUSED_CLIENTS } from '../history/history-check.ts';
+import type { HistoryFlags } from '../history/history-input.ts';
 import { checkInput, readChunks } from '../history/history-input.ts';
+import { checkHistory } from '../history/history-task.ts';
+import type { Context } from '../io/context.ts';
 import type { Io } from '../io/io.ts';
-import { printStderr } from '../io/io.ts';
-import { checkForeignHistory, isForeignHistory } from '../history/foreign-history.ts';
-import type { HistoryFlags } from '../history/history-check.ts';
-import {
-  checkLinlabText,
-  printCheckedHistory,
-  checkOptionsFromFlags,
-} from '../history/history-check.ts';
 
-export interface CheckFlags
-  extends
-    HistoryFlags,
-    Pick<ReadOptions, 'nil' | 'failures' | 'order' | 'independent' | 'returns'> {
-  readonly spec?: ModelName;
-  readonly initial?: string;
-  readonly key?: string;
-  readonly skip?: string;
-  readonly rename?: string;
-  readonly outcomes?: string;
+/** Only the checker's command implements these flags. */
+const CHECKER_FLAGS = ['isolation', 'eventual', 'html', 'maxMs', 'maxMemory', 'explain'] as const;
+
+const wantsWeakerGuarantee = ({ guarantee = LINEARIZABLE }: HistoryFlags): boolean =>
+  !isLinearizabilityOnly(guarantee);
+
+/** Commander sets `explain` by default. */
+const checkerFlagsOf = ({ explain, ...flags }: HistoryFlags): string[] =>
+  checker.givenFlags({ ...flags, ...(explain === false && { explain }) }, CHECKER_FLAGS);
+
+function needsLinlab(
+  file: checker.LoadedFile,
+  flags: HistoryFlags,
+  { readOptions: { model, ...readOptions } }: checker.CheckArguments,
+): boolean {
+  const [head = ''] = readChunks(file);
+  const kind = detectFileKind(head);
+  if (wantsWeakerGuarantee(flags) || (kind !== 'history' && kind !== 'unknown')) return true;
+  // The checker reads single-key histories in linlab's format too, and rejects other operations.
+  const needsChecker =
+    checkerFlagsOf(flags).length > 0 ||
+    Object.keys(readOptions).length > 0 ||
+    (model !== undefined && !SPECS.some((spec) => spec === model));
+  return !needsChecker && hasLinlabFormat(file);
+}
+
+async function checkInputs(
+  io: Io,
+  host: checker.Io,
+  inputs: readonly checker.HistoryInput[],
+  flags: HistoryFlags,
+): Promise<ExitCode> {
+  const args = checker.checkArgumentsOf(flags);
+  const history = inputs.length === 1 ? await inputs[0]?.open() : undefined;
+  const file = history?.files.length === 1 ? history.files[0] : undefined;
+  if (history && file && needsLinlab(file, flags, args)) {
+    const [flag] = checkerFlagsOf(flags);
+    if (flag !== undefined) {
+      const message = `${flag} applies neither to a saved run nor to a weaker --guarantee. Omit ${flag}.`;
+      throw new CliError('arguments', message, flag);
+    }
+    return checkInput(io, { name: history.name, content: file.content, flags }, checkHistory);
+  }
+  if (wantsWeakerGuarantee(flags))
+    throw new CliError('arguments', 'a weaker --guarantee needs exactly one file', '--guarantee');
+  const warnings = [...args.warnings, ...(flags.clients === undefined ? [] : [UNUSED_CLIENTS])];
+  const opened = history ? [{ name: history.name, open: () => Promise.resolve(history) }] : inputs;
+  return checker.checkCommand(host, { ...args, warnings }, opened);
 }
 
 export async function checkCommand(
   { io, setExitCode }: Context,
-  file: string,
-  flags: CheckFlags,
+  files: readonly string[],
+  flags: HistoryFlags,
 ): Promise<void> {
-  setExitCode(await checkInput(io, file, { command: 'check', flags }, checkHistory));
-}
-
-function parseInitial(text: string): PlainValue {
+  const host = checkerIo(io);
+  // The checker resolves paths against the directory of the process.
+  const paths = files.map((file) =>
+    file === '-' || io.cwd === process.cwd() ? file : resolve(io.cwd, file),
+  );
   try {
-    return parseExactly(text) as PlainValue;
-  } catch {
-    throw new CliError(
-      'arguments',
-      `--initial must be JSON, such as 0 or '""', but received "${text}"`,
-      '--initial',
-    );
-  }
-}
-
-/** Parses the value of `--rename` or `--outcomes`. Throws CliError if it is invalid. */
-function parseMappingFlag<T>(flag: string, parse: (text: string) => T, text: string): T {
-  try {
-    return parse(text);
+    setExitCode(await checkInputs(io, host, checker.resolveInputs(host, paths), flags));
   } catch (error) {
-    throw new CliError('arguments', `${flag} ${(error as RangeError).message}`, flag);
+    const output = checker.toErrorOutput(error);
+    if (output.code === 'internal') throw error;
+    setExitCode(checker.printError(host, output, flags.json === true));
   }
-}
-
-function readOptionsOf(flags: CheckFlags): ReadOptions {
-  const { nil, failures, order, independent, rename, outcomes, initial, key, skip, returns } =
-    flags;
-  return {
-    ...(initial !== undefined && { initial: parseInitial(initial) }),
-    ...(nil && { nil }),
-    ...(rename !== undefined && { rename: parseMappingFlag('--rename', parseRename, rename) }),
-    ...(failures && { failures }),
-    ...(order && { order }),
-    ...(returns && { returns }),
-    ...(key !== undefined && { key: parseKey(key) }),
-    ...(skip !== undefined && { skip: parseNames(skip) }),
-    ...(independent !== undefined && { independent }),
-    ...(outcomes !== undefined && {
-      outcomes: parseMappingFlag('--outcomes', parseOutcomes, outcomes),
-    }),
-  };
-}
-
-/** The explanation of a history with this many operations can take seconds. */
-const LONG_HISTORY = 100;
-
-/** linlab writes `format` as the first field. */
-const RUN_RECORD = /^\s*\{\s*"format"\s*:\s*"linlab\/(?:system-)?run@/;
-
-export function checkHistory(io: Io, task: HistoryTask<CheckFlags>): ExitCode {
-  const { name, flags } = task;
-  const readOptions = readOptionsOf(flags);
-  const checkOptions = {
-    ...checkOptionsFromFlags(flags),
-    onViolation(operations: number): void {
-      if (operations >= LONG_HISTORY && flags.json !== true)
-        printStderr(io, `${name} is not linearizable; looking for the conflicting operations`);
-    },
-  };
-  const text = (): Iterable<string> => readChunks(task);
-  const [head = ''] = text();
-  if (RUN_RECORD.test(head)) {
-    const message = `${name} is the record of a run, not a history. Use "linlab recheck" to check it.`;
-    throw new CliError('input', message, name);
-  }
-  const source = openSource(name, text);
-  if (isForeignHistory(source)) {
-    const options = { ...readOptions, ...(flags.spec && { model: flags.spec }) };
-    return printCheckedHistory(io, checkForeignHistory(source, options, checkOptions), flags);
-  }
-  // Only linlab can read its own format in full, with YAML, multi-key operations and watches.
-  const spec = SPECS.find((each) => each === flags.spec);
-  if (spec === undefined) {
-    const message = `${name} is in no other tool's format, and a history in linlab's format needs --spec with one of ${SPECS.join(', ')}`;
-    throw new CliError('arguments', message, '--spec');
-  }
-  const checked = checkLinlabText(text, name, spec, checkOptions);
-  const unused = Object.keys(readOptions).map(
-    (option) => `--${option} has no effect: the linlab format does not use it`,
-  );
-  return printCheckedHistory(
-    io,
-    { ...checked, warnings: [...unused, ...(checked.warnings ?? [])] },
-    flags,
-  );
 }

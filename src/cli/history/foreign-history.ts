@@ -1,10 +1,9 @@
-// Checks histories written by other tools, with the pipeline of `porcupine-ts check`.
+// Checks the weaker guarantees on histories that other tools have written.
 
-import type { Operation } from 'linlab/porcupine';
 import {
   checkFile,
-  explainFile,
   FormatError,
+  openSource,
   readSources,
   reviewVerdict,
 } from 'linlab/porcupine/formats';
@@ -15,65 +14,30 @@ import {
   streamHistory,
 } from 'linlab/porcupine/internal/formats';
 import type { HistoryFile, ReadOptions, Source } from 'linlab/porcupine/formats';
+import type { LoadedFile } from 'linlab/porcupine/internal/check';
 import { InputError } from '../../base/input-error.ts';
-import { isLinearizabilityOnly } from '../../lab/scenario/guarantee.ts';
 import { CliError } from '../../runner/errors.ts';
+import { detectFileKind } from '../../runner/load/load-file.ts';
 import { SPECS } from '../../schemas/specs.ts';
 import type { CheckedHistory, HistoryCheckOptions } from './history-check.ts';
-import {
-  checkLinlabText,
-  formatConflict,
-  linearizabilityOutput,
-  STATES_MAX,
-  withoutVerdict,
-} from './history-check.ts';
+import { checkLinlabText, STATES_MAX, withoutVerdict } from './history-check.ts';
+import { readChunks } from './history-input.ts';
 
-type Operations = readonly Operation<unknown, unknown>[];
-
-export function isForeignHistory(source: Source): boolean {
+export function hasLinlabFormat(file: LoadedFile): boolean {
+  const [head = ''] = readChunks(file);
+  if (detectFileKind(head) === 'history') return true;
   try {
-    // Without a name, the extension of a blank file does not make it a history.
-    return detectFormat(source, '') !== 'linlab';
+    // This also finds a `format` that follows the events of a long history.
+    return (
+      detectFormat(
+        openSource(file.name, () => readChunks(file)),
+        '',
+      ) === 'linlab'
+    );
   } catch (error) {
     if (error instanceof FormatError) return false;
     throw error;
   }
-}
-
-/** Returns the event index of an operation's call, as in the history converted to linlab's format. */
-function invocationIndex(operations: Operations, id: number): number {
-  const time = operations[id]?.call ?? 0;
-  let index = 0;
-  operations.forEach((other, otherId) => {
-    if (other.call < time || (other.call === time && otherId < id)) index++;
-    if (other.return !== null && other.return < time) index++;
-  });
-  return index;
-}
-
-function checkLinearizability(
-  foreign: HistoryFile,
-  { onViolation, statesMax }: HistoryCheckOptions,
-): CheckedHistory {
-  const limits = { maxStates: statesMax ?? STATES_MAX };
-  const operations: Operations = foreign.operations;
-  const checked = checkFile(foreign, { limits });
-  if (checked.result.verdict === 'violation') onViolation?.(operations.length);
-  const found = explainFile(foreign, checked, limits);
-  const { conflict: core, notes, warnings } = found;
-  const { verdict } = found.result;
-  const conflict = core.map((id) => invocationIndex(operations, id));
-  const summary = { spec: foreign.model, verdict, operations: operations.length, conflict };
-  return {
-    output: linearizabilityOutput(summary, found.anomaly, found.sentences),
-    history: [],
-    conflictLines: core
-      .flatMap((id) => operations[id] ?? [])
-      .map((operation, index) => formatConflict(operation, conflict[index] ?? 0)),
-    foreign,
-    notes,
-    warnings,
-  };
 }
 
 /** The weaker guarantees are defined for linlab's format, in which every key starts absent. */
@@ -119,9 +83,6 @@ function checkGuarantees(
   return { ...checked, output, foreign, warnings: foreign.warnings ?? [], notes: foreign.notes };
 }
 
-/** The checker's messages name the flag `--model`, which this command calls `--spec`. */
-const withSpecFlag = (text: string): string => text.replaceAll(' --model', ' --spec');
-
 /** Parses and checks a history in another tool's format. Throws InputError or CliError. */
 export function checkForeignHistory(
   source: Source,
@@ -130,18 +91,13 @@ export function checkForeignHistory(
 ): CheckedHistory {
   const { name } = source;
   try {
-    const parsed = readSources([source], readOptions);
-    const notes = parsed.notes.map(({ text, count }) => ({ text: withSpecFlag(text), count }));
-    const foreign = { ...parsed, notes };
-    return isLinearizabilityOnly(checkOptions.guarantees)
-      ? checkLinearizability(foreign, checkOptions)
-      : checkGuarantees(name, foreign, checkOptions);
+    return checkGuarantees(name, readSources([source], readOptions), checkOptions);
   } catch (error) {
     if (error instanceof InitialValueError)
       throw new CliError('arguments', error.message, '--initial');
     if (!(error instanceof FormatError)) throw error;
     const { line, column, expected, message } = error;
-    const text = withSpecFlag(message.slice(`${name}:${String(line)}:${String(column)}: `.length));
+    const text = message.slice(`${name}:${String(line)}:${String(column)}: `.length);
     throw new InputError(name, [{ line, column, field: '', expected, text }]);
   }
 }

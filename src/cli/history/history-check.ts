@@ -25,6 +25,7 @@ import type { SpecName } from '../../schemas/specs.ts';
 import { parseHistory } from '../../builtin/formats.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
 import { exitCodeOfVerdict } from '../../runner/exit-codes.ts';
+import type { HistoryFlags } from './history-input.ts';
 import type { KvHistory, RegisterEvent } from './register-events.ts';
 import { asKvEvents } from './register-events.ts';
 import type { Io } from '../io/io.ts';
@@ -32,7 +33,7 @@ import { colorsFor, print, printJson } from '../io/io.ts';
 import { formatGuaranteeResults, colorVerdict } from '../output/format.ts';
 import { extendedModelOf, keyValueChecks } from '../../builtin/systems.ts';
 
-/** The output of `check --json` and `recheck --json`. */
+/** The output of `check --json`. */
 export interface CheckOutput {
   readonly format: 'linlab/check@1';
   readonly spec: ModelName;
@@ -75,36 +76,19 @@ export interface HistoryCheckOptions {
   readonly onViolation?: (operations: number) => void;
 }
 
-const DEFAULT_CHECK_OPTIONS: HistoryCheckOptions = {
+export const DEFAULT_CHECK_OPTIONS: HistoryCheckOptions = {
   guarantees: LINEARIZABLE,
   sessionOf: (process) => process,
   statesMax: null,
 };
 
-/** The flags that `check` and `recheck` share. */
-export interface HistoryFlags {
-  readonly guarantee?: readonly Guarantee[];
-  readonly clients?: number;
-  readonly checkBudget?: number;
-  readonly strict?: true;
-  readonly json?: true;
-}
-
-export function checkOptionsFromFlags(
-  flags: HistoryFlags,
-  defaults: HistoryCheckOptions = DEFAULT_CHECK_OPTIONS,
-): HistoryCheckOptions {
-  const { guarantee: guarantees = defaults.guarantees, clients, checkBudget = null } = flags;
-  const sessionOf: SessionMapping =
-    clients === undefined ? defaults.sessionOf : (process) => process % clients;
-  return { guarantees, sessionOf, statesMax: checkBudget };
-}
+export const UNUSED_CLIENTS =
+  '--clients has no effect: only a weaker --guarantee depends on sessions';
 
 export interface CheckedHistory {
   readonly output: CheckOutput;
-  /** The events that `output.conflict` refers to. Empty if `conflictLines` describes them. */
+  /** The events that `output.conflict` refers to. */
   readonly history: History<unknown, unknown>;
-  readonly conflictLines?: readonly string[];
   /** The parsed file, with its failed operations, if another tool wrote it. */
   readonly foreign?: HistoryFile;
   readonly notes?: readonly Note[];
@@ -121,7 +105,7 @@ export const STATES_MAX = 20_000_000;
  * Converts indexes into `operationsOf(history)` to the event indexes of those operations'
  * invocations.
  */
-export function invocationsOf(
+function invocationsOf(
   history: History<unknown, unknown>,
   core: readonly number[],
 ): readonly number[] {
@@ -250,29 +234,11 @@ function conflictLine(history: History<unknown, unknown>, invokeIndex: number): 
   const paired = pairEvents(history).find((entry) => entry.invokeIndex === invokeIndex);
   const invocation = history[invokeIndex];
   const completion = history[paired?.completeIndex ?? -1];
-  const response = paired?.outcome === 'ok' ? (completion?.output ?? null) : undefined;
+  const response =
+    paired?.outcome === 'ok' ? stringifyExactly(completion?.output ?? null) : 'outcome unknown';
   const { process = 0, input, time = 0 } = invocation ?? {};
-  return formatConflict(
-    { process, input, output: response, call: time, return: completion?.time ?? null },
-    invokeIndex,
-  );
-}
-
-interface ConflictingCall {
-  readonly process: number;
-  readonly input: unknown;
-  /** Undefined if the outcome is unknown. */
-  readonly output?: unknown;
-  readonly call: number;
-  readonly return: number | null;
-}
-
-export function formatConflict(operation: ConflictingCall, invokeIndex: number): string {
-  const { process, input, output, call } = operation;
-  const until =
-    operation.return === null ? 'with no response' : `until ${String(operation.return)}`;
-  const response = output === undefined ? 'outcome unknown' : stringifyExactly(output);
-  const timing = `event ${String(invokeIndex)}, from ${String(call)} ${until}`;
+  const until = completion ? `until ${String(completion.time)}` : 'with no response';
+  const timing = `event ${String(invokeIndex)}, from ${String(time)} ${until}`;
   return `  process ${String(process)}: ${stringifyExactly(input)} → ${response} (${timing})`;
 }
 
@@ -289,7 +255,7 @@ function finalOutput(checked: CheckedHistory, { clients, strict }: HistoryFlags)
   const { history, foreign, notes = [] } = checked;
   const warnings = [...(checked.warnings ?? [])];
   if (clients !== undefined && checked.output.guarantees === undefined) {
-    warnings.push('--clients has no effect: only a weaker --guarantee depends on sessions');
+    warnings.push(UNUSED_CLIENTS);
   }
   const output = { ...checked.output, ...(notes.length > 0 && { notes }), warnings };
   if (!isPass(output)) return output;
@@ -332,9 +298,7 @@ export function printCheckedHistory(
   print(io, colorVerdict(colorsFor(io, io.stdout), verdict, verdict + anomalySuffix));
   print(io, `${pluralize(operations, 'operation')}; ${explanation}`);
   if (conflict.length > 0) print(io, 'Conflicting operations:');
-  const lines =
-    checked.conflictLines ?? conflict.map((index) => conflictLine(checked.history, index));
-  for (const line of lines) print(io, line);
+  for (const index of conflict) print(io, conflictLine(checked.history, index));
   for (const line of formatGuaranteeResults(colorsFor(io, io.stdout), guarantees)) print(io, line);
   if (output.evidence) print(io, `evidence: ${describeEvidence(output.evidence)}`);
   for (const { text, count } of output.notes ?? [])

@@ -1,10 +1,11 @@
-// Opens the input of `check` and `recheck`. A large history is checked in a child process, because
+// Reads the input of linlab's own checks. A large history is checked in a child process, because
 // V8 aborts a process that runs out of memory.
 
-import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Content } from 'linlab/porcupine/internal/text';
-import { openContent, textChunks } from 'linlab/porcupine/internal/text';
+import type { LoadedFile } from 'linlab/porcupine/internal/check';
+import type { CheckFlags } from 'linlab/porcupine/internal/flags';
+import { textChunks } from 'linlab/porcupine/internal/text';
+import type { Guarantee } from '../../lab/scenario/guarantee.ts';
 import { Child } from '../../platform/child.ts';
 import { CliError } from '../../runner/errors.ts';
 import type { ExitCode } from '../../runner/exit-codes.ts';
@@ -14,11 +15,13 @@ import { ownProgram } from '../../runner/workers/own-program.ts';
 import type { Io } from '../io/io.ts';
 import { colorsFor } from '../io/io.ts';
 
-export interface HistoryTask<Flags> {
-  readonly command: 'check' | 'recheck';
-  readonly flags: Flags;
-  readonly name: string;
-  readonly content: Content;
+export interface HistoryFlags extends CheckFlags {
+  readonly guarantee?: readonly Guarantee[];
+  readonly clients?: number;
+}
+
+export interface HistoryTask extends LoadedFile {
+  readonly flags: HistoryFlags;
 }
 
 /** Starting a process costs more than checking input of up to this size. */
@@ -28,7 +31,7 @@ const INLINE_BYTES = 2 ** 20;
 const OUT_OF_MEMORY = /fatal.*(?:out of memory|invalid size|allocation failed)/i;
 
 /** Yields the text of the history. Throws CliError. */
-export function* readChunks({ name, content }: HistoryTask<unknown>): Generator<string> {
+export function* readChunks({ name, content }: LoadedFile): Generator<string> {
   try {
     yield* textChunks(content);
   } catch (error) {
@@ -36,7 +39,7 @@ export function* readChunks({ name, content }: HistoryTask<unknown>): Generator<
   }
 }
 
-async function checkInChild(io: Io, task: HistoryTask<unknown>): Promise<ExitCode> {
+async function checkInChild(io: Io, task: HistoryTask): Promise<ExitCode> {
   const { flags, file } = ownProgram('check-main');
   const heapFlags = process.execArgv.filter((flag) => /^--max[-_]/.test(flag));
   const child = new Child(process.execPath, [...flags, ...heapFlags, file], {
@@ -73,18 +76,11 @@ async function checkInChild(io: Io, task: HistoryTask<unknown>): Promise<ExitCod
   throw new CliError('memory', message, task.name, EXIT.unknown);
 }
 
-/** Runs `check` on a file, or on standard input for `-`. `command` names `check` to the child process. */
-export async function checkInput<Flags>(
+/** Runs `check` in this process if the input is small. A child process always runs `checkHistory`. */
+export async function checkInput(
   io: Io,
-  file: string,
-  request: Pick<HistoryTask<Flags>, 'command' | 'flags'>,
-  check: (io: Io, task: HistoryTask<Flags>) => ExitCode,
+  task: HistoryTask,
+  check: (io: Io, task: HistoryTask) => ExitCode,
 ): Promise<ExitCode> {
-  const name = file === '-' ? 'standard input' : file;
-  const input =
-    file === '-' ? (io.streamStdin?.() ?? [await io.readStdin()]) : resolve(io.cwd, file);
-  const content = await openContent(input).catch((error: unknown) => {
-    throw fileError('read', name, error);
-  });
-  return (content.size <= INLINE_BYTES ? check : checkInChild)(io, { ...request, name, content });
+  return (task.content.size <= INLINE_BYTES ? check : checkInChild)(io, task);
 }
