@@ -16,7 +16,7 @@ import { errorAt, previewValue } from './format-error.ts';
 import type { FormatError, Source } from './format-error.ts';
 import { newTally } from './history-file.ts';
 import type { HistoryFile, ModelName, Tally } from './history-file.ts';
-import { offsetOf } from './syntax/json-offsets.ts';
+import { offsetOfField } from './syntax/json-offsets.ts';
 import type { Located } from './syntax/json-stream.ts';
 import { jsonToEdn } from './jepsen/json.ts';
 import { BLANK, readItem, streamArray, streamKeys, unexpectedText } from './syntax/json-stream.ts';
@@ -103,7 +103,7 @@ function* streamEvents(source: Source, window: TextWindow, tally: Tally): Genera
 function validateEvent(part: Source, at: number, event: PlainValue): void {
   if (!isRecord(event)) throw errorAt(part, at, describeValue(event), 'an event');
   const fieldError = (name: string, expected: string): FormatError =>
-    errorAt(part, offsetOf(part.text, [name], at), describeValue(event[name]), expected);
+    errorAt(part, offsetOfField(part.text, at, name), describeValue(event[name]), expected);
   const { process, type, time, input, output } = event;
   if (!Number.isSafeInteger(process))
     throw fieldError('process', 'an integer process ID below 2^53');

@@ -117,4 +117,5 @@ export async function openContent(
 }
 
 /** Decodes content in chunks, as `decodeText` does in one piece. Each call starts at the beginning. */
-export const textChunks = (content: Content): Iterable<string> => decodeChunks(() => readChunks(content));
+export const textChunks = (content: Content): Iterable<string> =>
+  decodeChunks(() => readChunks(content));

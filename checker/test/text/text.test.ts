@@ -51,9 +51,7 @@ describe('text decoding', () => {
   it('rejects Latin-1 text at the first byte that is invalid UTF-8', () => {
     const content = Buffer.concat([Buffer.from('ä\n\ufffd "'), latin1('é"\nü')]);
     expect(decodeError(content)).toMatchObject({ line: 2, column: 4 });
-    expect(decodeError(content).message).toContain(
-      'not valid UTF-8. The file may be in Latin-1',
-    );
+    expect(decodeError(content).message).toContain('not valid UTF-8. The file may be in Latin-1');
   });
 
   it('locates invalid bytes far into a file, in either encoding', () => {

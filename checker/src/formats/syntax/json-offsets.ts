@@ -42,18 +42,11 @@ function isTooDeep(text: string, from: number, to: number): boolean {
   return depth > DEPTH_MAX;
 }
 
-/**
- * Returns the offset of the value at `path`, or of its nearest ancestor if the value does not
- * exist.
- */
-export function offsetOf(text: string, path: readonly (string | number)[], from = 0): number {
-  const cursor: Cursor = { text, offset: from, end: text.length };
-  skipBlank(cursor);
-  for (const step of path) {
-    const parentOffset = cursor.offset;
-    if (!moveToChild(cursor, step)) return parentOffset;
-  }
-  return cursor.offset;
+/** Returns the offset of a field's value in the object at `from`, or else `from`. */
+export function offsetOfField(text: string, from: number, name: string): number {
+  const object = readJson(text.slice(from, endOfValue(text, from)), { tracksOffsets: true });
+  const fields = 'offsets' in object ? object.offsets.get(object.value as object) : undefined;
+  return from + (fields?.get(name)?.value ?? 0);
 }
 
 /**
@@ -95,58 +88,6 @@ export function countFields(text: string, from: number): number {
     else offset = code === 123 || code === 91 ? endOfValue(text, offset) : offset + 1;
   }
   return count;
-}
-
-interface Cursor {
-  readonly text: string;
-  offset: number;
-  readonly end: number;
-}
-
-function skipBlank(cursor: Cursor): void {
-  const { text, end } = cursor;
-  while (cursor.offset < end && ' \t\n\r'.includes(text.charAt(cursor.offset))) cursor.offset++;
-}
-
-/**
- * Moves the cursor from an array or object to the child named by `step`, and returns whether the
- * child exists. The text must be valid JSON.
- */
-function moveToChild(cursor: Cursor, step: string | number): boolean {
-  const open = cursor.text.charAt(cursor.offset);
-  if (open !== '[' && open !== '{') return false;
-  cursor.offset++;
-  for (let index = 0; ; index++) {
-    skipBlank(cursor);
-    if (cursor.offset >= cursor.end || ']}'.includes(cursor.text.charAt(cursor.offset)))
-      return false;
-    let name: unknown = index;
-    if (open === '{') {
-      name = JSON.parse(consumeString(cursor));
-      skipBlank(cursor);
-      cursor.offset++;
-      skipBlank(cursor);
-    }
-    if (name === step) return true;
-    skipValue(cursor);
-    skipBlank(cursor);
-    if (cursor.text.charAt(cursor.offset) === ',') cursor.offset++;
-  }
-}
-
-function consumeString(cursor: Cursor): string {
-  const from = cursor.offset;
-  cursor.offset = endOfString(cursor.text, from);
-  return cursor.text.slice(from, cursor.offset);
-}
-
-function skipValue(cursor: Cursor): void {
-  const code = cursor.text.charCodeAt(cursor.offset);
-  if (code === 34) consumeString(cursor);
-  else if (code === 123 || code === 91) cursor.offset = endOfValue(cursor.text, cursor.offset);
-  else
-    while (cursor.offset < cursor.end && !/[,\]}\s]/.test(cursor.text.charAt(cursor.offset)))
-      cursor.offset++;
 }
 
 /**
