@@ -29,14 +29,20 @@ async function toCommonJs(source) {
 resetToDeclarations(root, 'tsconfig.json');
 // Loading dominates a small check. The command therefore has its own minified copy of what it needs.
 const command = await bundle(root, [], {
-  entryPoints: ['src/cli/porcupine-ts.ts', 'src/cli/check-process.ts', 'src/cli/check-thread.ts'],
+  entryPoints: [
+    'src/cli/porcupine-ts.ts',
+    'src/cli/check-process.ts',
+    'src/cli/check-thread.ts',
+    'src/internal/check.ts',
+  ],
   chunkNames: 'cli/[name]-[hash]',
   packages: 'external',
   minify: true,
 });
-for (const { path, text } of command) writeFile(path, text);
 for (const { path, text } of await bundle(root, [], { packages: 'external' })) {
   writeFile(path, indentWithTabs(withoutDocComments(text)));
   if (path.startsWith(ESM_ONLY)) continue;
   writeFile(path.replace(/\.js$/, '.cjs'), await toCommonJs(text));
 }
+// This replaces the library's internal/check.js, so that linlab ships the command's code only once.
+for (const { path, text } of command) writeFile(path, text);
