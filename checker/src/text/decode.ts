@@ -17,7 +17,12 @@ const PIECE_BYTES = 1 << 14;
 export function decodeText(bytes: Uint8Array): string {
   const content = decompressIfGzip(bytes);
   if (content.length > TEXT_MAX) throw tooLargeError();
-  return [...decodeChunks(() => [content])].join('');
+  const decoder = decoderFor(content);
+  try {
+    return decoder.decode(content);
+  } catch {
+    throw locateInvalidBytes([content], decoder.encoding);
+  }
 }
 
 /**
@@ -33,7 +38,7 @@ export function* decodeChunks(open: () => Iterable<Uint8Array>): Generator<strin
     }
     yield decoder?.decode() ?? '';
   } catch (error) {
-    throw decoder && isInvalidData(error) ? locateInvalidBytes(open, decoder.encoding) : error;
+    throw decoder && isInvalidData(error) ? locateInvalidBytes(open(), decoder.encoding) : error;
   }
 }
 
@@ -57,7 +62,7 @@ function* split(chunks: Iterable<Uint8Array>, length: number): Generator<Uint8Ar
 }
 
 /** TextDecoder reports no position, so a second decoder follows one piece behind and repeats the last. */
-function locateInvalidBytes(open: () => Iterable<Uint8Array>, encoding: string): TextError {
+function locateInvalidBytes(chunks: Iterable<Uint8Array>, encoding: string): TextError {
   const ahead = new TextDecoder(encoding, { fatal: true });
   const behind = new TextDecoder(encoding, { fatal: true });
   const position = { line: 1, column: 1 };
@@ -74,7 +79,7 @@ function locateInvalidBytes(open: () => Iterable<Uint8Array>, encoding: string):
       return false;
     }
   };
-  for (const piece of split(open(), PIECE_BYTES)) {
+  for (const piece of split(chunks, PIECE_BYTES)) {
     if (accepts(() => ahead.decode(piece, { stream: true }))) advance(piece);
     else if (![...split([piece], 1)].every((byte) => accepts(() => advance(byte)))) break;
   }

@@ -102,7 +102,7 @@ export function checkerCliPage(): string {
   return paragraphs(
     commanderPage(newCheckerProgram({} as Io, () => undefined)),
     '## Options of every command',
-    '`--json` prints exactly one JSON object per history, including for errors.',
+    '`--json` prints exactly one JSON object per history, including for errors. With several files, the exit code is the most severe one.',
     '## Models',
     '`--model` accepts these names. An arrow points from an operation to its result.',
     table(['Model', 'Operations'], models),
