@@ -92,3 +92,8 @@ it('closes a large file after an error, and locates an event of an earlier chunk
     expect(openFiles).toBe(0);
   }
 });
+
+it('blames a comment above JSON rows, and does not read them as CSV', () => {
+  const text = '// run 7\n{"process":0,"op":"write","value":1,"start":0,"end":1}\n';
+  expect(outcomeOf({ name: 'h', text })).toContain('h:1:1: "// run 7');
+});

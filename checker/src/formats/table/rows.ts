@@ -161,8 +161,11 @@ function findTable(text: string): { first: Line; titles: readonly Line[] } | und
 }
 
 /** Whether the start of a file has a CSV header, or a row that ends with timestamps. */
-export const looksLikeCsv = (head: string): boolean =>
-  !/^\s*[[{(]/.test(head) && findTable(head) !== undefined;
+export function looksLikeCsv(head: string): boolean {
+  const table = /^\s*[[{(]/.test(head) ? undefined : findTable(head);
+  // The names in a JSON object below a title would pass for a header.
+  return table !== undefined && !/^\s*\[?\s*\{\s*"/.test(head.slice(table.first.at));
+}
 
 /** A shorter cell cannot be nested too deeply. */
 const NESTED_LENGTH_MIN = 2000;
