@@ -11,6 +11,7 @@ import type { Content } from '../text/content.ts';
 import { openContent, textChunks } from '../text/content.ts';
 import { TextError } from '../internal/text.ts';
 import type { Io } from './io.ts';
+import { printMessage } from './io.ts';
 import { Refusal } from './errors.ts';
 import { CLIENT_FILE, findHistoryFiles } from './find-history.ts';
 
@@ -63,14 +64,15 @@ function isDirectory(name: string): boolean {
   }
 }
 
-async function loadPath(io: Io, name: string): Promise<LoadedHistory> {
+/** Opens a file, a directory, or standard input for `-`. Throws `Refusal` if it cannot be read. */
+export async function loadPath(io: Io, name: string): Promise<LoadedHistory> {
   if (name === '-')
     return { name: 'standard input', files: await loadFiles(['<stdin>'], io.readStdin()) };
   if (!isDirectory(name)) return { name, files: await loadFiles([name]) };
   const files = await findHistoryFiles(name);
   const [first = name] = files;
   if (files.length === 1 && relative(name, dirname(first)) !== '') {
-    io.stderr.write(`porcupine-ts: ${name}: reading the test in ${dirname(first)}\n`);
+    printMessage(io, `${name}: reading the test in ${dirname(first)}`);
   }
   return { name, files: await loadFiles(files) };
 }
