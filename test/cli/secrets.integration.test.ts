@@ -5,6 +5,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
+import { inflateRawSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { testSystem, ViolationError } from '../../src/index.ts';
 import { maskNodeFile, maskSecrets, withoutSecrets } from '../../src/lab/run/secrets.ts';
@@ -97,6 +98,39 @@ it('saves secrets in operations as placeholders, which a replay and a recheck un
   const recheck = await cli.run('recheck', fileIn('runs'), '--json');
   expect(parseJsonOutput(recheck)).toMatchObject({ verdict: 'violation' });
   await expect(testSystem(vault, { replay })).rejects.toThrow(/no verdict.*Set STORE_TOKEN/);
+});
+
+it('masks the pages of checked histories', async () => {
+  const lines = (events: object[]): string => events.map((each) => JSON.stringify(each)).join('\n');
+  const calls = (f: string, ...values: unknown[]) =>
+    values.map((value, nth) => ({ process: 0, type: nth % 2 ? 'ok' : 'invoke', f, value }));
+  const append = [['append', TOKEN, 1]];
+  cli.write('kv.jsonl', lines([...calls('write', TOKEN, TOKEN), ...calls('read', null, 'other')]));
+  cli.write(
+    'txn.jsonl',
+    lines(calls('txn', append, append, [['r', TOKEN, null]], [['r', TOKEN, [2]]])),
+  );
+  const kv = await cli.run(
+    'check',
+    'kv.jsonl',
+    '--model',
+    'register',
+    '--html',
+    join(cli.folder, 'kv.html'),
+  );
+  const txn = await cli.run(
+    'check',
+    'txn.jsonl',
+    '--isolation',
+    'serializable',
+    '--html',
+    join(cli.folder, 'txn.html'),
+  );
+  expect([kv.code, txn.code], kv.stderr + txn.stderr).toEqual([1, 1]);
+  const [, data = ''] = /id="history">([^<]*)/.exec(cli.read('kv.html')) ?? [];
+  const timeline = inflateRawSync(Buffer.from(data, 'base64')).toString();
+  for (const text of [cli.read('txn.html'), timeline]) expect(text).toContain('***');
+  expect(cli.read('kv.html') + cli.read('txn.html') + timeline).not.toMatch(PLANTED);
 });
 
 it('masks the error of a system that cannot start', async () => {

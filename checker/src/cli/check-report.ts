@@ -26,6 +26,8 @@ export interface CheckRequest {
   readonly isStrict?: boolean;
   readonly isEventual: boolean;
   readonly wantsPage: boolean;
+  /** Whether the page hides secrets, as all output of linlab does. */
+  readonly masksSecrets?: boolean;
   readonly wantsEvents?: boolean;
 }
 
@@ -118,7 +120,8 @@ export async function checkSources(
   const withPage = async (report: CheckReport, diagnosis: FileCheck): Promise<CheckReport> => {
     const { result, conflict } = diagnosis;
     const content = { ...report, result, conflict, model, operations, faults, limits };
-    return request.wantsPage ? { ...report, page: await renderCheckReport(content) } : report;
+    if (!request.wantsPage) return report;
+    return { ...report, page: await renderCheckReport(content, request.masksSecrets === true) };
   };
   const shouldExplain = request.shouldExplain && 'partition' in result && decision.anomaly === null;
   if (!shouldExplain && !request.wantsPage) return verdict;

@@ -93,6 +93,7 @@ async function checkEntry(
     isStrict,
     isEventual,
     wantsPage: html !== null,
+    masksSecrets: io.host !== undefined,
     wantsEvents: args.isJson && io.host !== undefined,
   };
   try {

@@ -2,8 +2,11 @@
 
 import type { FileCheck } from '../formats/index.ts';
 import type { Fault } from '../internal/formats.ts';
-import { partialLinearizations } from '../index.ts';
+import { partialLinearizations, UNKNOWN } from '../index.ts';
 import type { CheckOptions, Model, Operation } from '../index.ts';
+import { createMasker, mapStrings } from '../internal/text.ts';
+import { formatOperationLabel } from '../internal/page.ts';
+import type { PageInput } from '../page/index.ts';
 import { renderPage } from '../page/index.ts';
 import { formatRemarks } from './remarks.ts';
 import type { Remarks } from './remarks.ts';
@@ -34,11 +37,29 @@ const PARTIALS_MS_MAX = 3_000;
 const PARTIALS_STATES_MAX = 100_000;
 const PARTIALS_OPERATIONS_MAX = 200_000;
 
-export function renderCheckReport(input: ReportInput): Promise<string> {
+type Page = PageInput<unknown, unknown, unknown>;
+
+/** Masks the texts of the operations, and not their values, which the model must still understand. */
+function withoutSecrets({ model, operations, result, ...texts }: Page): Page {
+  const mask = createMasker();
+  const { partition } = model;
+  const describeOperation = (input: unknown, output: unknown): string => {
+    const times = { process: 0, call: 0, return: output === UNKNOWN ? null : 0 };
+    return mask(formatOperationLabel(model, { ...times, input, output }));
+  };
+  const masked: Page['model'] = {
+    ...model,
+    describeOperation,
+    ...(partition && { partition: (input: unknown) => mapStrings(partition(input), mask) }),
+  };
+  return { ...mapStrings(texts, mask), model: masked, operations, result };
+}
+
+export function renderCheckReport(input: ReportInput, masksSecrets: boolean): Promise<string> {
   const { output, sentences, conflict, result, model, operations, faults } = input;
   const { file: title, warnings } = output;
   const anomaly = output.anomaly ?? output.cause;
-  return renderPage({
+  const page: Page = {
     title,
     model,
     operations,
@@ -48,7 +69,8 @@ export function renderCheckReport(input: ReportInput): Promise<string> {
     result,
     partials: findPartials(input),
     ...(anomaly !== null && { explanation: { anomaly, sentences, core: conflict } }),
-  });
+  };
+  return renderPage(masksSecrets ? withoutSecrets(page) : page);
 }
 
 /**

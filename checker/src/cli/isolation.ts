@@ -4,6 +4,7 @@ import type { IsolationLevel } from '../index.ts';
 import type { IsolationVerdict } from '../internal/index.ts';
 import { ISOLATION_LEVELS } from '../internal/index.ts';
 import { formatTransactionAnomaly } from '../index.ts';
+import { createMasker, keepTag, mapStrings } from '../internal/text.ts';
 import { renderIsolationPage } from '../page/index.ts';
 import type { CheckArguments } from './arguments.ts';
 import { Refusal, toErrorOutput } from './errors.ts';
@@ -68,8 +69,11 @@ export async function checkIsolationOfAll(
       else printResult(io, entries.length > 1 ? `${entry.name}: ` : '', result, args.shouldExplain);
       const { cause: _cause, explanation, ...shown } = result;
       const notes = [...(explanation ? [explanation] : []), ...notesOf(result)];
-      if (args.html !== null)
-        await savePage(args.html, renderIsolationPage(entry.name, shown, notes));
+      if (args.html !== null) {
+        const parts = [entry.name, shown, notes] as const;
+        const masked = io.host ? mapStrings(parts, createMasker(), keepTag) : parts;
+        await savePage(args.html, renderIsolationPage(...masked));
+      }
       codes.push(VERDICTS[result.verdict][2]);
     } catch (error) {
       const output = toErrorOutput(error);
