@@ -10,7 +10,11 @@ beforeAll(async () => project.install((await tarballs()).checker));
 
 it('installs only the parsers of its command line and of BSON', () => {
   const names = readdirSync(project.path('node_modules'));
-  expect(names.filter((name) => !name.startsWith('.'))).toEqual(['bson', 'commander', 'porcupine-ts']);
+  expect(names.filter((name) => !name.startsWith('.'))).toEqual([
+    'bson',
+    'commander',
+    'porcupine-ts',
+  ]);
 });
 
 it('every module except porcupine-ts/race loads with both `import` and `require`', () =>

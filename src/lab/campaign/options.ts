@@ -21,9 +21,9 @@ import type { CampaignRequest, RunnerOptions } from './request.ts';
  * also continues until it has applied every enabled fault.
  */
 export type CampaignOptions = Pick<CampaignRequest, 'system'> & {
-  readonly [Name in keyof CampaignRequest as Exclude<Name, 'system' | 'limits' | keyof RunnerOptions>]?:
-    | CampaignRequest[Name]
-    | undefined;
+  readonly [
+    Name in keyof CampaignRequest as Exclude<Name, 'system' | 'limits' | keyof RunnerOptions>
+  ]?: CampaignRequest[Name] | undefined;
 } & { readonly limits?: Partial<Omit<SearchLimits, 'knobs'>> };
 
 const DEFAULT_CASES = { sim: 200, zeromq: 20, live: 20 } as const;

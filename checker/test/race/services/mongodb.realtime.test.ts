@@ -26,7 +26,10 @@ it('decodes each BSON type that the driver encodes', () => {
     [/a.b/i, '/a.b/i'],
     [new BSON.BSONRegExp('(?i)a++', 'x'), '/(?i)a++/x'],
     [new BSON.UUID('cd'.repeat(16)), 'cd'.repeat(16)],
-    [{ $ref: 'items', $id: 7n }, { $ref: 'items', $id: 7 }],
+    [
+      { $ref: 'items', $id: 7n },
+      { $ref: 'items', $id: 7 },
+    ],
     [new BSON.Decimal128('-12.50'), '-12.50'],
     [new BSON.Timestamp({ t: 2, i: 1 }), '0100000002000000'],
     [new BSON.Code('f', { a: 1 }), { code: 'f', scope: { a: 1 } }],
