@@ -55,8 +55,8 @@ describe('the commands in the manual of 0.8.0', () => {
     const { stdout } = await (program === 'porcupine-ts'
       ? runInProcess(args)
       : (program === 'linlab' ? cli : store).run(...args));
-    // An unknown subcommand prints the help of its program.
-    expect(stdout).toContain(`${program} ${words[0] ?? ''}`);
+    // An unknown subcommand prints the help of its program. An alias follows its command's name.
+    expect(stdout).toMatch(new RegExp(`${program} (\\w+\\|)?${words[0] ?? ''}`));
     return stdout.match(/(?<![\w-])--?[a-z][\w-]*/g) ?? [];
   }
 
