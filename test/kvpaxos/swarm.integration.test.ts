@@ -192,7 +192,7 @@ const BUGS = [
 const MUTATIONS = [
   ['replica/reads.ts', 'first === undefined && first.round'],
   ['replica/reads.ts', "if (!(role.kind === 'leader' && first !=="],
-  ['kv/commit.ts', 'commitUnits(commit) < unitsMax'],
+  ['kv/commit.ts', 'units < unitsMax'],
   ['kv/commit.ts', 'ttlMs >= 0'],
   ['client/oversized.ts', 'text.length >= valueUnitsMax'],
   ['client/oversized.ts', 'key.length >= keyUnitsMax'],

@@ -28,7 +28,7 @@ const MUTATIONS = [
   ['snapshot-whole', 'replica/snapshots.ts', 'if (state === null) return true;'],
   ['liveness', 'replica/snapshots.ts', 'if (step.replica.incoming !== null) return false;'],
   // Clients have no invariants, so their bugs appear as liveness failures.
-  ['liveness', 'kv/commit.ts', 'if (!(commitUnits(commit) <= unitsMax))'],
+  ['liveness', 'kv/commit.ts', 'if (!(units <= unitsMax))'],
   ['liveness', 'client/session.ts', 'if (sequence !== null) return;'],
   ['liveness', 'client/session.ts', 'if (!(sequence === session.acknowledged + 1))'],
   ['liveness', 'client/session.ts', 'return from !== pending.sentTo ? onRedirect'],
