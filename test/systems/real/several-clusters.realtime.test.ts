@@ -151,3 +151,13 @@ it('starts the third and the fourth cluster at the same time', async () => {
   );
   expect(result).toMatchObject({ verdicts: { linearizable: 40 }, upMax: 4, up: 0 });
 });
+
+it('finds a bug that only the first run of a cluster shows', async () => {
+  const result = await start(() => ({
+    perform: (node, operation) =>
+      operation.kind === 'get' && node.runId === 'run1'
+        ? 'phantom'
+        : STORE.perform(node, operation),
+  }));
+  expect(result).toMatchObject({ findings: [{}], upMax: 1 });
+});

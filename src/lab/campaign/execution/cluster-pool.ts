@@ -229,8 +229,11 @@ export class ClusterPool implements Backend {
     const outside = this.#hasPassedTrial
       ? []
       : await findOutsideResources({ ...batch, signal }, this.#first);
-    if (outside === undefined) this.#ceiling = 1;
-    else if (outside[0] !== undefined) this.#stayAlone(outside[0]);
+    if (outside === undefined) {
+      this.#ceiling = 1;
+      // A failure may need new servers, and the next case must be able to repeat it.
+      await this.#first.stop();
+    } else if (outside[0] !== undefined) this.#stayAlone(outside[0]);
     else {
       const problem = await this.#startSecond(signal);
       const cause = overdue.signal.aborted ? 'it took too long' : problem;

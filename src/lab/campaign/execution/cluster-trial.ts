@@ -69,7 +69,10 @@ interface Trial {
   readonly second: RunningSystem;
 }
 
-/** Runs a few writes, and returns what the nodes then use outside their cluster, or undefined if that is unknown. */
+/**
+ * Runs a few writes, and returns the outside resources that the nodes then use. Returns undefined if the
+ * run has not passed, or if the nodes cannot be inspected.
+ */
 export async function findOutsideResources(
   { generator, guarantees, signal }: Omit<Trial, 'first' | 'second'>,
   running: RunningSystem,
@@ -83,7 +86,9 @@ export async function findOutsideResources(
   };
   // The first case reports a host that fails.
   const outcome: WatchedOutcome | null = await running.execute(scenario, options).catch(() => null);
-  return outcome?.outsideResources;
+  if (outcome === null) return undefined;
+  const { verdict } = checkVerdict(outcome, guarantees, sessionMapping(scenario));
+  return verdict === 'linearizable' ? outcome.outsideResources : undefined;
 }
 
 /** Returns why the clusters may disturb each other, or null. Rejects if a host fails. */
