@@ -28,11 +28,31 @@ import { acceptsConnections, HOST } from '../../platform/ports.ts';
 import type { FlowPolicy } from '../shared/relay.ts';
 import { Relay } from '../shared/relay.ts';
 
+/** A proxy that only one caller uses, so that its connections need no lookup. */
+export interface OwnLink {
+  /** Null stands for the clients. */
+  readonly caller: number | null;
+  readonly node: number;
+  /** The proxy's port, and the name of the node's port to which it leads. */
+  readonly port: number;
+  readonly portName: string;
+  /** Returns the policy for one direction of a new connection, in place of that of `degrade`. */
+  readonly newPlanner: (from: number | null, to: number | null) => FlowPolicy['plan'];
+}
+
+interface ProxyOptions {
+  /** Returns a tap for a new connection to a node, if it needs one. */
+  readonly tapFor?: ((node: number) => Tap | undefined) | undefined;
+  /** Further proxies. Default: none. */
+  readonly links?: readonly OwnLink[];
+}
+
 /** Maps the proxy port that peers connect to onto the port that the node listens on. */
 interface ProxyRoute {
   readonly node: number;
   readonly port: number;
   readonly nodePort: number;
+  readonly link?: OwnLink;
   /** The remaining connections whose caller has closed its side, oldest first. */
   readonly abandoned: Set<Relay>;
 }
@@ -119,8 +139,7 @@ export const proxiedPortsOf = (
   }));
 
 export class ProxyNetwork implements Network {
-  /** Returns a tap for a new connection to a node, if it needs one. */
-  readonly #tapFor: ((node: number) => Tap | undefined) | undefined;
+  readonly #options: ProxyOptions;
   ownDelay: OwnDelay = { connections: 0, ms: 0 };
   readonly addresses: readonly NodeAddress[];
   readonly peerAddresses: readonly NodeAddress[];
@@ -143,9 +162,9 @@ export class ProxyNetwork implements Network {
   constructor(
     layout: ClusterLayout,
     runningNodes: () => readonly NodeProcesses[],
-    tapFor?: (node: number) => Tap | undefined,
+    options: ProxyOptions = {},
   ) {
-    this.#tapFor = tapFor;
+    this.#options = options;
     const { size, names } = layout;
     this.#layout = layout;
     this.#runningNodes = runningNodes;
@@ -163,6 +182,11 @@ export class ProxyNetwork implements Network {
         nodePort: ports[at] ?? 0,
         abandoned: new Set(),
       });
+    }
+    for (const link of this.#options.links ?? []) {
+      const { node, port, portName } = link;
+      const nodePort = this.addresses[node]?.ports[portName] ?? 0;
+      await this.#startProxy({ node, port, nodePort, link, abandoned: new Set() });
     }
   }
 
@@ -214,7 +238,7 @@ export class ProxyNetwork implements Network {
     const connection: ProxyConnection = {
       route,
       relay,
-      caller: null,
+      caller: route.link?.caller ?? null,
       isLookedUp: false,
       isHalfOpen: false,
     };
@@ -239,7 +263,7 @@ export class ProxyNetwork implements Network {
 
   async #startForwarding(connection: ProxyConnection): Promise<void> {
     const acceptedMs = performance.now();
-    const tap = this.#tapFor?.(connection.route.node);
+    const tap = this.#options.tapFor?.(connection.route.node);
     if (tap || this.#partitions.size + this.#linkFaults.size > 0) await this.#identify();
     if (!this.#connections.has(connection)) return;
     const { relay, route } = connection;
@@ -248,14 +272,16 @@ export class ProxyNetwork implements Network {
         relay.outbound.connecting ||
         connection.isHalfOpen ||
         this.#partitionsOn(endpoints()).length > 0,
-      plan: (bytes) => {
-        if (this.#losesData(endpoints())) {
-          relay.reset();
-          return [];
-        }
-        tap?.(endpoints()[0], bytes, isRequest);
-        return [{ bytes, copiesAfterMs: [this.#delayOn(endpoints())], allowsReordering: false }];
-      },
+      plan:
+        route.link?.newPlanner(...endpoints()) ??
+        ((bytes) => {
+          if (this.#losesData(endpoints())) {
+            relay.reset();
+            return [];
+          }
+          tap?.(endpoints()[0], bytes, isRequest);
+          return [{ bytes, copiesAfterMs: [this.#delayOn(endpoints())], allowsReordering: false }];
+        }),
     });
     relay.start(
       policyOf(() => [connection.caller, route.node], true),
@@ -292,7 +318,9 @@ export class ProxyNetwork implements Network {
   }
 
   async #lookUpCallers(): Promise<void> {
-    const unknown = [...this.#connections].filter(({ isLookedUp }) => !isLookedUp);
+    const unknown = [...this.#connections].filter(
+      ({ isLookedUp, route }) => !isLookedUp && !route.link,
+    );
     if (unknown.length === 0) return;
     const keyOf = ({ relay: { inbound }, route }: ProxyConnection): string =>
       connectionKey(inbound.remotePort ?? 0, route.port);

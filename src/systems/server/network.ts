@@ -22,10 +22,10 @@ export type DropOrDelayFault = Extract<LinkFault, { readonly kind: 'drop' | 'del
 /** The remote hosts and ports that identify connections to a slow reader. */
 export type SlowPeers = readonly (string | number)[];
 
-/** The network of a cluster. Faults are identified by their index in the scenario. */
 /** The new connections that no partition has cut, and the total time that linlab took to identify their callers. */
 export type OwnDelay = Readonly<Record<'connections' | 'ms', number>>;
 
+/** The network of a cluster. Faults are identified by their index in the scenario. */
 export interface Network {
   /** The totals since the start. Absent if the network adds no delay of its own. */
   readonly ownDelay?: OwnDelay;
@@ -114,12 +114,12 @@ export function addressesOf(
 export const resetsOnLoss = (fault: DropOrDelayFault): boolean =>
   fault.kind === 'drop' && fault.connections === 'reset';
 
-/** Returns whether a fault applies to the directed link from `from` to `to`. */
+/** Returns whether a fault applies to the directed link from `from` to `to`. Null stands for the clients. */
 export function affectsLink(
-  { links, only }: DropOrDelayFault,
+  { links, only }: LinkFault,
   target: number,
-  from: number,
-  to: number,
+  from: number | null,
+  to: number | null,
 ): boolean {
   if (only !== undefined && target !== (only.direction === 'in' ? to : from)) return false;
   return links === undefined || links.some((link) => link.from === from && link.to === to);

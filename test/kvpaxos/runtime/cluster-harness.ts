@@ -7,8 +7,9 @@ import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import { createClient } from '../../../src/kvpaxos/runtime/client/methods.ts';
 import { CORRECT_CODE } from '../../../src/kvpaxos/testing/protocol-rules.ts';
 import { LabClient } from '../../../src/kvpaxos/testing/live/lab-client.ts';
-import { LabCluster } from '../../../src/kvpaxos/testing/live/lab-cluster.ts';
-import { ReplicaProcessPool } from '../../../src/kvpaxos/testing/live/process-pool.ts';
+import { StoreCluster } from '../../../src/kvpaxos/testing/live/store-cluster.ts';
+import type { Cluster } from '../../../src/systems/server/cluster.ts';
+import type { LinkPredicate } from '../../../src/systems/server/network.ts';
 import type { Bundle } from '../../../src/kvpaxos/testing/zeromq/bundle.ts';
 import { bundleProcess } from '../../../src/kvpaxos/testing/zeromq/bundle.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
@@ -37,20 +38,64 @@ export async function waitUntil(
   }
 }
 
+/** Lets a test kill, start and partition the replicas of a live cluster directly. */
+export class TestCluster {
+  readonly store: StoreCluster;
+  readonly host: Cluster;
+
+  constructor(store: StoreCluster, host: Cluster) {
+    this.store = store;
+    this.host = host;
+  }
+
+  leader() {
+    return this.store.leaders.current;
+  }
+
+  kill(id: number) {
+    return this.host.nodeAt(id).program.kill();
+  }
+
+  start(id: number) {
+    this.host.launch(this.host.nodeAt(id));
+    return this.host.untilReady(this.host.nodeAt(id));
+  }
+
+  /** Returns a function that heals the partition. */
+  async partition(isCut: LinkPredicate, resetsConnections = false) {
+    await this.host.network.partition(0, { isCut, resetsConnections });
+    return () => this.host.network.heal(0);
+  }
+
+  connect() {
+    const { store } = this;
+    return new ClusterConnection({
+      cluster: store.id,
+      replica: 0,
+      format: CLIENT_FORMAT,
+      settings: LIVE_SETTINGS,
+      replicas: [0, 1, 2].map((id) => ({ id, client: store.endpoint(null, id) })),
+    });
+  }
+
+  get unexpectedExits() {
+    return this.host.exits.judge(() => 0);
+  }
+}
+
 /**
  * Starts and cleans up clusters and clients. Bundles the replica program once for all the clusters
  * it starts.
  */
 export class ClusterHarness {
   readonly #bundle: Promise<Bundle> = bundleProcess({ module: SYSTEM, name: 'kvpaxos' }, 'live');
-  readonly #clusters: LabCluster[] = [];
-  #spares: ReplicaProcessPool | null = null;
+  readonly #clusters: Cluster[] = [];
   readonly #clients: LabClient[] = [];
 
-  async startCluster(changes: Partial<Scenario> = {}, size = 3): Promise<LabCluster> {
+  async startCluster(changes: Partial<Scenario> = {}): Promise<TestCluster> {
     const scenario: Scenario = {
       format: 'linlab/scenario@1',
-      replicas: Math.min(3, size),
+      replicas: 3,
       clients: [],
       faults: [],
       noise: null,
@@ -59,22 +104,16 @@ export class ClusterHarness {
       progressWithinMs: null,
       ...changes,
     };
-    this.#spares ??= new ReplicaProcessPool((await this.#bundle).file);
-    const cluster = await LabCluster.start(scenario, size, this.#spares);
-    this.#clusters.push(cluster);
-    await waitUntil('a leader is elected', () => cluster.leader() !== null);
-    return cluster;
+    const store = new StoreCluster({ name: 'kvpaxos', file: (await this.#bundle).file }, scenario);
+    const host = await store.start();
+    this.#clusters.push(host);
+    return new TestCluster(store, host);
   }
 
-  /** Spawns a spare process in advance to speed up the next replica start. */
-  prespawn(): void {
-    this.#spares?.fill(1);
-  }
-
-  createClient(cluster: LabCluster, firstReplica = 0, retryMs = 150): LabClient {
+  createClient({ store }: TestCluster, firstReplica = 0, retryMs = 150): LabClient {
     const timing = { retryMs, redirectMs: 25, deadlineMs: 20_000 };
     const client = new LabClient({
-      cluster,
+      store,
       firstReplica,
       rules: CORRECT_CODE.sessionRules,
       timing,
@@ -91,7 +130,6 @@ export class ClusterHarness {
 
   async close(): Promise<void> {
     await this.cleanUp();
-    this.#spares?.close();
     (await this.#bundle).remove();
   }
 }
@@ -116,11 +154,8 @@ export class WatchVerifier {
   readonly invalidChanges: string[] = [];
   changes = 0;
 
-  constructor({ cluster, links, size }: LabCluster) {
-    const ids = Array.from({ length: size }, (_, id) => id);
-    const replicas = ids.map((id) => ({ id, client: links.endpoint(null, id) }));
-    const hello = { cluster, replica: 0, format: CLIENT_FORMAT, settings: LIVE_SETTINGS, replicas };
-    this.#store = createClient(new ClusterConnection(hello), 10_000);
+  constructor(cluster: TestCluster) {
+    this.#store = createClient(cluster.connect(), 10_000);
     this.#watchResult = this.#run().catch((error: unknown) => error);
   }
 

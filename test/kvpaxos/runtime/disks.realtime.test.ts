@@ -5,18 +5,12 @@ import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { openFiles, recoverFiles } from '../../../src/kvpaxos/runtime/files/files.ts';
-import type { LabCluster } from '../../../src/kvpaxos/testing/live/lab-cluster.ts';
-import type { LabReplica } from '../../../src/kvpaxos/testing/live/lab-replica.ts';
-import type { ReplicaConfig } from '../../../src/kvpaxos/runtime/config.ts';
 import { formatLearner } from '../../../src/kvpaxos/runtime/bootstrap.ts';
-import { ClusterConnection } from '../../../src/kvpaxos/runtime/client/cluster.ts';
 import type { ReplicaStatus } from '../../../src/kvpaxos/runtime/status.ts';
 import type { ReplicaId } from '../../../src/kvpaxos/protocol/ids.ts';
 import { replicaId } from '../../../src/kvpaxos/protocol/ids.ts';
 import { isDamage } from '../../../src/kvpaxos/storage/finding.ts';
 import { invokeOk, Workload, waitUntil, ClusterHarness } from './cluster-harness.ts';
-import { CLIENT_FORMAT } from '../../../src/kvpaxos/protocol/configuration.ts';
-import { LIVE_SETTINGS } from '../../../src/kvpaxos/runtime/config.ts';
 
 /** These tests run in real time, so they take much longer on a loaded machine. */
 vi.setConfig({ testTimeout: 400_000 });
@@ -44,23 +38,6 @@ function damageLog(dir: string): void {
   }
 }
 
-function readConfig(cluster: LabCluster, id: number): ReplicaConfig {
-  return JSON.parse(readFileSync(cluster.configFile(id), 'utf8')) as ReplicaConfig;
-}
-
-function connectAsAdmin(cluster: LabCluster): ClusterConnection {
-  const replicas = cluster.replicas.map(({ id }) => {
-    return { id, client: cluster.links.endpoint(null, id) };
-  });
-  return new ClusterConnection({
-    cluster: cluster.cluster,
-    replica: 0,
-    format: CLIENT_FORMAT,
-    settings: LIVE_SETTINGS,
-    replicas,
-  });
-}
-
 /**
  * Returns true if any replica reports that replica `id` has rejoined as a voter after losing its
  * data, which gives it an acceptor generation above 0.
@@ -81,12 +58,12 @@ describe('replica data directories', () => {
     const load = new Workload([0, 1, 2].map((first) => harness.createClient(cluster, first)));
     await load.waitForOperations(40);
     const victim = ((cluster.leader() ?? 0) + 1) % 3;
-    await cluster.replicas[victim]?.kill();
-    const { dir } = readConfig(cluster, victim);
+    await cluster.kill(victim);
+    const { dir } = cluster.store.configOf(victim);
     damageLog(dir);
     const { findings } = await recoverFiles(dir);
     expect(findings.filter(isDamage).length).toBeGreaterThan(0);
-    await cluster.replicas[victim]?.start();
+    await cluster.start(victim);
     await load.waitForOperations(40);
     await load.stop();
     expect(cluster.unexpectedExits).toStrictEqual([]);
@@ -99,13 +76,13 @@ describe('replica data directories', () => {
     await load.waitForOperations(20);
     const leader = cluster.leader() ?? 0;
     const [victim, other] = [(leader + 1) % 3, (leader + 2) % 3];
-    await cluster.replicas[victim]?.kill();
-    const config = readConfig(cluster, victim);
+    await cluster.kill(victim);
+    const config = cluster.store.configOf(victim);
     rmSync(config.dir, { recursive: true });
     await formatLearner(config);
-    await cluster.replicas[victim]?.start();
+    await cluster.start(victim);
     await load.waitForOperations(20);
-    const connection = connectAsAdmin(cluster);
+    const connection = cluster.connect();
     const id = replicaId(victim);
     try {
       await waitUntil('the replica votes with a new acceptor generation', async () =>
@@ -115,7 +92,7 @@ describe('replica data directories', () => {
       connection.close();
     }
     // After this kill, every quorum needs the wiped replica.
-    await cluster.replicas[other]?.kill();
+    await cluster.kill(other);
     await load.waitForOperations(20);
     await load.stop();
     const client = harness.createClient(cluster);
@@ -127,44 +104,40 @@ describe('replica data directories', () => {
     const cluster = await harness.startCluster();
     const client = harness.createClient(cluster);
     await invokeOk(client, { kind: 'put', key: 'x', value: 'before' });
-    const [witness, victim, laggingReplica] = cluster.replicas as [
-      LabReplica,
-      LabReplica,
-      LabReplica,
-    ];
-    const { dir } = readConfig(cluster, victim.id);
-    await victim.kill();
+    const [witness, victim, laggingReplica] = [0, 1, 2] as const;
+    const { dir } = cluster.store.configOf(victim);
+    await cluster.kill(victim);
     cpSync(dir, `${dir}.copy`, { recursive: true, filter: (name) => !name.endsWith('.socket') });
-    await victim.start();
-    await laggingReplica.kill();
+    await cluster.start(victim);
+    await cluster.kill(laggingReplica);
     // Only `witness` and `victim` accept this write.
     await invokeOk(client, { kind: 'put', key: 'x', value: 'after' });
-    await victim.kill();
+    await cluster.kill(victim);
     rmSync(dir, { recursive: true });
     renameSync(`${dir}.copy`, dir);
     // Cut the peer links of the only replica that still has the write. It can respond to startup
     // probes but cannot vote.
-    cluster.links.partition(0, (from, to) => from === witness.id || to === witness.id);
-    await Promise.all([victim.start(), laggingReplica.start()]);
-    const connection = connectAsAdmin(cluster);
+    const heal = await cluster.partition((from, to) => from === witness || to === witness);
+    await Promise.all([cluster.start(victim), cluster.start(laggingReplica)]);
+    const connection = cluster.connect();
     const pendingRead = invokeOk(client, { kind: 'get', key: 'x' });
     await waitUntil(
       'the outdated replica starts a new generation, or a restarted replica becomes leader',
       async () => {
-        const { life = 0 } = (await connection.statuses(1000)).get(victim.id) ?? {};
-        return life > 0 || victim.leaderBallot !== null || laggingReplica.leaderBallot !== null;
+        const { life = 0 } = (await connection.statuses(1000)).get(victim) ?? {};
+        return life > 0 || (cluster.leader() ?? witness) !== witness;
       },
     );
     connection.close();
-    cluster.links.heal(0);
+    await heal();
     expect(await pendingRead).toBe('after');
   });
 
   it('a data directory stays locked until its replica process exits', async () => {
     const cluster = await harness.startCluster();
-    const { dir } = readConfig(cluster, 0);
+    const { dir } = cluster.store.configOf(0);
     await expect(openFiles(dir, () => undefined)).rejects.toMatchObject({ code: 'locked' });
-    await cluster.replicas[0]?.kill();
+    await cluster.kill(0);
     const { close } = await openFiles(dir, () => undefined);
     await close();
   });

@@ -23,10 +23,9 @@ describe('a cluster under load', () => {
     for (let kill = 0; kill < runs(60); kill++) {
       // Even iterations kill the leader. Odd iterations cycle through the replicas.
       const victim = kill % 2 === 0 ? (cluster.leader() ?? 0) : kill % 3;
-      await cluster.replicas[victim]?.kill();
-      harness.prespawn();
+      await cluster.kill(victim);
       await load.waitForOperations(5);
-      await cluster.replicas[victim]?.start();
+      await cluster.start(victim);
       await load.waitForOperations(2);
     }
     await load.stop();
@@ -40,12 +39,11 @@ describe('a cluster under load', () => {
     const load = new Workload([0, 1, 2].map((first) => harness.createClient(cluster, first)));
     await load.waitForOperations(10);
     const leader = cluster.leader() ?? 0;
-    cluster.replicas[leader]?.pause();
-    await waitUntil('another replica is the leader', () => cluster.leader() !== null);
-    // A loaded machine can cause further elections, whose winners are then the more recent leaders.
-    expect(cluster.terms === 2 ? [leader] : [0, 1, 2]).toContain(cluster.oldLeader());
+    const { program } = cluster.host.nodeAt(leader);
+    await program.pause();
+    await waitUntil('another replica is the leader', () => cluster.leader() !== leader);
     await load.waitForOperations(20);
-    cluster.replicas[leader]?.resume();
+    program.resume();
     await load.waitForOperations(20);
     await load.stop();
     await load.verify(harness.createClient(cluster));
@@ -58,15 +56,13 @@ describe('a cluster under load', () => {
       const load = new Workload([0, 1, 2].map((first) => harness.createClient(cluster, first)));
       await load.waitForOperations(10);
       const leader = cluster.leader() ?? 0;
-      // The fault index selects the partition mode: one closes connections, and the other buffers
-      // messages.
-      for (const fault of [0, 1]) {
-        cluster.links.partition(fault, (from, to) => {
+      for (const resetsConnections of [true, false]) {
+        const heal = await cluster.partition((from, to) => {
           if (condition === 'cannot receive') return to === leader;
           return from === leader || (condition === 'is isolated' && to === leader);
-        });
+        }, resetsConnections);
         await load.waitForOperations(20);
-        cluster.links.heal(fault);
+        await heal();
         await load.waitForOperations(5);
       }
       await load.stop();
@@ -75,13 +71,11 @@ describe('a cluster under load', () => {
   );
 });
 
-it('the cluster remembers a leader that has stepped down, so that faults can target the old leader', async () => {
+it('the host sees that an isolated leader has stepped down', async () => {
   const cluster = await harness.startCluster();
-  const leader = cluster.leader() ?? 0;
-  cluster.links.partition(0, (from, to) => from === leader || to === leader);
-  await waitUntil('the leader steps down', () => cluster.replicas[leader]?.leaderBallot === null);
-  expect(cluster.replicas[leader]?.lastLeaderBallot).toMatchObject({ replica: leader });
-  expect(cluster.oldLeader()).not.toBeNull();
+  await cluster.partition(() => true);
+  await waitUntil('the leader steps down', () => cluster.leader() === null);
+  expect(cluster.store.leaders.terms).toBeGreaterThan(0);
 });
 
 describe('a crash of the whole cluster', () => {
@@ -90,8 +84,8 @@ describe('a crash of the whole cluster', () => {
     const load = new Workload([0, 1, 2, 0].map((first) => harness.createClient(cluster, first)));
     for (let round = 0; round < 3; round++) {
       await load.waitForOperations(15);
-      await Promise.all(cluster.replicas.map((replica) => replica.kill()));
-      await Promise.all(cluster.replicas.map((replica) => replica.start()));
+      await Promise.all([0, 1, 2].map((id) => cluster.kill(id)));
+      await Promise.all([0, 1, 2].map((id) => cluster.start(id)));
     }
     await load.waitForOperations(5);
     await load.stop();
@@ -105,14 +99,14 @@ describe('snapshots', () => {
     const cluster = await harness.startCluster({ cluster: { settings } });
     const client = harness.createClient(cluster);
     const victim = ((cluster.leader() ?? 0) + 1) % 3;
-    await cluster.replicas[victim]?.kill();
+    await cluster.kill(victim);
     for (let nth = 0; nth < 150; nth++) {
       await invokeOk(client, { kind: 'put', key: `k${String(nth % 20)}`, value: String(nth) });
     }
-    await cluster.replicas[victim]?.start();
+    await cluster.start(victim);
     // After this kill, every quorum needs the restarted replica.
     const other = (victim + 1) % 3;
-    await cluster.replicas[other]?.kill();
+    await cluster.kill(other);
     expect(await invokeOk(client, { kind: 'get', key: 'k9' })).toBe('149');
     await invokeOk(client, { kind: 'put', key: 'k9', value: 'again' });
     expect(await invokeOk(client, { kind: 'get', key: 'k9' })).toBe('again');

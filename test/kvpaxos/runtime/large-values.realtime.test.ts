@@ -2,7 +2,7 @@
 // in one message or send queue.
 
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import type { LabCluster } from '../../../src/kvpaxos/testing/live/lab-cluster.ts';
+import type { TestCluster } from './cluster-harness.ts';
 import { Connection } from '../../../src/kvpaxos/runtime/client/connection.ts';
 import type { ReplicaStatus } from '../../../src/kvpaxos/runtime/status.ts';
 import { invokeOk, waitUntil, ClusterHarness } from './cluster-harness.ts';
@@ -23,23 +23,22 @@ const LAGGING_REPLICA = 2;
 const RETRY_MS = 5000;
 
 /** Kills one replica, writes all the values, then restarts the replica. */
-async function writeWhileReplicaIsDown(cluster: LabCluster): Promise<void> {
-  await cluster.replicas[LAGGING_REPLICA]?.kill();
-  harness.prespawn();
+async function writeWhileReplicaIsDown(cluster: TestCluster): Promise<void> {
+  await cluster.kill(LAGGING_REPLICA);
   const client = harness.createClient(cluster, 0, RETRY_MS);
   for (let nth = 0; nth < WRITES; nth++) {
     await invokeOk(client, { kind: 'put', key: `k${String(nth)}`, value: LARGEST_VALUE });
   }
-  await cluster.replicas[LAGGING_REPLICA]?.start();
+  await cluster.start(LAGGING_REPLICA);
 }
 
 /**
  * Waits until the lagging replica has every key. Uses a direct connection, because a client would
  * fail over to another replica.
  */
-async function waitForCatchUp({ links, cluster }: LabCluster): Promise<void> {
-  const endpoint = links.endpoint(null, LAGGING_REPLICA);
-  const connection = new Connection({ endpoint, cluster, onReply: () => undefined });
+async function waitForCatchUp({ store }: TestCluster): Promise<void> {
+  const endpoint = store.endpoint(null, LAGGING_REPLICA);
+  const connection = new Connection({ endpoint, cluster: store.id, onReply: () => undefined });
   onTestFinished(() => connection.close());
   await waitUntil('the lagging replica has every key', async () => {
     const status = (await connection.query('status', RETRY_MS)) as ReplicaStatus | null;
@@ -57,7 +56,7 @@ it.each([
     await writeWhileReplicaIsDown(cluster);
     await waitForCatchUp(cluster);
     // After the leader is killed, every quorum needs the replica that has just caught up.
-    await cluster.replicas[cluster.leader() ?? 0]?.kill();
+    await cluster.kill(cluster.leader() ?? 0);
     await waitUntil('another replica is the leader', () => cluster.leader() !== null);
     const client = harness.createClient(cluster, LAGGING_REPLICA, RETRY_MS);
     await invokeOk(client, { kind: 'put', key: 'x', value: 'a' });

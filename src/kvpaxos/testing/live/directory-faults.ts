@@ -1,21 +1,23 @@
 // Injects operator mistakes into a live cluster: starting a process on the wrong data directory, or
 // on a directory that is already in use.
 
-import { copyFile, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DirectoryOwner } from '../faults.ts';
-import { describeWrongDirectory, LOCK_STOLEN_DETAIL } from '../faults.ts';
-import { LOCK_FILE } from '../../runtime/files/names.ts';
+import { Child } from '../../../platform/child.ts';
+import { HOST } from '../../../platform/ports.ts';
 import { formatReplica } from '../../runtime/bootstrap.ts';
 import type { ReplicaConfig } from '../../runtime/config.ts';
-import type { LabCluster } from './lab-cluster.ts';
+import { LOCK_FILE } from '../../runtime/files/names.ts';
+import type { DirectoryOwner } from '../faults.ts';
+import { LISTENS } from './leaders.ts';
 import { LAB_FILE_OPTIONS } from './process-main.ts';
+import type { StoreCluster } from './store-cluster.ts';
+import { READY_WITHIN_MS } from './store-cluster.ts';
 
 /** A cluster ID that linlab never generates. */
 const OTHER_CLUSTER = 'f'.repeat(16);
 
-const readConfig = async (cluster: LabCluster, id: number): Promise<ReplicaConfig> =>
-  JSON.parse(await readFile(cluster.configFile(id), 'utf8')) as ReplicaConfig;
+const ANY_PORT = `tcp://${HOST}:*`;
 
 /**
  * Copies a data directory that is in use, as an operator might. Files that disappear during the
@@ -32,61 +34,63 @@ async function copyDirectory(from: string, to: string): Promise<void> {
 }
 
 /**
- * Starts a stopped replica on the wrong data directory. If the replica rejects the directory, its
- * own directory is restored. Otherwise a violation is recorded.
+ * Starts a further process, and returns whether it has opened the directory. Rejects if it exits with
+ * an error that does not match `refusal`.
  */
-export async function startOnWrongDirectory(
-  cluster: LabCluster,
-  id: number,
-  owner: DirectoryOwner,
-): Promise<void> {
-  if (owner === id) return;
-  const config = await readConfig(cluster, id);
-  const { dir } = config;
-  const wrongDir = `${dir}.wrong`;
-  const ownDir = `${dir}.own`;
-  if (owner === 'another-cluster') {
-    await formatReplica({ ...config, cluster: OTHER_CLUSTER, dir: wrongDir }, LAB_FILE_OPTIONS);
-  } else await copyDirectory((await readConfig(cluster, owner)).dir, wrongDir);
-  await rename(dir, ownDir);
-  await rename(wrongDir, dir);
-  if (
-    (await cluster.replicas[id]?.canAnotherProcessOpen(/is the data directory of replica/)) === true
-  ) {
-    cluster.ownershipViolations.push({
-      replica: id,
-      atMs: performance.now(),
-      detail: `opens ${describeWrongDirectory(owner)}`,
-    });
-    await rm(ownDir, { recursive: true });
-    return;
-  }
-  await rm(dir, { recursive: true });
-  await rename(ownDir, dir);
+async function opens(
+  store: StoreCluster,
+  config: ReplicaConfig,
+  refusal: RegExp,
+): Promise<boolean> {
+  const [file, ...args] = store.commandOf({
+    ...config,
+    listen: { peer: ANY_PORT, client: ANY_PORT },
+  });
+  const child: Child = new Child(file, args, {
+    logsStdout: true,
+    timeout: READY_WITHIN_MS,
+    killSignal: 'SIGKILL',
+    onOutput() {
+      if (LISTENS.test(child.output)) void child.kill();
+    },
+  });
+  await child.ended;
+  if (LISTENS.test(child.output)) return true;
+  if (refusal.test(child.output)) return false;
+  throw new Error(
+    `a further process of replica ${String(config.replica)} exited ${String(child.exit)}; ${child.lastLines()}`,
+  );
 }
 
-/**
- * Starts a second process on a running replica's data directory, and records a violation if the
- * process acquires the lock.
- */
-export async function startSecondProcess(cluster: LabCluster, id: number): Promise<void> {
-  const replica = cluster.replicas[id];
-  if (replica?.pid === undefined) return;
-  const lock = join((await readConfig(cluster, id)).dir, LOCK_FILE);
-  const readLockFile = (): Promise<string | null> => readFile(lock, 'utf8').catch(() => null);
+/** Returns whether a replica, which must be stopped, accepts the data directory of another owner. */
+export async function opensWrongDirectory(
+  store: StoreCluster,
+  id: number,
+  owner: DirectoryOwner,
+): Promise<boolean> {
+  if (owner === id) return false;
+  const own = store.configOf(id);
+  const config = { ...own, dir: `${own.dir}.wrong` };
+  try {
+    if (owner === 'another-cluster')
+      await formatReplica({ ...config, cluster: OTHER_CLUSTER }, LAB_FILE_OPTIONS);
+    else await copyDirectory(store.configOf(owner).dir, config.dir);
+    return await opens(store, config, /is the data directory of replica/);
+  } finally {
+    await rm(config.dir, { recursive: true, force: true });
+  }
+}
+
+/** Returns whether a second process acquires the lock of a replica, which must be running. */
+export async function stealsLock(store: StoreCluster, id: number): Promise<boolean> {
+  const config = store.configOf(id);
+  const readLockFile = (): Promise<string | null> =>
+    readFile(join(config.dir, LOCK_FILE), 'utf8').catch(() => null);
   const before = await readLockFile();
-  const isOpened = await replica
-    .canAnotherProcessOpen(/uses this directory/)
-    .catch(async (error: unknown) => {
-      // The second process may acquire the lock and then crash on the first process's writes. A
-      // changed lock file reveals this.
-      if ((await readLockFile()) === before) throw error;
-      return true;
-    });
-  if (isOpened)
-    cluster.ownershipViolations.push({
-      replica: id,
-      atMs: performance.now(),
-      detail: LOCK_STOLEN_DETAIL,
-    });
+  return opens(store, config, /uses this directory/).catch(async (error: unknown) => {
+    // The second process may acquire the lock and then crash on the first process's writes. A
+    // changed lock file reveals this.
+    if ((await readLockFile()) === before) throw error;
+    return true;
+  });
 }

@@ -1,194 +1,146 @@
-// Runs one scenario against real processes in real time. It starts a new cluster, runs the clients
-// and faults, heals all faults, and verifies that every client is served again. The history is
-// checked as on any other host, but the run has no trace and is not deterministic.
+// Runs one kvpaxos scenario on a new cluster of the host that also runs `kvpaxos:deployed`, and adds the
+// store's own checks. The run has no trace and is not deterministic.
 
-import type { Scenario } from '../../../lab/scenario/scenario.ts';
-import { HostError } from '../../../lab/run/system.ts';
-import { clientChecksFor } from '../model-override.ts';
-import { replicaId } from '../../protocol/ids.ts';
-import type { ProtocolRules } from '../protocol-rules.ts';
+import type { Fault } from '../../../lab/faults/fault.ts';
+import { targetOf } from '../../../lab/faults/fault.ts';
+import type { Operation } from '../../../lab/run/operations.ts';
 import type { RunFailure, RunOutcome } from '../../../lab/run/outcome.ts';
-import { expandRounds } from '../world/rounds.ts';
-import { clusterSize, processStride } from '../../../lab/scenario/size.ts';
-import { watchProbe, writeOrderOf } from '../full-stack.ts';
-import { LIVE_SETTINGS } from '../../runtime/config.ts';
-import { LabClient, pause } from './lab-client.ts';
-import type { ReplicaIncident } from './lab-cluster.ts';
-import { LabCluster } from './lab-cluster.ts';
-import type { ProbeClient, ProgressFailure } from './liveness.ts';
-import { checkClientProgress, checkProgress } from './liveness.ts';
-import { requestUnderLoad } from './operator.ts';
-import { sustainableWriters } from '../operator-load.ts';
-import type { OperatorFault } from '../operator-requests.ts';
-import { describeRequest } from '../operator-requests.ts';
-import { limitsOf } from '../world/limits.ts';
-import { raisedLeaseMs } from '../world/recovery.ts';
-import type { ReplicaProcessPool } from './process-pool.ts';
-import { unsupportedLiveFaults, LiveFaultInjector } from './lab-faults.ts';
-import { ClientDriver, RunClock } from '../../../systems/shared/clients.ts';
+import { EMPTY_OUTCOME } from '../../../lab/run/outcome.ts';
 import { rejectSlowDisks } from '../../../lab/run/slow-disks.ts';
-import type { StoreScenario } from '../store-scenario.ts';
+import { HostError } from '../../../lab/run/system.ts';
+import type { Attention } from '../../../lab/run/watch.ts';
+import { describeStop } from '../../../lab/run/watch.ts';
+import type { Scenario } from '../../../lab/scenario/scenario.ts';
+import { locateProcess } from '../../../lab/scenario/size.ts';
+import { Aborted } from '../../../systems/definition.ts';
+import type { Cluster } from '../../../systems/server/cluster.ts';
+import type { ServerOutcome } from '../../../systems/server/dead-nodes.ts';
+import type { ProcessDefinition } from '../../../systems/server/definition.ts';
+import { runScenario } from '../../../systems/server/run.ts';
+import { LIVE_SETTINGS } from '../../runtime/config.ts';
+import { writeOrderOf } from '../full-stack.ts';
+import { clientChecksFor } from '../model-override.ts';
+import type { ProtocolRules } from '../protocol-rules.ts';
+import type { StoreScenario, StoreStep } from '../store-scenario.ts';
 import { assertStoreScenario } from '../store-scenario.ts';
-import type { StoreStep } from '../store-scenario.ts';
-
-/** Time allowed for a fault-free cluster to elect its first leader. */
-const LEADER_TIMEOUT_MS = 30_000;
-
-const POLL_MS = 5;
-
-async function waitForLeader(cluster: LabCluster): Promise<void> {
-  const deadline = performance.now() + LEADER_TIMEOUT_MS;
-  while (cluster.leader() === null && cluster.unexpectedExits.length === 0) {
-    if (performance.now() > deadline) {
-      throw new HostError(
-        'timeout',
-        `no leader was elected within ${String(LEADER_TIMEOUT_MS)} ms of starting the cluster`,
-      );
-    }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
-}
-
-/** The time for which the liveness check watches before it resumes the watch. */
-const WATCH_PROBE_MS = 500;
+import { expandRounds } from '../world/rounds.ts';
+import { LabClient } from './lab-client.ts';
+import { checkLiveness } from './liveness.ts';
+import type { ReplicaProgram } from './store-cluster.ts';
+import { StoreCluster } from './store-cluster.ts';
+import { StoreFaults, unsupportedLiveFaults } from './store-faults.ts';
 
 /** Each process reads the system clock once, and then adds its own monotonic time. */
 const CLOCK_TOLERANCE_MS = 50;
 
-/** Names the clients for the liveness check. The last client has no plan. */
-function probeClients(
-  { clients: plans }: StoreScenario,
-  clients: readonly LabClient[],
-): Map<string, ProbeClient> {
-  return new Map(
-    clients.map((client, index): [string, ProbeClient] => {
-      const plan = plans[index];
-      if (plan === undefined) return ['a new client', { client }];
-      const probes = watchProbe(plan.operations, WATCH_PROBE_MS).map(({ operation }) => operation);
-      return [`c${String(processStride(plans.slice(0, index)))}`, { client, probes }];
-    }),
-  );
+const LEADER_POLL_MS = 20;
+
+/** The host passes only an operation to `perform`, so that carries its whole step, with `read` and `abortBy`. */
+const toRequest = (step: StoreStep): Operation => ({ kind: step.operation.kind, step });
+const stepOf = (request: Operation): StoreStep => request['step'] as StoreStep;
+
+interface LiveRun {
+  readonly scenario: StoreScenario;
+  readonly store: StoreCluster;
+  readonly cluster: Cluster;
+  readonly faults: StoreFaults;
+  /** The scenario's clients, and one more for the liveness check. */
+  readonly clients: readonly LabClient[];
+  readonly attention: Attention;
 }
 
-function failuresOf(cluster: LabCluster, startedMs: number): RunFailure[] {
-  const toFailureFields = ({ replica, atMs, detail }: ReplicaIncident) => {
-    return { replica: replicaId(replica), atMs: Math.max(0, atMs - startedMs), step: 0, detail };
+/** Runs the clients and the faults. Resolves when all faults have ended, and every replica runs again. */
+async function runWorkload(live: LiveRun): Promise<ServerOutcome> {
+  const { scenario, store, cluster, faults, clients, attention } = live;
+  const definition: ProcessDefinition = {
+    ...store.definition,
+    customFaults: faults.customFaults,
+    async perform({ clientId = 0 }, request) {
+      const client = clients[locateProcess(scenario.clients, clientId)?.client ?? 0] as LabClient;
+      const step = stepOf(request);
+      const outcome = await client.invoke(step.operation, step);
+      if (outcome.kind === 'ok') return outcome.output;
+      throw outcome.kind === 'fail' ? new Aborted(outcome.reason) : new Error(outcome.reason);
+    },
   };
-  return [
-    ...cluster.ownershipViolations.map(
-      (incident) =>
-        ({ kind: 'invariant', id: 'own-folder', ...toFailureFields(incident) }) as const,
-    ),
-    ...cluster.unexpectedExits.map(
-      (incident) => ({ kind: 'crash', ...toFailureFields(incident) }) as const,
-    ),
-  ];
-}
-
-/** Runs the scenario's operations and returns the history. Rejects if a client fails unexpectedly. */
-function runClients(
-  scenario: StoreScenario,
-  clients: readonly LabClient[],
-  { nowMs }: RunClock,
-): Promise<RunOutcome['history']> {
-  return new Promise((resolve, reject) => {
-    const driver = new ClientDriver({
-      nowMs,
-      schedule: ({ planned: { afterMs } }, start) =>
-        afterMs > 0 ? void pause(afterMs).then(() => start()) : start(),
-      perform: ({ lane, planned }, complete) =>
-        void clients[lane.client]
-          ?.invoke((planned as StoreStep).operation, planned)
-          .then((outcome) => {
-            complete(
-              outcome.kind === 'ok'
-                ? { type: 'ok', output: outcome.output }
-                : { type: outcome.kind, note: outcome.reason },
-            );
-          }, reject),
-    });
-    void driver.run(scenario).then(() => resolve(driver.history));
+  const plans = scenario.clients.map((plan) => ({
+    ...plan,
+    operations: plan.operations.map((step) => ({ ...step, operation: toRequest(step) })),
+  }));
+  // With `pollMs`, a fault that targets the leader starts on time, even during an election.
+  const timing = { pollMs: LEADER_POLL_MS, progressWithinMs: null };
+  const hosted = { ...scenario, ...timing, clients: plans, faults: faults.planned };
+  const outcome = await runScenario(definition, cluster, hosted, {
+    ...attention,
+    prepare: async () => void (await Promise.allSettled(clients.map(({ connected }) => connected))),
+    onStart(run) {
+      faults.run = run;
+      store.messages.noise = scenario.noise;
+    },
   });
+  store.messages.noise = null;
+  return outcome;
 }
 
-const isAlwaysVoter = ({ replicas, faults }: StoreScenario, id: number): boolean =>
-  id < replicas && faults.every(({ kind }) => kind !== 'reconfigure');
+type Ending = Pick<RunOutcome, 'failures' | 'undecided'>;
 
-async function checkLiveness(
-  cluster: LabCluster,
-  scenario: StoreScenario,
-  clients: readonly LabClient[],
-  requests: readonly OperatorFault[],
-): Promise<ProgressFailure | null> {
-  const { progressWithinMs, operatorProgress } = scenario;
-  if (progressWithinMs === null) return null;
-  const limits = limitsOf(scenario);
-  // This host does not track whether the operator has taken a long lease back.
-  const withinMs = progressWithinMs + raisedLeaseMs(scenario, limits.leaseMs);
-  const failure = await checkClientProgress(withinMs, probeClients(scenario, clients));
-  if (failure !== null || operatorProgress === undefined) return failure;
-  const load = {
-    client: clients.at(-1) as LabClient,
-    writers: sustainableWriters(operatorProgress.writers, limits),
-  };
-  for (const fault of requests) {
-    // A transfer need not complete if its target does not vote, which only the simulator tracks.
-    if (fault.kind === 'transfer' && !isAlwaysVoter(scenario, fault.to)) continue;
-    const stall = await checkProgress(withinMs, [
-      [describeRequest(fault), (isFinished) => requestUnderLoad(cluster, fault, load, isFinished)],
-    ]);
-    if (stall !== null) return stall;
-  }
-  return null;
-}
-
-async function run(
-  cluster: LabCluster,
-  scenario: StoreScenario,
-  clients: readonly LabClient[],
-): Promise<RunOutcome> {
-  await waitForLeader(cluster);
-  await Promise.allSettled(clients.map(({ connected }) => connected));
-  const startedMs = performance.now();
-  const clock = new RunClock();
-  const faults = new LiveFaultInjector(cluster, scenario.faults);
-  faults.start();
-  const history = await runClients(scenario, clients, clock);
-  const lastResponseMs = clock.nowMs();
-  await faults.healAll();
-  const progressFailure = await checkLiveness(
-    cluster,
-    scenario,
-    clients,
-    faults.unfinishedRequests,
+/** Checks that the clients and the operator are served again, unless the run has already ended. */
+async function checkRecovery(live: LiveRun, outcome: ServerOutcome): Promise<Ending> {
+  const { scenario, store, cluster, faults, clients, attention } = live;
+  const { deadNode, undecided, ineffectiveFaults = [] } = outcome;
+  const failures = [
+    ...faults.violations,
+    ...outcome.failures,
+    ...(deadNode ? [deadNode.failure] : []),
+  ];
+  if (failures.length > 0 || faults.run === null || undecided !== undefined)
+    return { failures, ...(undecided !== undefined && { undecided }) };
+  const failedAction = ineffectiveFaults.find(
+    ({ fault }) => faults.planned[fault]?.kind === 'custom',
   );
+  if (failedAction !== undefined) return { failures, undecided: failedAction.reason };
+  const { clock } = faults.run;
+  const { signal } = attention;
+  const problem = await checkLiveness(store, scenario, clients, faults.unfinishedRequests, signal);
+  const exits: RunFailure[] = cluster.exits.judge((ms) => clock.msAt(ms));
+  if (problem === null) return { failures: exits };
+  if (signal?.aborted === true) return { failures: exits, undecided: describeStop(signal) };
+  if (problem.kind === 'late') return { failures: exits, undecided: problem.detail };
+  const { detail } = problem;
+  return { failures: [...exits, { kind: 'liveness', atMs: clock.nowMs(), detail }] };
+}
+
+async function run(live: LiveRun): Promise<RunOutcome> {
+  const { scenario, store } = live;
+  const outcome = await runWorkload(live);
+  const ending = await checkRecovery(live, outcome);
+  const { virtualMs, faultsBegun, log, isLogCut } = outcome;
+  const history = outcome.history.map((event) =>
+    event.input === undefined ? event : { ...event, input: stepOf(event.input).operation },
+  );
+  // A replica that is killed may not report that it has become leader.
+  const terms = store.leaders.terms + faultsBegun;
   const clocks = {
     cluster: {},
     settings: { ...LIVE_SETTINGS, ...scenario.cluster?.settings },
-    // A replica that is killed may not report that it has become leader.
-    terms: cluster.terms + faults.startedCount,
-    lastTermMs: cluster.terms + faults.startedCount > 1 ? lastResponseMs : 0,
+    terms,
+    lastTermMs: terms > 1 ? virtualMs : 0,
     toleranceMs: CLOCK_TOLERANCE_MS,
   };
-  const failures = failuresOf(cluster, startedMs);
-  if (progressFailure?.kind === 'never') {
-    failures.push({ kind: 'liveness', atMs: clock.nowMs(), detail: progressFailure.detail });
-  }
   return {
+    ...EMPTY_OUTCOME,
     history,
     ...clientChecksFor(history, { clocks, ...writeOrderOf(scenario) }),
-    failures,
-    ...(progressFailure?.kind === 'late' ? { undecided: progressFailure.detail } : {}),
-    traceHash: null,
-    reigns: null,
-    steps: 0,
-    virtualMs: lastResponseMs,
-    marks: new Map(),
-    faultsBegun: faults.startedCount,
-    faultPeriods: faults.periods(startedMs),
-    states: null,
-    trace: null,
-    deviations: null,
+    ...ending,
+    virtualMs,
+    faultsBegun,
+    faultPeriods: outcome.faultPeriods.map((period) =>
+      targetOf(scenario.faults[period.fault] as Fault) === null
+        ? { ...period, replica: null }
+        : period,
+    ),
+    ...(log && { log }),
+    ...(isLogCut && { isLogCut }),
   };
 }
 
@@ -216,25 +168,25 @@ function rejectUnsupported({ clients, faults, overrides }: StoreScenario): void 
   }
 }
 
-/**
- * Executes a scenario on a new cluster. Rejects with `HostError` if the scenario cannot be
- * executed.
- */
+/** Rejects with `HostError` if the scenario cannot be executed. */
 export async function executeLive(
-  pool: ReplicaProcessPool,
+  program: ReplicaProgram,
   code: ProtocolRules,
-  scenario: Scenario,
+  given: Scenario,
+  attention: Attention,
 ): Promise<RunOutcome> {
-  assertStoreScenario(scenario);
-  rejectUnsupported(scenario);
-  const cluster = await LabCluster.start(scenario, clusterSize(scenario), pool);
-  pool.fill(cluster.size);
+  assertStoreScenario(given);
+  rejectUnsupported(given);
+  const scenario = expandRounds(given);
+  const store = new StoreCluster(program, scenario);
+  const cluster = await store.start(attention);
   const firstReplicas = scenario.clients.map(({ firstReplica }, index) => firstReplica ?? index);
   const clients = [...firstReplicas, 0].map(
-    (firstReplica) => new LabClient({ cluster, firstReplica, rules: code.sessionRules }),
+    (firstReplica) => new LabClient({ store, firstReplica, rules: code.sessionRules }),
   );
   try {
-    return await run(cluster, expandRounds(scenario), clients);
+    const faults = new StoreFaults(store, scenario.faults);
+    return await run({ scenario, store, cluster, faults, clients, attention });
   } finally {
     for (const client of clients) client.close();
     await cluster.stop();

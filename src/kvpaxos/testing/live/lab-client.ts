@@ -22,11 +22,11 @@ import type {
 import { connect, KvError } from '../../runtime/client/connect.ts';
 import type { LabConnectOptions } from '../../runtime/client/methods.ts';
 import { LAB_OVERRIDES } from '../../runtime/client/methods.ts';
-import type { LabCluster } from './lab-cluster.ts';
+import type { StoreCluster } from './store-cluster.ts';
 import type { StoreOutcome } from '../client-step.ts';
 
 export interface LabClientOptions {
-  readonly cluster: LabCluster;
+  readonly store: StoreCluster;
   readonly firstReplica: number;
   readonly rules: SessionRules;
   readonly timing?: SessionTiming;
@@ -71,12 +71,12 @@ export class LabClient {
   readonly #positions = new WatchPositions();
   readonly #closing = new AbortController();
 
-  constructor({ cluster, firstReplica, rules, timing = DEFAULT_SESSION_TIMING }: LabClientOptions) {
+  constructor({ store, firstReplica, rules, timing = DEFAULT_SESSION_TIMING }: LabClientOptions) {
     this.#options = {
-      endpoints: cluster.replicas.map(({ id }) => cluster.links.endpoint(null, id)),
+      endpoints: Array.from({ length: store.size }, (_, id) => store.endpoint(null, id)),
       timeoutMs: CONNECT_TIMEOUT_MS,
       signal: this.#closing.signal,
-      [LAB_OVERRIDES]: { firstReplica: firstReplica % cluster.size, rules, timing },
+      [LAB_OVERRIDES]: { firstReplica: firstReplica % store.size, rules, timing },
     };
     this.connected = this.#connect();
   }

@@ -2,7 +2,16 @@
 // client must complete a write and a read. A late response is inconclusive, because the machine may
 // be busy. The simulator has no such delays and applies a stricter check.
 
-import { hasSeenProbe } from '../full-stack.ts';
+import { processStride } from '../../../lab/scenario/size.ts';
+import { hasSeenProbe, watchProbe } from '../full-stack.ts';
+import { sustainableWriters } from '../operator-load.ts';
+import type { OperatorFault } from '../operator-requests.ts';
+import { describeRequest } from '../operator-requests.ts';
+import type { StoreScenario } from '../store-scenario.ts';
+import { limitsOf } from '../world/limits.ts';
+import { raisedLeaseMs } from '../world/recovery.ts';
+import { requestUnderLoad } from './operator.ts';
+import type { StoreCluster } from './store-cluster.ts';
 import type { LabClient } from './lab-client.ts';
 import { pause } from './lab-client.ts';
 import type { StoreOperation } from '../../kv/stream-operations.ts';
@@ -26,7 +35,7 @@ const TIMEOUT_FACTOR = 3;
  */
 const TICK_MS = 10;
 
-export interface ProbeClient {
+interface ProbeClient {
   readonly client: Pick<LabClient, 'invoke'>;
   /** Further operations that must succeed, in order. */
   readonly probes?: readonly StoreOperation[];
@@ -68,24 +77,29 @@ async function runProbes(
 export function checkClientProgress(
   withinMs: number,
   clients: ReadonlyMap<string, ProbeClient>,
+  signal?: AbortSignal,
 ): Promise<ProgressFailure | null> {
   return checkProgress(
     withinMs,
     [...clients].map(([name, client]) => [name, (isFinished) => runProbes(client, isFinished)]),
+    signal,
   );
 }
 
-/** Runs named tasks concurrently, and reports one that does not end within `withinMs`. */
-export async function checkProgress(
+/** Runs named tasks concurrently, and reports one that has not ended within `withinMs`, or when `signal` aborts. */
+async function checkProgress(
   withinMs: number,
   tasks: readonly (readonly [name: string, run: (isFinished: () => boolean) => Promise<void>])[],
+  signal?: AbortSignal,
 ): Promise<ProgressFailure | null> {
   const waiting = new Set(tasks.map(([name]) => name));
   let isFinished = false;
   for (const [name, run] of tasks) void run(() => isFinished).then(() => waiting.delete(name));
   const wait = async (ms: number): Promise<string[]> => {
-    for (let remainingMs = ms; remainingMs > 0 && waiting.size > 0; remainingMs -= TICK_MS)
+    for (let remainingMs = ms; remainingMs > 0 && waiting.size > 0; remainingMs -= TICK_MS) {
+      if (signal?.aborted === true) break;
       await pause(TICK_MS);
+    }
     return [...waiting];
   };
   const [lateClient] = await wait(withinMs);
@@ -105,4 +119,57 @@ export async function checkProgress(
     kind: 'late',
     detail: `${lateClient} was served, but not ${describeLimit(withinMs)}: ${hint}`,
   };
+}
+
+/** The time for which the liveness check watches before it resumes the watch. */
+const WATCH_PROBE_MS = 500;
+
+/** Names the clients for the liveness check. The last client has no plan. */
+function probeClients(
+  { clients: plans }: StoreScenario,
+  clients: readonly LabClient[],
+): Map<string, ProbeClient> {
+  return new Map(
+    clients.map((client, index): [string, ProbeClient] => {
+      const plan = plans[index];
+      if (plan === undefined) return ['a new client', { client }];
+      const probes = watchProbe(plan.operations, WATCH_PROBE_MS).map(({ operation }) => operation);
+      return [`c${String(processStride(plans.slice(0, index)))}`, { client, probes }];
+    }),
+  );
+}
+
+const isAlwaysVoter = ({ replicas, faults }: StoreScenario, id: number): boolean =>
+  id < replicas && faults.every(({ kind }) => kind !== 'reconfigure');
+
+/** Returns null if the clients, and then the operator's unfinished `requests`, are served in time. */
+export async function checkLiveness(
+  store: StoreCluster,
+  scenario: StoreScenario,
+  clients: readonly LabClient[],
+  requests: Iterable<OperatorFault>,
+  signal?: AbortSignal,
+): Promise<ProgressFailure | null> {
+  const { progressWithinMs, operatorProgress } = scenario;
+  if (progressWithinMs === null) return null;
+  const limits = limitsOf(scenario);
+  // This host does not track whether the operator has taken a long lease back.
+  const withinMs = progressWithinMs + raisedLeaseMs(scenario, limits.leaseMs);
+  const failure = await checkClientProgress(withinMs, probeClients(scenario, clients), signal);
+  if (failure !== null || operatorProgress === undefined) return failure;
+  const load = {
+    client: clients.at(-1) as LabClient,
+    writers: sustainableWriters(operatorProgress.writers, limits),
+  };
+  for (const fault of requests) {
+    // A transfer need not complete if its target does not vote, which only the simulator tracks.
+    if (fault.kind === 'transfer' && !isAlwaysVoter(scenario, fault.to)) continue;
+    const stall = await checkProgress(
+      withinMs,
+      [[describeRequest(fault), (isFinished) => requestUnderLoad(store, fault, load, isFinished)]],
+      signal,
+    );
+    if (stall !== null) return stall;
+  }
+  return null;
 }

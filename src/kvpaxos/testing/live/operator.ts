@@ -7,30 +7,29 @@ import type { OperatorFault } from '../operator-requests.ts';
 import { changeOf, RETRY_INTERVAL_MS } from '../operator-requests.ts';
 import type { LabClient } from './lab-client.ts';
 import { pause } from './lab-client.ts';
-import type { LabCluster } from './lab-cluster.ts';
+import type { StoreCluster } from './store-cluster.ts';
 
 /** The pause between writes. It keeps the load near that of the simulator on a fast machine. */
 const WRITE_PAUSE_MS = 20;
 
 /** Repeats a request to the current leader. Returns whether it was applied or permanently rejected. */
 export async function requestChange(
-  lab: LabCluster,
+  store: StoreCluster,
   fault: OperatorFault,
   shouldStop: () => boolean,
 ): Promise<boolean> {
   const client = clientId(1 + Math.floor(Math.random() * 0xffff_fffe));
   const replies = new Set<string>();
   const isFinished = (): boolean => replies.has('changed') || replies.has('refused');
-  const { links, cluster, size } = lab;
-  const connections = Array.from({ length: size }, (_, id) => {
+  const connections = Array.from({ length: store.size }, (_, id) => {
     return new Connection({
-      endpoint: links.endpoint(null, id),
-      cluster,
+      endpoint: store.endpoint(null, id),
+      cluster: store.id,
       onReply: ({ kind }) => void replies.add(kind),
     });
   });
   while (!isFinished() && !shouldStop()) {
-    connections[lab.leader() ?? -1]?.send({
+    connections[store.leaders.current ?? -1]?.send({
       kind: 'change',
       client,
       request: 1,
@@ -44,7 +43,7 @@ export async function requestChange(
 
 /** Repeats a request until it completes, while `client` keeps `writers` writes in flight. */
 export async function requestUnderLoad(
-  lab: LabCluster,
+  store: StoreCluster,
   fault: OperatorFault,
   { client, writers }: { readonly client: LabClient; readonly writers: number },
   shouldStop: () => boolean,
@@ -58,6 +57,6 @@ export async function requestUnderLoad(
     );
   await writeUntil((writes) => writes >= WARM_UP_WRITES);
   let isAnswered = false;
-  const request = requestChange(lab, fault, shouldStop).then(() => (isAnswered = true));
+  const request = requestChange(store, fault, shouldStop).then(() => (isAnswered = true));
   await Promise.all([request, writeUntil(() => isAnswered)]);
 }

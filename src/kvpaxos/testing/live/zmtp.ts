@@ -4,8 +4,6 @@
 // "Framing".
 
 const GREETING_BYTES = 64;
-/** Byte offset of the security mechanism name in the greeting. */
-const MECHANISM_OFFSET = 12;
 
 const FLAG_MORE = 1;
 const FLAG_LONG = 2;
@@ -19,22 +17,13 @@ export interface ZmtpUnit {
 
 /** Incrementally parses one direction of a connection from chunks of any size. */
 export class ZmtpSplitter {
-  /** The greeting received so far, with one character per byte. */
-  #greeting = '';
+  #missingGreetingBytes = GREETING_BYTES;
   #buffer: Buffer = Buffer.alloc(0);
   /** Chunks of an incomplete frame. They are concatenated only when the whole frame has arrived. */
   #chunks: Buffer[] = [];
   #missingBytes = 0;
   /** The frames received so far of an incomplete multipart message. */
   #messageFrames: Buffer[] = [];
-
-  /**
-   * Whether the connection is encrypted (RFC 26). Encrypted messages are numbered, so a duplicated
-   * or reordered message closes the connection.
-   */
-  get isEncrypted(): boolean {
-    return this.#greeting.startsWith('CURVE', MECHANISM_OFFSET);
-  }
 
   /** Consumes a chunk and returns the messages and control data that are now complete. */
   push(chunk: Buffer): ZmtpUnit[] {
@@ -45,10 +34,9 @@ export class ZmtpSplitter {
     const units: ZmtpUnit[] = [];
     // Forward a partial greeting immediately. Each side waits for the start of the other's greeting
     // before it sends the rest of its own.
-    const missing = GREETING_BYTES - this.#greeting.length;
-    if (missing > 0) {
-      const bytes = this.#consume(Math.min(missing, this.#buffer.length));
-      this.#greeting += bytes.toString('latin1');
+    if (this.#missingGreetingBytes > 0) {
+      const bytes = this.#consume(this.#missingGreetingBytes);
+      this.#missingGreetingBytes -= bytes.length;
       units.push({ bytes, isMessage: false });
     }
     for (let size = this.#frameBytes(); size !== null; size = this.#frameBytes()) {
