@@ -74,6 +74,27 @@ describe('unmodified kvpaxos on the live host', () => {
     expect(checkRun(outcome).verdict).toBe('linearizable');
   }, 120_000);
 
+  const onOneReplica = (operation: PlannedOperation['operation'], afterMs = 0, rounds = 1) => ({
+    ...LOST_RESPONSES,
+    replicas: 1,
+    noise: null,
+    clients: [{ operations: [{ afterMs, operation }], rounds }],
+  });
+
+  it('restarts a replica with its changed settings', async () => {
+    const settings = { valueUnitsMax: 4 };
+    const { history } = await live.execute({
+      ...onOneReplica({ kind: 'put', key: 'x', value: 'too long' }, 100, 20),
+      faults: [{ kind: 'change-settings', target: 0, settings, atMs: 0, forMs: 10 }],
+    });
+    expect(history.map(({ note }) => note).join()).toContain('longer than 4 code units');
+  }, 120_000);
+
+  it('does not take a bug in the client library for an unknown outcome', async () => {
+    const execution = live.execute(onOneReplica({ kind: 'commit', if: null, set: {} }));
+    await expect(execution).rejects.toThrow(TypeError);
+  }, 120_000);
+
   it('rejects a scenario with a fault that only the simulator supports', async () => {
     const scenario: Scenario = {
       ...generateScenario(generator, SEED, 0),

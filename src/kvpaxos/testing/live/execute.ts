@@ -49,16 +49,24 @@ interface LiveRun {
   readonly attention: Attention;
 }
 
-/** Runs the clients and the faults. Resolves when all faults have ended, and every replica runs again. */
+/**
+ * Runs the clients and the faults. Resolves when all faults have ended, and every replica runs again.
+ * Rejects if the client library has thrown anything but a `KvError`.
+ */
 async function runWorkload(live: LiveRun): Promise<ServerOutcome> {
   const { scenario, store, cluster, faults, clients, attention } = live;
+  // The host takes any error of `perform` for an unknown outcome.
+  const clientBugs: unknown[] = [];
   const definition: ProcessDefinition = {
     ...store.definition,
     customFaults: faults.customFaults,
     async perform({ clientId = 0 }, request) {
       const client = clients[locateProcess(scenario.clients, clientId)?.client ?? 0] as LabClient;
       const step = stepOf(request);
-      const outcome = await client.invoke(step.operation, step);
+      const outcome = await client.invoke(step.operation, step).catch((error: unknown) => {
+        clientBugs.push(error);
+        throw error;
+      });
       if (outcome.kind === 'ok') return outcome.output;
       throw outcome.kind === 'fail' ? new Aborted(outcome.reason) : new Error(outcome.reason);
     },
@@ -79,6 +87,7 @@ async function runWorkload(live: LiveRun): Promise<ServerOutcome> {
     },
   });
   store.messages.noise = null;
+  if (clientBugs.length > 0) throw clientBugs[0];
   return outcome;
 }
 
