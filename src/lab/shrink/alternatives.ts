@@ -1,10 +1,9 @@
-// Tries scenarios from earlier failures ("known") and those that the system predefines ("standard") in
-// place of the current one. They let different cases that hit one bug shrink to the same result.
+// Tries the scenarios that the system predefines ("standard") in place of the current one. They let
+// different cases that hit one bug shrink to the same result.
 
-import type { FaultKind } from '../faults/fault.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { ShrinkHooks, StandardTier } from './hooks.ts';
-import { countParts, partsOf } from './parts.ts';
+import type { StandardTier } from './hooks.ts';
+import { countParts } from './parts.ts';
 import { removeParts } from './passes.ts';
 import type { ShrinkState } from './state.ts';
 import { findFirstFailing, withinRuns } from './state.ts';
@@ -18,50 +17,16 @@ const PARTS_MAX = 12;
 /** The runs for the current scenario before the standard scenarios with two faults are tried. */
 const OWN_RUNS_MAX = 300;
 
-/** Removes the fields that describe the scenario's original failure. */
-function stripMetadata(scenario: Scenario): Scenario {
-  const { name: _name, about: _about, expected: _expected, ...rest } = scenario;
-  const { provenance: _provenance, ...bare } = rest;
-  return bare;
-}
-
-/** Returns the known scenarios that use only the given fault kinds, smallest first. */
-export function selectSupportedScenarios(
-  known: readonly Scenario[],
-  faults: readonly FaultKind[],
-): Scenario[] {
-  return known
-    .filter((scenario) => scenario.faults.every(({ kind }) => faults.includes(kind)))
-    .map(stripMetadata)
-    .sort((left, right) => partsOf(left).length - partsOf(right).length);
-}
-
 /**
- * Excludes saved scenarios that have an unusual feature, such as large values, which the failing
- * scenario lacks. Users would mistake that feature for the cause of the failure.
- */
-function selectSimilarScenarios(
-  failing: Scenario,
-  known: readonly Scenario[],
-  { rareIn }: ShrinkHooks,
-): readonly Scenario[] {
-  if (rareIn === undefined) return known;
-  const features = rareIn(failing);
-  return known.filter((scenario) =>
-    rareIn(scenario).every((feature) => features.includes(feature)),
-  );
-}
-
-/**
- * Replaces the current scenario with an alternative that fails and is no larger after `simplify`. At
- * equal size, a known scenario is preferred. Returns whether the result is a minimal alternative.
+ * Replaces the current scenario with an alternative that fails and is no larger after `simplify`.
+ * Returns whether the result is a minimal alternative.
  */
 export async function tryAlternatives(
   state: ShrinkState,
   simplify: (state: ShrinkState) => Promise<void>,
 ): Promise<boolean> {
-  if (state.alternatives === null || countParts(state.current) === 0) return false;
-  const { known, faults } = state.alternatives;
+  const faults = state.alternativeFaults;
+  if (faults === null || countParts(state.current) === 0) return false;
   const shrinkFirstOf = async (candidates: Iterable<Scenario>): Promise<Scenario | null> => {
     // The copy shares the budget. Other failures that it meets are not reported.
     const fork: ShrinkState = { ...state, otherFailures: new Map() };
@@ -84,17 +49,14 @@ export async function tryAlternatives(
     );
   const isNoLarger = (alternative: Scenario | null, most = Infinity): alternative is Scenario =>
     alternative !== null && countParts(alternative) <= Math.min(most, countParts(state.current));
-  const similar = selectSimilarScenarios(state.current, known, state.shrinking);
-  const saved = await shrinkFirstOf(selectSupportedScenarios(similar, faults));
-  const simple = isNoLarger(saved, MINIMAL_PARTS) ? null : await tryStandard('simple');
-  for (const alternative of [saved, simple]) {
-    if (!isNoLarger(alternative, MINIMAL_PARTS)) continue;
-    state.current = alternative;
+  const simple = await tryStandard('simple');
+  if (isNoLarger(simple, MINIMAL_PARTS)) {
+    state.current = simple;
     return true;
   }
   await withinRuns(state, OWN_RUNS_MAX, simplify);
   const needsPair = countParts(state.current) > MINIMAL_PARTS && !isNoLarger(simple);
-  for (const alternative of [needsPair ? await tryStandard('paired') : null, simple, saved])
+  for (const alternative of [needsPair ? await tryStandard('paired') : null, simple])
     if (isNoLarger(alternative)) state.current = alternative;
   return false;
 }

@@ -39,11 +39,6 @@ export interface FailureToReproduce {
 
 export interface ShrinkHooks {
   /**
-   * Lists a scenario's unusual features, such as large values. The shrinker tries a saved scenario
-   * as a replacement only if it adds no unusual feature to the failing scenario.
-   */
-  readonly rareIn?: (scenario: Scenario) => readonly string[];
-  /**
    * Returns whether the host adds operations that the scenario does not list. Such a scenario is
    * larger than it looks. Default: never.
    */

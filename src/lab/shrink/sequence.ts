@@ -176,6 +176,6 @@ export async function runSequence(state: ShrinkState): Promise<void> {
       await repeatPasses(state);
       passed = countParts(state.current);
     }
-    if (state.alternatives === null || countParts(state.current) <= MINIMAL_PARTS) return;
+    if (state.alternativeFaults === null || countParts(state.current) <= MINIMAL_PARTS) return;
   }
 }

@@ -67,11 +67,6 @@ export interface ShrinkRequest {
    * given scenario is shrunk.
    */
   readonly faults?: readonly FaultKind[];
-  /**
-   * Scenarios from earlier failures, possibly with other signatures. If `faults` is set, they are
-   * tried as replacements before the system's predefined scenarios. Default: `[]`.
-   */
-  readonly known?: readonly Scenario[];
   /** With `hasExpensiveRuns`, a failed run of the scenario, which saves repeating it. Default: none. */
   readonly failed?: FailedRun;
   /** Ends shrinking early by returning true. Default: only `runsMax` ends it early. */
@@ -135,7 +130,7 @@ async function shrinkDraft(state: ShrinkState, generatedCase: GeneratedCase): Pr
 }
 
 function stateFor(request: ShrinkRequest & ExaminationOptions): ShrinkState {
-  const { scenario, signature, acceptsSignature, hasExpensiveRuns, faults, known = [] } = request;
+  const { scenario, signature, acceptsSignature, hasExpensiveRuns, faults } = request;
   return newShrinkState(scenario, {
     ...request,
     guarantees: request.guarantees ?? scenario.guarantees ?? LINEARIZABLE,
@@ -144,7 +139,7 @@ function stateFor(request: ShrinkRequest & ExaminationOptions): ShrinkState {
       actual === signature || (actual !== null && acceptsSignature?.(actual) === true),
     isOutOfTime: request.shouldStop,
     recordsSteps: hasExpensiveRuns && request.recordsSteps,
-    alternatives: faults && { faults, known },
+    alternativeFaults: faults,
     guesses: request.isSuspected ? [] : null,
   });
 }

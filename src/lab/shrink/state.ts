@@ -75,11 +75,8 @@ interface ShrinkSettings extends TargetFailure {
   readonly repetition: 'identical' | 'varying' | 'real-time' | 'excerpt';
   /** Whether `execute` supports `RunOptions.recording`. */
   readonly recordsSteps: boolean;
-  /** The scenarios of earlier failures, and the fault kinds that any replacement may use. */
-  readonly alternatives: {
-    readonly known: readonly Scenario[];
-    readonly faults: readonly FaultKind[];
-  } | null;
+  /** The fault kinds that a replacement for the scenario may use. Null if none is tried. */
+  readonly alternativeFaults: readonly FaultKind[] | null;
   /** Collects the candidates that have failed only after a brief wait. Null if candidates get the full wait. */
   readonly guesses: Scenario[] | null;
 }
@@ -133,7 +130,7 @@ export function newShrinkState(scenario: Scenario, given: GivenSettings): Shrink
     hasExpensiveRuns: given.hasExpensiveRuns ?? false,
     repetition: given.repetition ?? 'identical',
     recordsSteps: given.recordsSteps ?? false,
-    alternatives: given.alternatives ?? null,
+    alternativeFaults: given.alternativeFaults ?? null,
     guesses: given.guesses ?? null,
     failedRuns: new WeakMap(),
     resultCache: new Map(),

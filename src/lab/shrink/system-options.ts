@@ -6,13 +6,12 @@ import type { ShrinkRequest } from './shrink.ts';
 
 type SystemShrinkOptions = Pick<
   ShrinkRequest,
-  'faults' | 'known' | 'operations' | 'shrinking' | 'runsMax' | 'hasExpensiveRuns' | 'recordsSteps'
+  'faults' | 'operations' | 'shrinking' | 'runsMax' | 'hasExpensiveRuns' | 'recordsSteps'
 >;
 
 /**
  * Returns the shrink options for a system. A system that defines its own operations also defines
- * how to simplify them. For other systems, the shrinker tries saved and predefined scenarios as
- * replacements.
+ * how to simplify them. For other systems, the shrinker tries predefined scenarios as replacements.
  */
 export async function loadShrinkOptions(system: SystemUnderTest): Promise<SystemShrinkOptions> {
   const shrinking = await system.shrinking?.();
@@ -23,5 +22,5 @@ export async function loadShrinkOptions(system: SystemUnderTest): Promise<System
     recordsSteps: capabilitiesOf(system, 'sim').recordsSteps === true,
   };
   if (system.operations !== undefined) return { operations: system.operations, ...options };
-  return { faults: faultsOn(system, 'sim'), known: (await system.known?.()) ?? [], ...options };
+  return { faults: faultsOn(system, 'sim'), ...options };
 }

@@ -1,23 +1,12 @@
 // The shrinking hooks for kvpaxos.
 
-import type { Scenario } from '../../../lab/scenario/scenario.ts';
 import type { ShrinkHooks } from '../../../lab/shrink/hooks.ts';
 import { STORE_FAULTS } from '../fault-descriptors.ts';
-import { FOLDER_FAULTS } from '../faults.ts';
 import { resetClusterOptions, normalizeCluster } from './cluster.ts';
 import { shortenNames, simplerKvOperations } from './operations.ts';
 import { selectStandardScenarios, typicalCluster } from './select-standards.ts';
 
-function rareFeaturesOf({ cluster, faults }: Scenario): string[] {
-  return [
-    ...(cluster?.settings?.batchUnits === undefined ? [] : ['large values']),
-    ...(faults.some((fault) => 'unreadable' in fault) ? ['short reads'] : []),
-    ...FOLDER_FAULTS.filter((kind) => faults.some((fault) => fault.kind === kind)),
-  ];
-}
-
 export const KVPAXOS_SHRINK_HOOKS: ShrinkHooks = {
-  rareIn: rareFeaturesOf,
   hasUnlistedLoad: ({ operatorProgress }) => (operatorProgress?.writers ?? 0) > 0,
   faults: STORE_FAULTS,
   simpler: simplerKvOperations,
