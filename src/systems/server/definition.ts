@@ -476,7 +476,7 @@ export interface ProcessDefinition<
   readonly faults?: readonly ProcessFault[];
   /**
    * Your own faults by name, which are injected in addition to `faults`. Only one of them is active at
-   * a time. `--faults` selects one as `custom:NAME`. Default: none.
+   * a time, unless they have `mayOverlap`. `--faults` selects one as `custom:NAME`. Default: none.
    */
   readonly customFaults?: Readonly<Record<string, CustomFault<Context>>>;
 }
