@@ -1,7 +1,12 @@
-// An esbuild wrapper that keeps working after Ctrl-C.
+// Loads esbuild on demand, and keeps it working after Ctrl-C.
 
+import { createRequire } from 'node:module';
+import type * as Esbuild from 'esbuild';
 import type { BuildOptions, BuildResult } from 'esbuild';
-import { build, stop } from 'esbuild';
+
+/** With `import`, Node.js would scan the package for its exports, which takes longer than loading it. */
+export const loadEsbuild = (): typeof Esbuild =>
+  createRequire(import.meta.url)('esbuild') as typeof Esbuild;
 
 /**
  * Calls esbuild's `build`, restarting the esbuild service if it has exited. Ctrl-C in a terminal
@@ -11,6 +16,7 @@ import { build, stop } from 'esbuild';
 export async function buildWithRestart<Options extends BuildOptions>(
   options: Options,
 ): Promise<BuildResult<Options>> {
+  const { build, stop } = loadEsbuild();
   try {
     return await build<Options>(options as never);
   } catch (error) {

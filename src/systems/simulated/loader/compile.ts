@@ -8,8 +8,8 @@ import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import type { TransformFailure, TransformOptions, TransformResult } from 'esbuild';
-import { transformSync } from 'esbuild';
 import { moduleResolve } from 'import-meta-resolve';
+import { loadEsbuild } from '../../../platform/esbuild.ts';
 import { allowLongComputation } from '../../object/watchdog.ts';
 import { tryOr } from '../fs/disk.ts';
 import { toRealPath, toSimulatedPath } from '../fs/host-paths.ts';
@@ -20,6 +20,8 @@ import { PLACEHOLDERS, hasPlaceholders, redirectImports, swapPlaceholders } from
 import { project } from './typescript.ts';
 import { outside } from '../world.ts';
 import { currentProcess } from '../process.ts';
+
+const { transformSync } = loadEsbuild();
 
 const COMMON_LOCALS = ['process', 'global', 'globalThis', '$meta', '$mport'] as const;
 
