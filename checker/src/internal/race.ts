@@ -8,6 +8,7 @@ export type { VirtualClock } from '../race/engine/clock/clock.ts';
 export { inVirtualTime } from '../race/engine/virtual.ts';
 export { mayWait } from '../race/oracle/check-run.ts';
 export { detectRealIo } from '../race/engine/real-io.ts';
+export { resultOf } from '../race/engine/references.ts';
 export type {
   Choice,
   InterleavedEvent,
