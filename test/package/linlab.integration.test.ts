@@ -191,6 +191,16 @@ describe('the programs', () => {
     },
   );
 
+  it('a replay loads fewer than 100 files of the package', async () => {
+    const replay = 'linlab replay scenarios/crafted/paxos-basic.yaml --host sim';
+    await project.run(`NODE_V8_COVERAGE=coverage ${replay}`);
+    const files = readdirSync(project.path('coverage')).flatMap(
+      (name) => project.read(join('coverage', name)).match(/node_modules\/linlab\/[^"]+/g) ?? [],
+    );
+    expect(files.length).toBeGreaterThan(10);
+    expect(files.length).toBeLessThan(100);
+  });
+
   it('linlab lists a mutant and shrinks its scenario', async () => {
     expect(await project.run('linlab systems --json')).toContain('"kvpaxos:no-dedup"');
     const output = await project.run(
