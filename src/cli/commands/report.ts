@@ -10,24 +10,19 @@ import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { narrateRun, renderRunReport, withPlugin } from '../../builtin/reports.ts';
 import { renderRunSvg } from '../../report/report.ts';
 import { CliError } from '../../runner/errors.ts';
-import { quoteArgument } from '../../runner/replay-command.ts';
-import type { CampaignOutput } from '../../schemas/output.ts';
-import { parseRun } from '../../builtin/formats.ts';
-import { readCampaignCounts, readExample } from '../../runner/campaign/folder.ts';
-import { renderCampaignPage } from '../../runner/campaign/page.ts';
-import { rebaseCampaignPaths } from '../../runner/campaign/summary.ts';
 import { withCommit } from '../../runner/commit.ts';
 import type { Context } from '../io/context.ts';
 import { replayScenario } from '../../lab/replay/replay.ts';
-import { isFolder, readText, displayPath, writeText } from '../../runner/files.ts';
+import { isFolder, displayPath, writeText } from '../../runner/files.ts';
 import type { Io } from '../io/io.ts';
-import { print, printStderr, warnNoEffect } from '../io/io.ts';
+import { print, warnNoEffect } from '../io/io.ts';
+import type { Page } from '../output/campaign-page.ts';
 import type { Reportable } from '../../runner/load/load-file.ts';
 import { loadReportable, loadScenarioSystem } from '../../runner/load/load-file.ts';
 import { loadSystem } from '../../runner/load/load-system.ts';
 import { findingReport, MODULE_PLACEHOLDER } from '../../runner/report-parts.ts';
 import { loadExplainedRun } from '../../runner/load/saved-cause.ts';
-import { REPORT_FILE, RERUN_FILE, RESULT_FILE, runPathOf } from '../../runner/campaign/layout.ts';
+import { RESULT_FILE } from '../../runner/campaign/layout.ts';
 import { checkOutput, DIAGRAM, REPORT_PAGE } from '../../runner/own-output.ts';
 
 export interface ReportFlags {
@@ -35,69 +30,6 @@ export interface ReportFlags {
   readonly svg?: string;
   readonly system?: string;
   readonly checkBudget?: number;
-}
-
-interface Page {
-  readonly html: string;
-  /** The default output path. */
-  readonly path: string;
-}
-
-/**
- * Loads the run record of a finding. Warns and returns null if the file cannot be read, but throws
- * if the file is malformed.
- */
-async function loadRunRecord(io: Io, folder: string, scenario: string): Promise<RunRecord | null> {
-  const path = runPathOf(folder, scenario);
-  let text: string;
-  try {
-    text = await readText(io, path);
-  } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-    printStderr(io, `${error.message}; the report shows this finding without its run`);
-    return null;
-  }
-  return parseRun(text, path);
-}
-
-/**
- * Returns the campaign's saved rerun command, or reconstructs the command from the campaign
- * summary.
- */
-async function loadRerunCommand(io: Io, folder: string, campaign: CampaignOutput): Promise<string> {
-  const { system, host, seed, cases } = campaign;
-  const args = ['--system', quoteArgument(system), '--host', host, '--seed', String(seed)];
-  const fallback = `${io.command} run ${args.join(' ')} --cases ${String(cases)}`;
-  return readText(io, join(folder, RERUN_FILE)).then(
-    (text) => text.trim(),
-    () => fallback,
-  );
-}
-
-async function buildCampaignPage(
-  io: Io,
-  folder: string,
-  savedCampaign: CampaignOutput,
-): Promise<Page> {
-  const campaign = { ...rebaseCampaignPaths(io, folder, savedCampaign), out: folder };
-  const systemGiven = campaign.systemGiven ?? MODULE_PLACEHOLDER;
-  const records: (RunRecord | null)[] = [];
-  for (const { scenario } of campaign.findings) {
-    records.push(await loadRunRecord(io, folder, scenario));
-  }
-  const rerunCommand = await loadRerunCommand(io, folder, campaign);
-  const counts = await readCampaignCounts(io, folder);
-  return {
-    html: await renderCampaignPage(io, {
-      campaign,
-      counts,
-      records,
-      example: await readExample(io, folder),
-      rerunCommand,
-      systemGiven,
-    }),
-    path: join(folder, REPORT_FILE),
-  };
 }
 
 async function buildRunPage(
@@ -129,8 +61,11 @@ async function buildPage(
   flags: ReportFlags,
 ): Promise<Page> {
   switch (input.kind) {
-    case 'campaign':
+    case 'campaign': {
+      // The schemas of a campaign load the generators, which the report of a run does not need.
+      const { buildCampaignPage } = await import('../output/campaign-page.ts');
       return buildCampaignPage(io, dirname(file), input.campaign);
+    }
     case 'run': {
       const { system } = flags;
       const loadedSystem = system === undefined ? undefined : await loadSystem(io, system);

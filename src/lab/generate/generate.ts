@@ -6,6 +6,7 @@ import { assert } from '../../base/assert.ts';
 import { hashNumber, mix, mixWide, newHash } from '../../base/hash.ts';
 import type { ConnectionMode, Fault, FaultKind } from '../faults/fault.ts';
 import type { Provenance, Scenario } from '../scenario/scenario.ts';
+import { caseSeed } from './case-seed.ts';
 import { DENSE_OPERATIONS } from './dense.ts';
 import type { Draft, DraftLimits } from './draft.ts';
 import { draftArbitrary } from './draft-arbitrary.ts';
@@ -57,14 +58,6 @@ export interface Generator {
 
 export function newGenerator(settings: GeneratorSettings): Generator {
   return { settings, arbitrary: draftArbitrary(settings) };
-}
-
-/** Returns the seed that fast-check receives for one case of a campaign. */
-export function caseSeed(seed: number, index: number): number {
-  const hash = newHash();
-  mixWide(hash, seed);
-  mix(hash, index);
-  return hashNumber(hash) | 0;
 }
 
 /** Generates the raw random input (the draft) of case `index`. */

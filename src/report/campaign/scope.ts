@@ -2,7 +2,7 @@
 
 import { pluralize } from '../../base/numbers.ts';
 import { campaignVerdict } from '../../lab/campaign/verdict.ts';
-import { caseSeed } from '../../lab/generate/generate.ts';
+import { caseSeed } from '../../lab/generate/case-seed.ts';
 import type { CampaignTotals } from './summary.ts';
 
 type Line = readonly [label: string, text: string];
