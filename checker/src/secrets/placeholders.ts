@@ -52,17 +52,18 @@ export function withPlaceholders<T>(input: T): T {
   return replaceAll(input, named);
 }
 
+/** Lists the distinct strings, because many reads may return the same large value. */
 function stringsIn(data: unknown): string[] {
-  const strings: string[] = [];
+  const strings = new Set<string>();
   const collect = (text: string): string => {
-    strings.push(text);
+    strings.add(text);
     return text;
   };
   // A field is a context too, as in `{ apiKey: '…' }`.
   mapStrings(data, collect, (key, value) => {
-    if (typeof value === 'string') strings.push(`${key}:"${value}"`);
+    if (typeof value === 'string') strings.add(`${key}:"${value}"`);
   });
-  return strings;
+  return [...strings];
 }
 
 /**
@@ -81,10 +82,10 @@ export function withNumberedPlaceholders<T>(results: T, input: unknown): T {
     ...known.flatMap(({ name, value }) => (name === null ? [value] : [])),
     ...strings.flatMap(valuesInContext).filter(isDistinctive),
   ]);
-  const text = strings.join('\n');
   let number = 0;
-  for (const [, used] of text.matchAll(NUMBERED_PLACEHOLDER))
-    number = Math.max(number, Number(used));
+  for (const text of strings.filter((text) => text.includes(MASK)))
+    for (const [, used] of text.matchAll(NUMBERED_PLACEHOLDER))
+      number = Math.max(number, Number(used));
   return replaceAll(results, [
     ...known.filter(({ name }) => name !== null),
     ...[...others]

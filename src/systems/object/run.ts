@@ -18,6 +18,7 @@ import { formatOperationCall, mustRecover } from '../definition.ts';
 import { SIMULATOR_VERSION } from '../shared/simulator-version.ts';
 import { Clients } from './clients.ts';
 import type { ClientEvent } from '../shared/clients.ts';
+import { withDigests } from '../shared/clients.ts';
 import type { AnyObject } from './definition.ts';
 import { LatencySchedule } from './latency.ts';
 import { BUSY_LIMIT_NOTE } from '../shared/busy-limits.ts';
@@ -291,7 +292,7 @@ function hashOf({ world, clients }: Execution): string {
     mix(hash, atMs);
     mixString(hash, `${name} ${mishap ?? ''} ${hashedDescription(turn)}`);
   }
-  for (const event of clients.driver.history) mixString(hash, JSON.stringify(event));
+  for (const event of withDigests(clients.driver.history)) mixString(hash, JSON.stringify(event));
   return hashHex(hash);
 }
 

@@ -1,6 +1,7 @@
 // Runs the clients of a scenario and records their history. The host supplies the clock and performs
 // the operations. The driver uses callbacks, so that it adds no delay of its own in virtual time.
 
+import { createHash } from 'node:crypto';
 import type { HistoryEvent } from 'linlab/porcupine';
 import { exactNumber } from 'linlab/porcupine/internal/text';
 import type { Operation } from '../../lab/run/operations.ts';
@@ -109,6 +110,21 @@ const TOO_MANY_OPEN: CallOutcome = {
 
 /** Equal results of at least this many characters share their memory within a run. */
 const SHARED_LENGTH_MIN = 100_000;
+
+const isLong = (output: unknown): output is string =>
+  typeof output === 'string' && output.length >= SHARED_LENGTH_MIN;
+
+/** Replaces each long result with its digest, so that a trace hash need not serialize every copy. */
+export function withDigests(history: readonly ClientEvent[]): ClientEvent[] {
+  const digests = new Map<string, string>();
+  return history.map((event) => {
+    if (event.type !== 'ok' || !isLong(event.output)) return event;
+    const { output } = event;
+    if (!digests.has(output))
+      digests.set(output, createHash('sha256').update(output).digest('hex'));
+    return { ...event, output: digests.get(output) };
+  });
+}
 
 export class ClientDriver {
   readonly history: ClientEvent[] = [];
@@ -233,7 +249,7 @@ export class ClientDriver {
 
   /** Each read of a large value returns a new copy, and shrinking keeps several runs in memory. */
   #shared(output: unknown): unknown {
-    if (typeof output !== 'string' || output.length < SHARED_LENGTH_MIN) return output;
+    if (!isLong(output)) return output;
     if (!this.#longResults.has(output)) this.#longResults.set(output, output);
     return this.#longResults.get(output);
   }

@@ -18,7 +18,7 @@
  */
 
 import type { Operation } from '../../history.ts';
-import { at, item } from '../../base/ints.ts';
+import { item } from '../../base/ints.ts';
 import type { KvInput, KvOutput } from '../../models/kv-operations.ts';
 import { START } from '../certificate.ts';
 import type { Claim, CertificateStepVerifier, CertificateStep } from '../certificate.ts';
@@ -159,11 +159,11 @@ function observedSequence(facts: Facts, id: number): WriteSequence | undefined {
     return absenceCause >= START ? [absenceCause] : undefined;
   }
   const { writers } = splitIntoWrites(facts, value);
-  if (at(writers, value.length) < START) return undefined;
+  if (writerAt(writers, value.length) < START) return undefined;
   const sequence: number[] = [];
   let end = value.length;
   for (;;) {
-    const writer = at(writers, end);
+    const writer = writerAt(writers, end);
     sequence.push(writer === NONE ? findAbsenceCause(facts, sequence.at(-1) ?? START) : writer);
     if (writer === NONE || writer === START) break;
     const input = inputOf(facts, writer);
@@ -244,7 +244,7 @@ function verifyNeverWritten(
   if (value === null) {
     return findAbsenceCause(facts, before) === NONE ? undefined : 'the key could have been absent';
   }
-  const writer = at(splitIntoWrites(facts, value).writers, value.length);
+  const writer = writerAt(splitIntoWrites(facts, value).writers, value.length);
   return writer === NONE ? undefined : 'the value could have been written';
 }
 
@@ -270,13 +270,15 @@ function verifyTorn(facts: Facts, line: CertificateStep): string | undefined {
 
 /**
  * Records which writes produced each part of a string: "ab" may come from put("a") and append("b").
- * `writers[i]` is the ID of the write whose text ends at offset `i`, or `START` (the initial
- * value), `NONE` (no write) or `MANY` (ambiguous).
+ * `writers` maps an offset to the ID of the write whose text ends there, or to `START` (the initial
+ * value) or `MANY` (ambiguous). It omits the offsets at which no write ends.
  */
 interface Split {
   readonly text: string;
-  readonly writers: Int32Array;
+  readonly writers: ReadonlyMap<number, number>;
 }
+
+const writerAt = (writers: Split['writers'], offset: number): number => writers.get(offset) ?? NONE;
 
 interface Facts {
   readonly operations: readonly Operation<KvInput, KvOutput>[];
@@ -336,7 +338,8 @@ function splitIntoWrites(facts: Facts, text: string): Split {
   const cached = facts.splits.find((entry) => entry.text.startsWith(text));
   if (cached !== undefined) return cached;
   const { absenceCause, overwrites, appends, splits } = facts;
-  const writers = new Int32Array(text.length + 1).fill(NONE);
+  const writers = new Map<number, number>();
+  let furthest = 0;
   const matchWrites = (
     index: WriteIndex,
     from: number,
@@ -347,16 +350,17 @@ function splitIntoWrites(facts: Facts, text: string): Split {
       if (writer === NONE || from + length > text.length) continue;
       const predecessor = predecessorOf(writer);
       if (predecessor === NONE) continue;
-      const isUnique = writers[from + length] === NONE && predecessor !== MANY;
-      writers[from + length] = isUnique ? writer : MANY;
+      const isUnique = !writers.has(from + length) && predecessor !== MANY;
+      writers.set(from + length, isUnique ? writer : MANY);
+      furthest = Math.max(furthest, from + length);
     }
   };
   matchWrites(overwrites, 0, () => START);
   const empty = text === '' ? undefined : overwrites.writerByText.get('');
-  if (empty !== undefined) writers[0] = empty;
+  if (empty !== undefined) writers.set(0, empty);
   if (absenceCause !== NONE) matchWrites(appends, 0, (writer) => findAbsenceCause(facts, writer));
-  for (let from = 0; from < text.length; from++) {
-    matchWrites(appends, from, () => at(writers, from));
+  for (let from = 0; from <= furthest && from < text.length; from++) {
+    if (writers.has(from)) matchWrites(appends, from, () => writerAt(writers, from));
   }
   const result = { text, writers };
   splits.push(result);

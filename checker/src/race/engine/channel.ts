@@ -15,6 +15,38 @@ export interface Request {
   receive(result: unknown): unknown;
 }
 
+// A run's trace keeps all its events. The following functions are outside the class, so that the
+// closures of a delivered event share no scope with the promise and the result, which may be large.
+
+/** Returns a function that forgets `action` after calling it. */
+function once(action: EventSpec['fire'] | null): EventSpec['fire'] {
+  return (fault) => {
+    const run = action;
+    action = null;
+    run?.(fault);
+  };
+}
+
+type Outcome =
+  | { readonly text: string }
+  | { readonly result: unknown }
+  | { readonly error: unknown };
+
+/** Most descriptions are never read, so only those that cost little are formatted at once. */
+function outcomeOf(result: unknown): Outcome {
+  if (result === undefined) return { text: 'done' };
+  const isCheap = typeof result === 'string' || ArrayBuffer.isView(result);
+  return isCheap ? { text: formatValue(result) } : { result };
+}
+
+function formatOutcome(outcome: Outcome): string {
+  if ('text' in outcome) return outcome.text;
+  return 'error' in outcome ? String(outcome.error) : formatValue(outcome.result);
+}
+
+const describeAnswer = (describe: () => string, outcome: Outcome) => (): string =>
+  `${describe()} ⇒ ${formatOutcome(outcome)}`;
+
 export class Channel {
   readonly name: string;
   readonly #world: World;
@@ -32,13 +64,13 @@ export class Channel {
   /** Schedules a request and, once it has executed, its response. */
   request({ path, faults, access, describe, execute, receive }: Request): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const respond = (result: () => string, fire: () => void): void =>
+      const respond = (outcome: Outcome, fire: () => void): void =>
         this.send({
           kind: 'answer',
           of: this.name,
           label: `${path}=`,
-          tell: () => `${describe()} ⇒ ${result()}`,
-          fire,
+          tell: describeAnswer(describe, outcome),
+          fire: once(fire),
         });
       const serve = async (fault: RequestFault | null): Promise<void> => {
         if (fault !== null) this.#onFault();
@@ -48,15 +80,9 @@ export class Channel {
           if (fault === 'twice') await execute();
           if (fault === 'lost') throw networkError(`${path} timed out`, 'ETIMEDOUT');
           const result = receive(value);
-          respond(
-            () => (result === undefined ? 'done' : formatValue(result)),
-            () => resolve(result),
-          );
+          respond(outcomeOf(result), () => resolve(result));
         } catch (error) {
-          respond(
-            () => String(error),
-            () => reject(error),
-          );
+          respond({ error }, () => reject(error));
         }
       };
       this.send({
@@ -66,7 +92,7 @@ export class Channel {
         mishaps: faults,
         access,
         tell: describe,
-        fire: (fault) => void serve(fault),
+        fire: once((fault) => void serve(fault)),
       });
     });
   }

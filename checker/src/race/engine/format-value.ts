@@ -15,7 +15,7 @@ export function formatValue(value: unknown): string {
 function stringify(value: unknown): string {
   switch (typeof value) {
     case 'string':
-      return JSON.stringify(value);
+      return JSON.stringify(value.slice(0, MAX_LENGTH));
     case 'bigint':
       return `${value}n`;
     case 'function':
@@ -39,9 +39,10 @@ function stringifyObject(value: object): string {
   if (types.isSet(value)) return `Set {${[...value].map(formatValue).join(', ')}}`;
   if (!Array.isArray(value) && !isPlain(value)) return className(value);
   try {
-    const text = JSON.stringify(value, (_, field: unknown) =>
-      typeof field === 'bigint' ? `${field}n` : field,
-    );
+    const text = JSON.stringify(value, (_, field: unknown) => {
+      if (typeof field === 'string') return field.slice(0, MAX_LENGTH);
+      return typeof field === 'bigint' ? `${field}n` : field;
+    });
     return text ?? '{}';
   } catch {
     return Array.isArray(value) ? '[…]' : '{…}';
