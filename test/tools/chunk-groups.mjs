@@ -4,13 +4,19 @@
 
 import { join, relative, resolve } from 'node:path';
 
-/** The modules that all commands and campaigns of the lab load, with their static imports. */
-const LAB = [
+/** The modules that every use of the library loads, with their static imports. */
+const LIBRARY = [
   'builtin/reports.ts',
+  'builtin/scenario-format.ts',
   'builtin/systems.ts',
   'lab/campaign/inconclusive.ts',
   'lab/campaign/progress.ts',
   'lab/replay/replay.ts',
+];
+
+/** The modules that most commands and workers load. */
+const LAB = [
+  ...LIBRARY,
   'runner/attend.ts',
   'runner/load/load-file.ts',
   'runner/load/saved-cause.ts',
@@ -28,11 +34,12 @@ const STORE = [
   'kvpaxos/storage/write.ts',
 ];
 
-const LAB_ENTRY = /^(?:index|cli\/check-main|runner\/workers\/worker-main)\.ts$/;
+const LAB_ENTRY = /^(?:cli\/check-main|runner\/workers\/worker-main)\.ts$/;
 const STORE_IMPORTER = /^(?:cli\/store|kvpaxos\/runtime)\//;
 
 /** Returns the group of the module at `path`, or null. Paths are relative to src/. */
 function groupOf(path, kind, importer) {
+  if (kind === 'entry-point' && path === 'index.ts') return LIBRARY;
   if (kind === 'entry-point') return LAB_ENTRY.test(path) ? LAB : null;
   if (kind !== 'dynamic-import' || path === 'cli/commands/init.ts') return null;
   return STORE_IMPORTER.test(importer) ? STORE : LAB;
