@@ -24,8 +24,10 @@ export interface SimulationOptions {
   readonly learned: Learned;
   readonly cwd: string | undefined;
   readonly stepsMax: number;
-  /** Whether to look for real I/O in the adapter, and for temporary changes to built-in objects. */
+  /** Whether to look for real I/O in the adapter. */
   readonly audits: boolean;
+  /** Whether to look for changes to built-in objects that a node undoes before the end of the run. */
+  readonly findsTemporaryChanges: boolean;
   /** Receives a description of every event, unless it is null. */
   readonly journal: string[] | null;
   /** Called with an error that the first process did not catch. */
@@ -67,9 +69,10 @@ async function runToEnd(world: World, onBatchEnd: () => void): Promise<void> {
 }
 
 export function simulate<T>(
-  { seed, learned, cwd = '.', stepsMax, audits, journal, onUncaught }: SimulationOptions,
+  options: SimulationOptions,
   main: (environment: Environment) => Promise<T>,
 ): Promise<Simulation<T>> {
+  const { seed, learned, cwd = '.', stepsMax, audits, journal, onUncaught } = options;
   installReplacements();
   const source = {
     clock: () => currentProcess() ?? undefined,
@@ -80,7 +83,7 @@ export function simulate<T>(
     world.journal = journal;
     const sharedDisk = Disk.overlay();
     const showCallerGlobals = hideCallerGlobals();
-    const sharedObjects = new SharedObjects(learned, audits);
+    const sharedObjects = new SharedObjects(learned, options.findsTemporaryChanges);
     const environment: Environment = {
       world,
       learned,

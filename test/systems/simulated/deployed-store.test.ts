@@ -22,7 +22,14 @@ it.each(SMOKE_TESTS)('the deployed store is linearizable on $host when $title', 
 });
 
 async function runSimulated<T>(main: (environment: Environment) => Promise<T>): Promise<T> {
-  const options = { seed: 1, cwd: undefined, stepsMax: 1000, audits: false, journal: null };
+  const options = {
+    seed: 1,
+    cwd: undefined,
+    stepsMax: 1000,
+    audits: false,
+    findsTemporaryChanges: false,
+    journal: null,
+  };
   const { result } = await simulate(
     { ...options, learned: new Learned(), onUncaught: String },
     main,

@@ -16,7 +16,14 @@ const realImmediate = setImmediate;
 
 /** Runs `action` in the first process, beside a node. Returns the reason why the run has no verdict. */
 async function undecidedAfter(action: (node: SimulatedProcess) => Promise<unknown>) {
-  const options = { seed: 1, cwd: '.', stepsMax: 1000, audits: false, journal: null };
+  const options = {
+    seed: 1,
+    cwd: '.',
+    stepsMax: 1000,
+    audits: false,
+    findsTemporaryChanges: false,
+    journal: null,
+  };
   const { environment } = await simulate(
     { ...options, learned: new Learned(), onUncaught: () => undefined },
     async (inside) => {

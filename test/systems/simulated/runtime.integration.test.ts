@@ -48,6 +48,12 @@ it('a change to a built-in object affects neither other nodes, later runs nor th
 it('a change that a node later undoes does not affect other nodes', () =>
   expectSameResults(['borrow', 0], ['isBorrowed', 1]));
 
+it('a change that a node undoes during its start does not fail the start of another', async () => {
+  const entry = new URL('fixtures/borrowing-start.mjs', import.meta.url);
+  const { results } = await runAgents([[0, 'pid']], {}, agents({ entry }));
+  expect(results).toEqual([null]);
+});
+
 it('a node does not see the global variables of the caller', async () => {
   const { cachedClient } = Object.assign(globalThis, { cachedClient: ['caller'] });
   await expectSameResults(['singleton', 0], ['singleton', 1], ['singleton', 0]);

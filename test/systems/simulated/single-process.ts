@@ -83,7 +83,7 @@ export async function endSimulated(
     return new Promise((resume) => setTimeout(resume, VIRTUAL_MS_MAX));
   };
   const { environment } = await simulate(
-    { ...options, audits: false, onUncaught: () => undefined },
+    { ...options, audits: false, findsTemporaryChanges: false, onUncaught: () => undefined },
     start,
   );
   const { refusal, undecided } = environment.world;

@@ -136,11 +136,11 @@ export class SharedObjects {
   readonly #interim = new Map<string, Slot>();
   #checksLeft: number;
 
-  /** With `audits`, the objects are also compared after each of the nodes' first turns. */
-  constructor(learned: Learned, audits: boolean) {
+  /** With `findsTemporaryChanges`, the objects are also compared after each of the nodes' first turns. */
+  constructor(learned: Learned, findsTemporaryChanges: boolean) {
     this.#known = learned.get(knownChanges);
     this.#slots = [...this.#known.slots.values()];
-    this.#checksLeft = audits ? INTERIM_CHECKS : 0;
+    this.#checksLeft = findsTemporaryChanges ? INTERIM_CHECKS : 0;
     takeSnapshot();
     this.#initial = this.#slots.map((slot) => slot.read());
   }
