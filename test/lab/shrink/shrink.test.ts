@@ -11,6 +11,7 @@ import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { minimize } from 'linlab/porcupine/internal';
 import { runs } from '../../../checker/test/trust/runs.ts';
 import { partsOf, withParts } from '../../../src/lab/shrink/parts.ts';
+import { SHRINK_RUNS_MAX } from '../../../src/lab/shrink/shrink.ts';
 import { shrink } from '../../kvpaxos/store-shrinker.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import type { KvpaxosSystem } from '../../../src/kvpaxos/testing/system.ts';
@@ -93,7 +94,8 @@ describe.each(sampledMutants.map((system) => [system.name, system] as const))(
       const [scenario, signature] = firstFailure(system, 5);
       const shrunk = await shrink({ scenario, signature, execute: executeOn(system) });
       const { scenario: small, slipped } = shrunk;
-      expect(shrunk.runs).toBeLessThanOrEqual(1000);
+      expect(shrunk.runs).toBeLessThanOrEqual(SHRINK_RUNS_MAX);
+      expect(shrunk.finished).toBe(true);
       expect(checkRun(simulate(small, system.code)).signature).toBe(signature);
       expect(checkRun(simulate(small, CORRECT_STORE.code)).verdict).toBe('linearizable');
       expect(slipped.has(signature)).toBe(false);
