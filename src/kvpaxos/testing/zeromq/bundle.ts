@@ -2,11 +2,12 @@
 // worker runs. The module is included because its rules are functions, which cannot be sent between
 // processes. A bundle starts five times faster than the TypeScript sources.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { HostError } from '../../../lab/run/system.ts';
 import { buildWithRestart } from '../../../platform/esbuild.ts';
@@ -32,6 +33,12 @@ const MODULE_URL = import.meta.url;
 const FROM_SOURCES = MODULE_URL.endsWith('.ts');
 const LINLAB_ROOT = fileURLToPath(new URL('../../../', MODULE_URL));
 
+/** The module of the built-in systems. */
+const REGISTRY = new URL(`../registry.${FROM_SOURCES ? 'ts' : 'js'}`, MODULE_URL).href;
+
+/** The package has their worker as a compressed script, because bundling it takes longer than a replay. */
+export const PREBUILT_WORKER = 'dist/kvpaxos/testing/zeromq/worker.cjs.gz';
+
 function pathOf(module: string): string {
   return module.startsWith('file:') ? fileURLToPath(module) : module;
 }
@@ -45,7 +52,7 @@ const externalsPlugin = (format: BuildOptions['format']): Plugin => ({
   setup(builder) {
     const require = createRequire(MODULE_URL);
     builder.onResolve({ filter: /^(zeromq|esbuild)$/ }, ({ path }) => ({
-      path: format === 'esm' ? pathToFileURL(require.resolve(path)).href : require.resolve(path),
+      path: format === 'esm' ? pathToFileURL(require.resolve(path)).href : path,
       external: true,
     }));
     builder.onResolve({ filter: /^\.{1,2}\// }, ({ kind, importer, path }) =>
@@ -106,6 +113,17 @@ async function buildSource(module: string, role: Role, options: BuildOptions): P
   return outputFiles?.[0]?.text ?? '';
 }
 
+/** Returns the text of `PREBUILT_WORKER`. */
+export const buildPrebuiltWorker = (): Promise<string> =>
+  buildSource(REGISTRY, 'lockstep', { ...SCRIPT_OPTIONS, minify: true });
+
+/** Returns null if the code needs top-level `await`, `import.meta` or a computed dynamic import. */
+async function scriptFor(module: string, role: Role): Promise<string | null> {
+  if (!FROM_SOURCES && role === 'lockstep' && module === REGISTRY)
+    return gunzipSync(readFileSync(join(LINLAB_ROOT, '..', PREBUILT_WORKER))).toString();
+  return buildSource(module, role, SCRIPT_OPTIONS).catch(() => null);
+}
+
 /**
  * Writes the bundle for the named system into `directory` and returns the path of its entry file.
  */
@@ -116,9 +134,8 @@ async function createBundleWriter(
   role: Role,
   scratch: string,
 ): Promise<BundleWriter> {
-  // Prefer a script, which can be precompiled. Fall back to an ES module if the code needs
-  // top-level `await`, `import.meta` or a computed dynamic import.
-  const script = await buildSource(module, role, SCRIPT_OPTIONS).catch(() => null);
+  // Unlike an ES module, a script can be precompiled.
+  const script = await scriptFor(module, role);
   if (script !== null) {
     const compiled = await createCodeCache(scratch, script);
     return (directory, name) => writeCompiled(directory, script, compiled, name);

@@ -37,11 +37,12 @@ writeFileSync(compiled, script.createCachedData());
 
 /**
  * Returns the source of the launcher script. If V8 rejects the code cache, it compiles the bundle
- * from source.
+ * from source. The script requires packages from linlab's installation.
  */
 const launcherSource = (name: string): string => `${PREAMBLE}
 const script = new Script(text, { filename, cachedData: readFileSync(compiled) });
-script.runInThisContext()(require, require('node:url').pathToFileURL(__filename).href, ${JSON.stringify(name)});
+const linlabRequire = require('node:module').createRequire(${JSON.stringify(import.meta.url)});
+script.runInThisContext()(linlabRequire, require('node:url').pathToFileURL(__filename).href, ${JSON.stringify(name)});
 `;
 
 function writeScript(directory: string, text: string): void {
