@@ -29,7 +29,7 @@ it('a run keeps one copy of a large value that many reads return', async () => {
   expect(driver.history).toHaveLength(40);
 });
 
-/** Runs `reads` reads of an object whose slow dependency returns what `read` does. */
+/** Reads an object `reads` times. Its slow dependency returns the result of `read`. */
 async function readThroughSlow(reads: number, read: () => string) {
   const system = defineSystem({
     name: 'large',

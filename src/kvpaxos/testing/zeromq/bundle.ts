@@ -36,7 +36,7 @@ const LINLAB_ROOT = fileURLToPath(new URL('../../../', MODULE_URL));
 /** The module of the built-in systems. */
 const REGISTRY = new URL(`../registry.${FROM_SOURCES ? 'ts' : 'js'}`, MODULE_URL).href;
 
-/** The package has their worker as a compressed script, because bundling it takes longer than a replay. */
+/** The package has their worker as a compressed script, because bundling it would slow every start. */
 export const PREBUILT_WORKER = 'dist/kvpaxos/testing/zeromq/worker.cjs.gz';
 
 function pathOf(module: string): string {
