@@ -14,6 +14,7 @@ import { hashInt, mix, mixString, newHash, hashToUnitInterval } from '../../base
 import type { MessageAddress, Override, Scenario } from '../../lab/scenario/scenario.ts';
 import { noiseDelayMs } from '../shared/delays.ts';
 import type { Triggers } from '../shared/triggers.ts';
+import { recordJoinedCallback, recordYield } from './watchdog.ts';
 
 /** The latency of a request or response on a fault-free network. */
 const BASE_LATENCY_MS = 1;
@@ -101,6 +102,8 @@ export class LatencySchedule implements Schedule {
 
   /** Chooses the event that is due first. Ties go to the event that was scheduled first. */
   next(ready: readonly PendingEvent[], nowMs: number): Choice {
+    // Many steps run in one turn of the real event loop, so its heartbeat does not separate them.
+    recordYield();
     const [first, ...others] = ready;
     if (first === undefined) throw new Error('the scheduler has no event to choose from');
     const turn = others.reduce((a, b) => (this.#isBefore(b, a) ? b : a), first);
@@ -114,7 +117,9 @@ export class LatencySchedule implements Schedule {
    */
   joins(candidates: readonly PendingEvent[]): InterleavedEvent | null {
     const turn = candidates.find((candidate) => this.#timeOf(candidate) <= this.#nowMs);
-    return turn === undefined ? null : { turn, ticks: 0 };
+    if (turn === undefined) return null;
+    recordJoinedCallback();
+    return { turn, ticks: 0 };
   }
 
   #isBefore(turn: PendingEvent, other: PendingEvent): boolean {

@@ -15,6 +15,7 @@ const STOPS = 2;
 const IS_LONG = 3;
 const LIVE_RUNS = 4;
 const IS_HEAP_RAISED = 5;
+const JOINED = 6;
 const POLL_INTERVAL_MS = 50;
 /**
  * The maximum number of debugger steps taken to get from Node's internals back to user code. A
@@ -81,7 +82,8 @@ parentPort.on('message', (port) => {
 
 function busyLimitMs() {
   if (!isVirtual()) return liveMsMax;
-  return Atomics.load(counts, IS_LONG) ? longMsMax : busyMsMax;
+  if (Atomics.load(counts, IS_LONG)) return longMsMax;
+  return Math.min(longMsMax, busyMsMax * (1 + Atomics.load(counts, JOINED)));
 }
 
 setInterval(() => {

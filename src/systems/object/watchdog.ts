@@ -44,15 +44,17 @@ interface Stop {
 
 /**
  * Counters shared with the watchdog thread: event loop heartbeats, runs in virtual time, stops, 1 while
- * the long limit applies, runs in real time, and 1 while V8 has raised the heap limit.
+ * the long limit applies, runs in real time, 1 while V8 has raised the heap limit, and the callbacks
+ * that have joined the current one.
  */
-const counts = new Int32Array(new SharedArrayBuffer(6 * Int32Array.BYTES_PER_ELEMENT));
+const counts = new Int32Array(new SharedArrayBuffer(7 * Int32Array.BYTES_PER_ELEMENT));
 const HEARTBEATS = 0;
 const RUNS = 1;
 const STOPS = 2;
 const IS_LONG = 3;
 const LIVE_RUNS = 4;
 const IS_HEAP_RAISED = 5;
+const JOINED = 6;
 
 const MIB = 2 ** 20;
 const HEAP_LIMIT = getHeapStatistics().heap_size_limit;
@@ -147,7 +149,13 @@ function forgetCallbacks(): void {
 }
 
 /** Starts a new measurement, because the previous callback has returned. */
-export const recordYield = (): void => void Atomics.add(counts, HEARTBEATS, 1);
+export function recordYield(): void {
+  Atomics.add(counts, HEARTBEATS, 1);
+  Atomics.store(counts, JOINED, 0);
+}
+
+/** Extends the limit by that of a further callback, whose microtasks mix with the current one's. */
+export const recordJoinedCallback = (): void => void Atomics.add(counts, JOINED, 1);
 
 /** Selects the limit for the code that runs next. A change of the limit starts a new measurement. */
 export function allowLongComputation(isAllowed: boolean): void {
@@ -200,6 +208,7 @@ export async function runWithWatchdog<T>(
 ): Promise<T> {
   if (thread === null) return work(() => false);
   thread.ref();
+  recordYield();
   Atomics.add(counts, RUNS, 1);
   const stops = Atomics.load(counts, STOPS);
   const isStopped = (): boolean => Atomics.load(counts, STOPS) !== stops;
