@@ -152,6 +152,14 @@ it('starts the third and the fourth cluster at the same time', async () => {
   expect(result).toMatchObject({ verdicts: { linearizable: 40 }, upMax: 4, up: 0 });
 });
 
+it('reports a bug of the first case without starting a second cluster', async () => {
+  let reads = 0;
+  const result = await start(() => lying(() => ++reads > 5), {
+    limits: { faults: [], operationsMin: 40, operationsMax: 40 },
+  });
+  expect(result).toMatchObject({ findings: [{}], upMax: 1 });
+});
+
 it('finds a bug that only the first run of a cluster shows', async () => {
   const result = await start(() => ({
     perform: (node, operation) =>

@@ -3,16 +3,16 @@
 // The campaign trusts only the passes among cases that had company, and examines the others through `alone`.
 
 import { setMaxListeners } from 'node:events';
-import { setTimeout as wait } from 'node:timers/promises';
 import type { Plan } from '../../generate/generate.ts';
 import type { RunningSystem } from '../../run/system.ts';
+import type { WatchedOutcome, WatchOptions } from '../../run/watch.ts';
 import { FOR_ANOTHER_CASE } from '../../run/watch.ts';
 import type { CampaignRequest } from '../request.ts';
 import type { Tally } from '../statistics/tally.ts';
 import type { Backend } from './backend.ts';
 import { shouldStopCampaign } from './batch-queue.ts';
 import type { BatchResult } from './batch.ts';
-import { findDisturbance, findOutsideResources } from './cluster-trial.ts';
+import { findDisturbance } from './cluster-trial.ts';
 import { TIMER_MS_MAX } from './deadline.ts';
 import type { BatchSettings, BatchWatch } from './execute-batch.ts';
 import { executeBatch } from './execute-batch.ts';
@@ -67,14 +67,17 @@ export class ClusterPool implements Backend {
   readonly #timer: NodeJS.Timeout;
   #ceiling: number;
   #started = 1;
-  readonly #measure = newLoadMeter();
-  /** Null until the first case is due. */
-  #load: Load | null = null;
+  #load: Load = 'high';
   #overloads = 0;
   /** True from the start of a second cluster until all clusters have stopped. */
   #hasCompany = false;
   /** The number of clusters that are starting. */
   #starting = 0;
+  /**
+   * The resources that a second cluster would share. Undefined until a case has shown them, so the first
+   * case runs alone. A bug that it finds then costs neither a trial nor a second run.
+   */
+  #outside: readonly string[] | undefined;
   #hasPassedTrial = false;
   /** Pending while the clusters stop. */
   #separation: Promise<void> | null = null;
@@ -88,7 +91,8 @@ export class ClusterPool implements Backend {
     this.#ceiling = settings.limits.clustersMax ?? CLUSTERS_MAX;
     this.#signal = AbortSignal.any([settings.batch.watch.signal, this.#stopping.signal]);
     setMaxListeners(0, this.#signal);
-    this.#timer = setInterval(() => this.#onLoad(), MEASURE_EVERY_MS).unref();
+    const measure = newLoadMeter();
+    this.#timer = setInterval(() => this.#onLoad(measure(this.width)), MEASURE_EVERY_MS).unref();
   }
 
   get width(): number {
@@ -113,7 +117,7 @@ export class ClusterPool implements Backend {
   /** A start mostly waits, so several may overlap. The pool at most doubles before their load shows. */
   get #mayGrow(): boolean {
     const hasRoom = this.width + this.#starting < Math.min(this.#ceiling, 2 * this.width);
-    return hasRoom && !this.#isPaused && this.#hasWorkLeft;
+    return hasRoom && this.#load === 'low' && !this.#isPaused && this.#hasWorkLeft;
   }
 
   #track<T>(work: Promise<T>): Promise<T> {
@@ -148,9 +152,9 @@ export class ClusterPool implements Backend {
   ): Promise<BatchResult> {
     try {
       // The start of a second cluster must not disturb a case that counts as having run alone.
-      if (!this.#hasCompany && this.#mayGrow && (await this.#isIdle())) await this.#addSecond();
+      if (!this.#hasCompany && this.#outside && this.#mayGrow) await this.#addSecond();
       if (this.#hasCompany) return await this.#runInCompany(running, cases, plans);
-      return await executeBatch(running, this.#settings.batch, cases, plans);
+      return await executeBatch(this.#inspecting(running), this.#settings.batch, cases, plans);
     } finally {
       this.#release(running);
     }
@@ -179,14 +183,18 @@ export class ClusterPool implements Backend {
     );
   }
 
-  /** Before the first case, the load so far is that of linlab's own start, so it is measured again. */
-  async #isIdle(): Promise<boolean> {
-    if (this.#load === null) {
-      this.#measure(1);
-      await wait(MEASURE_EVERY_MS / 8);
-      this.#load = this.#measure(1);
-    }
-    return this.#load === 'low';
+  /** Lets each run show the outside resources, until one has been found or a trial has passed. */
+  #inspecting(running: RunningSystem): RunningSystem {
+    if (this.#outside?.length || this.#ceiling === 1 || this.#hasPassedTrial) return running;
+    return {
+      stop: () => running.stop(),
+      execute: async (scenario, given) => {
+        const options: WatchOptions = { ...given, inspectsNodes: true };
+        const outcome: WatchedOutcome = await running.execute(scenario, options);
+        this.#outside = outcome.outsideResources ?? this.#outside;
+        return outcome;
+      },
+    };
   }
 
   #stayAlone(reason: string): void {
@@ -212,34 +220,24 @@ export class ClusterPool implements Backend {
     void this.#track(running.stop());
   }
 
-  #onLoad(): void {
-    if (this.#load === null) return;
-    this.#load = this.#measure(this.width);
-    this.#overloads = this.#load === 'excessive' ? this.#overloads + 1 : 0;
-    if (this.width > 1 && this.#load === 'low' && this.#mayGrow)
-      void this.#track(this.#addFurther());
+  #onLoad(load: Load): void {
+    this.#load = load;
+    this.#overloads = load === 'excessive' ? this.#overloads + 1 : 0;
+    if (this.width > 1 && this.#mayGrow) void this.#track(this.#addFurther());
   }
 
   async #addSecond(): Promise<void> {
-    const { batch, limits } = this.#settings;
+    const [shared] = this.#outside ?? [];
+    if (shared !== undefined) return this.#stayAlone(shared);
+    const { limits } = this.#settings;
     const overdue = new AbortController();
     const msMax = Math.min(1000 * TRIAL_SHARE * (limits.secondsMax ?? Infinity), TIMER_MS_MAX);
     const timer = setTimeout(() => overdue.abort(), msMax);
     const signal = AbortSignal.any([this.#signal, overdue.signal]);
-    const outside = this.#hasPassedTrial
-      ? []
-      : await findOutsideResources({ ...batch, signal }, this.#first);
-    if (outside === undefined) {
-      this.#ceiling = 1;
-      // A failure may need new servers, and the next case must be able to repeat it.
-      await this.#first.stop();
-    } else if (outside[0] !== undefined) this.#stayAlone(outside[0]);
-    else {
-      const problem = await this.#startSecond(signal);
-      const cause = overdue.signal.aborted ? 'it took too long' : problem;
-      if (problem !== null) this.#stayAlone(`a trial with a second cluster failed: ${cause}`);
-    }
+    const problem = await this.#startSecond(signal);
     clearTimeout(timer);
+    const cause = overdue.signal.aborted ? 'it took too long' : problem;
+    if (problem !== null) this.#stayAlone(`a trial with a second cluster failed: ${cause}`);
   }
 
   /** Resolves to the reason why the second cluster cannot stay, or to null. */

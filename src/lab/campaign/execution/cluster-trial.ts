@@ -10,7 +10,7 @@ import { sessionMapping } from '../../run/guarantees.ts';
 import type { Operation, Operations } from '../../run/operations.ts';
 import { producersOf } from '../../run/references.ts';
 import type { RunningSystem } from '../../run/system.ts';
-import type { WatchedOutcome, WatchOptions } from '../../run/watch.ts';
+import type { WatchOptions } from '../../run/watch.ts';
 import type { Guarantee } from '../../scenario/guarantee.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { MS_MAX } from '../../scenario/schema-parts.ts';
@@ -67,28 +67,6 @@ interface Trial {
   readonly first: RunningSystem;
   /** An instance that has run nothing. */
   readonly second: RunningSystem;
-}
-
-/**
- * Runs a few writes, and returns the outside resources that the nodes then use. Returns undefined if the
- * run has not passed, or if the nodes cannot be inspected.
- */
-export async function findOutsideResources(
-  { generator, guarantees, signal }: Omit<Trial, 'first' | 'second'>,
-  running: RunningSystem,
-): Promise<readonly string[] | undefined> {
-  const scenario = scenariosOf(generator)?.writing;
-  if (scenario === undefined) return undefined;
-  const options: WatchOptions = {
-    signal,
-    inspectsNodes: true,
-    purpose: { kind: 'guess', guarantees },
-  };
-  // The first case reports a host that fails.
-  const outcome: WatchedOutcome | null = await running.execute(scenario, options).catch(() => null);
-  if (outcome === null) return undefined;
-  const { verdict } = checkVerdict(outcome, guarantees, sessionMapping(scenario));
-  return verdict === 'linearizable' ? outcome.outsideResources : undefined;
 }
 
 /** Returns why the clusters may disturb each other, or null. Rejects if a host fails. */
