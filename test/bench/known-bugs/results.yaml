@@ -274,15 +274,15 @@ drizzle-orm-874:
 etcd-no-fsync:
   budget: 45
   linlab:
-    seconds: 48.81
-    verdict: missed
+    seconds: 29.8
+    verdict: found
   loop:
     seconds: 45.33
     verdict: missed
 etcd-single-14370:
   budget: 45
   linlab:
-    seconds: 28.81
+    seconds: 17.1
     verdict: found
   loop:
     seconds: 45.09
@@ -290,7 +290,7 @@ etcd-single-14370:
 etcd-single-unchanged:
   budget: 45
   linlab:
-    seconds: 49.09
+    seconds: 47.53
     verdict: passes
   loop:
     seconds: 45.14
@@ -298,7 +298,7 @@ etcd-single-unchanged:
 etcd-unchanged:
   budget: 45
   linlab:
-    seconds: 51.31
+    seconds: 53.54
     verdict: passes
   loop:
     seconds: 45.78
@@ -397,18 +397,18 @@ lowdb-549:
 mongodb-unchanged:
   budget: 45
   linlab:
-    seconds: 63.57
-    verdict: inconclusive
+    seconds: 53.34
+    verdict: passes
   loop:
     seconds: 47.01
     verdict: passes
 mongodb-w1:
   budget: 45
   linlab:
-    seconds: 62.01
-    verdict: inconclusive
+    seconds: 3.83
+    verdict: found
   loop:
-    seconds: 12.34
+    seconds: 10.45
     verdict: found
 mongoose-10128:
   budget: 10
