@@ -9,7 +9,7 @@ import { createPool } from 'mysql2/promise';
 import pg from 'pg';
 import { RaceError, race } from '../src/race/index.ts';
 import { key } from '../test/race/services/search.ts';
-import { startMariadb, startPostgres } from '../test/race/services/servers.ts';
+import { startMariadb, startPostgres } from '../../test/support/database-servers.ts';
 import {
   MYSQL_LIBRARIES,
   POSTGRES_LIBRARIES,

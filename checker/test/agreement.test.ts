@@ -13,7 +13,7 @@ import { casRegisterModel } from '../src/models/cas-register.ts';
 import { checkOperations, kvModel, registerModel, verifyWitness } from '../src/index.ts';
 import { minimalCore } from '../src/explain/core.ts';
 import type { Model, Operation } from '../src/index.ts';
-import { runs } from './trust/runs.ts';
+import { runs } from '../../test/support/runs.ts';
 import { casInput, history, kvInput, registerInput } from './arbitrary.ts';
 import { isLinearizable, sequentialCas, sequentialKv, sequentialRegister } from './oracle.ts';
 import type { Sequential } from './oracle.ts';

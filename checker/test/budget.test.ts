@@ -13,7 +13,8 @@ import type { RegisterValue } from '../src/models/register.ts';
 import type { InputGenerator } from './inputs.ts';
 import { parseKv } from './notation.ts';
 import { sequentialCas } from './oracle.ts';
-import { simulateClients, seededRandom } from './trust/random.ts';
+import { simulateClients } from './trust/random.ts';
+import { seededRandom } from '../../test/support/seeded-random.ts';
 
 /**
  * A key-value model without the built-in model's optimizations, so every check needs a full search.

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations, kvModel } from '../src/index.ts';
 import type { KvInput, KvModel, KvOutput, Operation } from '../src/index.ts';
-import { runs } from './trust/runs.ts';
+import { runs } from '../../test/support/runs.ts';
 import { history, kvInput } from './arbitrary.ts';
 import { sequentialKv } from './oracle.ts';
 

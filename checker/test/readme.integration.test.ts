@@ -7,9 +7,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { installOffline } from '../../test/docs/install.ts';
-import { CODE_BLOCK, pagesIn, readPage } from '../../test/docs/markdown.ts';
-import { Project } from '../../test/package/project.ts';
+import { installOffline } from '../../test/support/offline-install.ts';
+import { CODE_BLOCK, pagesIn, readPage } from '../../test/support/markdown.ts';
+import { Project } from '../../test/support/project.ts';
 
 const pages = ['checker', 'checker/docs'].flatMap((directory) =>
   pagesIn(directory, { recursive: false }),

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { shellQuote, shellSplit } from '../../src/base/shell.ts';
 import { splitCommand } from '../../src/platform/windows-command.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const TRICKY_ARGUMENTS = [
   '',

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { spawnOnWindows } from '../../src/platform/windows-command.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 describe.skipIf(missing('shell'))('spawnOnWindows', () => {
   let cwd = '';

@@ -4,11 +4,11 @@
 
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { applyEdit, listEdits } from './protocol-mutants/edits.ts';
-import { withoutLineNumber, sampleMutants } from './protocol-mutants/mutant.ts';
-import { readExplanations } from './protocol-mutants/score.ts';
-import type { NumberedEdit } from './protocol-mutants/switches.ts';
-import { IS_CHANGED, withSwitches } from './protocol-mutants/switches.ts';
+import { applyEdit, listEdits } from '../../bench/protocol-mutants/edits.ts';
+import { withoutLineNumber, sampleMutants } from '../../bench/protocol-mutants/mutant.ts';
+import { readExplanations } from '../../bench/protocol-mutants/score.ts';
+import type { NumberedEdit } from '../../bench/protocol-mutants/switches.ts';
+import { IS_CHANGED, withSwitches } from '../../bench/protocol-mutants/switches.ts';
 
 const mutatedSources = (text: string): string[] =>
   listEdits(text).map((edit) => applyEdit(text, edit));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { rankTest } from './rank-test.ts';
+import { rankTest } from '../../bench/rank-test.ts';
 
 describe('Mann-Whitney U test', () => {
   test('returns the p-values of worked examples', () => {

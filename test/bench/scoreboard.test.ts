@@ -1,8 +1,8 @@
 // Tests the summary that the scoreboard prints.
 
 import { expect, it } from 'vitest';
-import type { Count } from './known-bugs/counts.ts';
-import { renderScoreboard } from './known-bugs/counts.ts';
+import type { Count } from '../../bench/known-bugs/counts.ts';
+import { renderScoreboard } from '../../bench/known-bugs/counts.ts';
 
 it('sums the steps and the finds of each family over the searches for bugs', () => {
   const counts: Count[] = [

@@ -11,7 +11,7 @@ import { parseScenario, parseRun } from '../../src/builtin/formats.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import type { CliResult } from './cli-harness.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);

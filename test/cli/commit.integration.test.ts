@@ -8,7 +8,7 @@ import { parseCompare } from '../../src/schemas/compare.ts';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { parseRun } from '../../src/builtin/formats.ts';
 import { createCliHarness } from './cli-harness.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const cli = createCliHarness();
 const cliWithoutGit = createCliHarness();

@@ -8,7 +8,7 @@ import type { StatusOutput } from '../../src/schemas/output.ts';
 import { newRepository } from './bisect/repository.ts';
 import type { CliResult } from './cli-harness.ts';
 import { createCliHarness } from './cli-harness.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const cli = createCliHarness();

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { parseBisect } from '../../src/schemas/output.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { newRepository } from './bisect/repository.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { ROOT } from './child-processes.ts';

@@ -6,8 +6,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { MODEL_NAMES } from '../../checker/src/formats/history-file.ts';
 import { readHistory } from '../../checker/src/formats/index.ts';
 import { writeHistory } from '../../checker/src/formats/write.ts';
-import { runInProcess } from '../../checker/test/cli/run.ts';
-import { call, rows } from '../../checker/test/formats/verdict.ts';
+import { runInProcess } from '../support/checker-cli.ts';
+import { call, rows } from '../support/history-text.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
 
 const cli = createCliHarness();

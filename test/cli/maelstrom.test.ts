@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Run } from '../../src/systems/maelstrom/run.ts';
 import { createCliHarness } from './cli-harness.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);

@@ -7,7 +7,7 @@ import { summaryOf } from '../../src/cli/serve/pages/summary.ts';
 import { runCampaign, testSystem } from '../../src/index.ts';
 import { campaignStatus } from '../../src/runner/campaign/status.ts';
 import { loadSystem } from '../../src/runner/load/load-system.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { ROOT } from './child-processes.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { startRedis } from './queue/redis.ts';

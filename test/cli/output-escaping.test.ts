@@ -10,7 +10,7 @@ import {
   HOSTILE_LINE,
   findControlSequences,
   READABLE,
-} from '../../checker/test/hostile-text.ts';
+} from '../support/hostile-text.ts';
 import { newProgram } from '../../src/cli/main.ts';
 import { newStoreProgram } from '../../src/cli/store/program.ts';
 import type { CliResult } from './cli-harness.ts';

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import type { CampaignCounters } from '../../src/schemas/counts.ts';
 import { parseCounts } from '../../src/schemas/counts.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
@@ -21,7 +21,7 @@ import {
   spawnLinlab,
   until,
 } from './child-processes.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);

@@ -10,7 +10,7 @@ import { parseCampaign } from '../../src/schemas/output.ts';
 import type { CliResult } from './cli-harness.ts';
 import { linlabArgv, linlabFromSources } from './child-processes.ts';
 import { startProgram } from './store/cli-harness.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const MUTANT = join(import.meta.dirname, 'fixtures/short-mutant.ts');
 const folder = mkdtempSync(join(tmpdir(), 'linlab-process-'));

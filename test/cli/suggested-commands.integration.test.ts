@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kvpaxos } from '../../src/kvpaxos/testing/system.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);

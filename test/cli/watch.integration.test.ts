@@ -12,7 +12,7 @@ import { createCliHarness } from './cli-harness.ts';
 import type { ProcessHandle } from './child-processes.ts';
 import { spawnLinlab, until } from './child-processes.ts';
 import { startRedis } from './queue/redis.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const cli = createCliHarness();
 const children = new Set<ProcessHandle>();

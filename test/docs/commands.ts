@@ -19,13 +19,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Project } from '../package/project.ts';
-import type { Prerequisite } from '../setup/prerequisites.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { Project } from '../support/project.ts';
+import type { Prerequisite } from '../support/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { ROOT } from '../setup/sources.ts';
-import { installOffline } from './install.ts';
+import { installOffline } from '../support/offline-install.ts';
 import { withSmallLimits } from './limits.ts';
-import { CODE_BLOCK, MANUAL, readPage } from './markdown.ts';
+import { CODE_BLOCK, MANUAL, readPage } from '../support/markdown.ts';
 
 /** Each group is one test file. Pages that use the same ports must be in the same group. */
 type Group = 'lab' | 'simulator' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';

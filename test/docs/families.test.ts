@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { FAMILIES } from '../../src/lab/plan/families.ts';
-import { readPage } from './markdown.ts';
+import { readPage } from '../support/markdown.ts';
 
 test('the page on the plan lists every family with its shares', () => {
   const [, table = ''] =

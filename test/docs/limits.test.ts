@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { withSmallLimits } from './limits.ts';
-import { CODE_BLOCK, MANUAL, readPage } from './markdown.ts';
+import { CODE_BLOCK, MANUAL, readPage } from '../support/markdown.ts';
 
 test('a marker replaces whole limits in every command of its block', () => {
   const block = 'a --cases 100\nb --cases 1000\nc --cases 100 --time 5m\n';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../setup/sources.ts';
-import { CODE_BLOCK, MANUAL, pagesIn, readPage } from './markdown.ts';
+import { CODE_BLOCK, MANUAL, pagesIn, readPage } from '../support/markdown.ts';
 
 const PAGES = new Set([
   ...MANUAL,

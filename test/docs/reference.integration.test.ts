@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { readApi } from '../tools/reference/api-model.ts';
-import { ENTRY_POINTS, ROOT } from '../tools/reference/entry-points.ts';
-import { GENERATED_DIRECTORIES, referencePages } from '../tools/reference/pages.ts';
+import { readApi } from '../../tools/reference/api-model.ts';
+import { ENTRY_POINTS, ROOT } from '../../tools/reference/entry-points.ts';
+import { GENERATED_DIRECTORIES, referencePages } from '../../tools/reference/pages.ts';
 
 /** Declares the names that examples use without defining them. */
 const PLACEHOLDERS = join(import.meta.dirname, 'fixtures/example-placeholders.ts');

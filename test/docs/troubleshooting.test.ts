@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../setup/sources.ts';
-import { readPage } from './markdown.ts';
+import { readPage } from '../support/markdown.ts';
 
 /** Returns the messages that no source file contains. In a message, `...` stands for any text. */
 function missingFromSource(messages: readonly string[]): string[] {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { waitsOf } from '../../src/systems/server/waits.ts';
-import { readPage } from './markdown.ts';
+import { readPage } from '../support/markdown.ts';
 
 /** Returns the milliseconds that a row of the guide gives for the simulator and for real processes. */
 function listedMs(subject: string): number[] {

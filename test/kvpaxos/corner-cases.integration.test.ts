@@ -5,10 +5,10 @@ import { generateScenario } from '../../src/lab/generate/generate.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { selectSpecialCase } from '../../src/kvpaxos/testing/generate/special-cases.ts';
-import type { Mutant } from '../bench/protocol-mutants/mutant.ts';
-import { listMutants } from '../bench/protocol-mutants/mutant.ts';
-import { searchMutants } from '../bench/protocol-mutants/searcher.ts';
-import { generatorFor, PORTFOLIO_SET } from '../bench/searches.ts';
+import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
+import { listMutants } from '../../bench/protocol-mutants/mutant.ts';
+import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
+import { generatorFor, PORTFOLIO_SET } from '../../bench/searches.ts';
 import { scenariosIn } from '../saved-scenarios.ts';
 
 const MUTATIONS = [

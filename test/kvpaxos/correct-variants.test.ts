@@ -6,7 +6,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import type { ProtocolRules } from '../../src/kvpaxos/testing/protocol-rules.ts';
 import { CORRECT_CODE } from '../../src/kvpaxos/testing/protocol-rules.ts';
 import { withRuleComparison } from '../../src/kvpaxos/testing/sim/compare-rules.ts';

@@ -13,8 +13,8 @@ import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { MUTANTS } from '../../src/kvpaxos/testing/mutants/mutants.ts';
 import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
 import { shrink } from './store-shrinker.ts';
-import { generatorFor, PORTFOLIO_SET } from '../bench/searches.ts';
-import { sampleOf } from '../../checker/test/trust/runs.ts';
+import { generatorFor, PORTFOLIO_SET } from '../../bench/searches.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const MAX_CASES = 5000;
 

@@ -10,8 +10,8 @@ import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
-import { KVPAXOS_DIRECTORY } from '../bench/protocol-mutants/mutant.ts';
-import { searchMutants } from '../bench/protocol-mutants/searcher.ts';
+import { KVPAXOS_DIRECTORY } from '../../bench/protocol-mutants/mutant.ts';
+import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
 
 function divergenceCase(replicas: number, seed: number, index: number) {
   const faults = [...FAULT_KINDS, 'diverge'] as const;

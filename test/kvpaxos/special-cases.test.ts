@@ -6,7 +6,7 @@
 // @module-tag sampled
 
 import { expect, test } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import { DEFAULT_LIMITS, newGenerator, generateScenario } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';

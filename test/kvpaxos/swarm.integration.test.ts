@@ -7,9 +7,9 @@ import { beforeAll, expect, it } from 'vitest';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
-import type { Mutant } from '../bench/protocol-mutants/mutant.ts';
-import { KVPAXOS_DIRECTORY, listMutants } from '../bench/protocol-mutants/mutant.ts';
-import { searchMutants } from '../bench/protocol-mutants/searcher.ts';
+import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
+import { KVPAXOS_DIRECTORY, listMutants } from '../../bench/protocol-mutants/mutant.ts';
+import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
 import { expectSameOverZeromq, scenariosIn } from '../saved-scenarios.ts';
 import {
   ADD_SPARE,

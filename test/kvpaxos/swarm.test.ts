@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import { formatRun } from '../../src/schemas/run.ts';
 import { narrateRun } from '../../src/builtin/reports.ts';
 import { parseRun } from '../../src/builtin/formats.ts';

@@ -1,7 +1,7 @@
 // Runs generated cases on unmodified kvpaxos. RUNS_SHARE multiplies the number of cases.
 
 import { expect, test } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../src/lab/generate/generate.ts';
 import { newGenerator } from '../kvpaxos/plain-cases.ts';

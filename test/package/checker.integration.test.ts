@@ -2,8 +2,8 @@
 
 import { readdirSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
-import { CHECKER, expectModulesToLoad, Project, specifiersOf } from './project.ts';
-import { tarballs } from './tarballs.ts';
+import { CHECKER, expectModulesToLoad, Project, specifiersOf } from '../support/project.ts';
+import { tarballs } from '../support/tarballs.ts';
 
 const project = new Project('module');
 beforeAll(async () => project.install((await tarballs()).checker));

@@ -4,9 +4,9 @@ import { existsSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { VERSION } from '../../src/runner/version.ts';
 import { testReadme } from '../docs/commands.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { installCheckout } from './installers.ts';
-import { LINLAB, Project, specifiersOf } from './project.ts';
+import { LINLAB, Project, specifiersOf } from '../support/project.ts';
 
 describe.skipIf(missing('bash', 'git'))('a checkout after `npm ci`', () => {
   const project = new Project('module');

@@ -3,10 +3,10 @@
 // @module-tag sampled
 
 import { beforeAll, expect, it } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import type { RunRecord } from '../../src/lab/run/record.ts';
-import { installOffline } from '../docs/install.ts';
-import { Project } from './project.ts';
+import { installOffline } from '../support/offline-install.ts';
+import { Project } from '../support/project.ts';
 
 const project = new Project('module');
 

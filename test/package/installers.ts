@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { readPage } from '../docs/markdown.ts';
-import { Project } from './project.ts';
-import { CHECKOUT } from './tarballs.ts';
+import { readPage } from '../support/markdown.ts';
+import { Project } from '../support/project.ts';
+import { CHECKOUT } from '../support/tarballs.ts';
 
 const MANAGERS = { npm: null, yarn: 'yarn@1', pnpm: 'pnpm@12' } as const;
 

@@ -4,10 +4,10 @@
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, it } from 'vitest';
 import { testReadme } from '../docs/commands.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { installCheckout, readmeInstaller } from './installers.ts';
-import { expectModulesToLoad, LINLAB, Project, specifiersOf } from './project.ts';
-import { CHECKOUT, tarballs } from './tarballs.ts';
+import { expectModulesToLoad, LINLAB, Project, specifiersOf } from '../support/project.ts';
+import { CHECKOUT, tarballs } from '../support/tarballs.ts';
 
 const INSTALL_TIMEOUT_MS = 900_000;
 

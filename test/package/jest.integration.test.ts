@@ -2,9 +2,16 @@
 // extra Node flags.
 
 import { beforeAll, expect, it } from 'vitest';
-import { missing } from '../setup/prerequisites.ts';
-import { CHECKER, LINLAB, COUNTER_TESTS, NEWEST_NODE, Project, specifiersOf } from './project.ts';
-import { tarballs } from './tarballs.ts';
+import { missing } from '../support/prerequisites.ts';
+import {
+  CHECKER,
+  LINLAB,
+  COUNTER_TESTS,
+  NEWEST_NODE,
+  Project,
+  specifiersOf,
+} from '../support/project.ts';
+import { tarballs } from '../support/tarballs.ts';
 
 const project = new Project('commonjs');
 const JEST = 'node_modules/jest/bin/jest.js --runInBand --testTimeout 100000';

@@ -13,8 +13,8 @@ import {
   LINLAB,
   Project,
   specifiersOf,
-} from './project.ts';
-import { CHECKOUT, tarballs } from './tarballs.ts';
+} from '../support/project.ts';
+import { CHECKOUT, tarballs } from '../support/tarballs.ts';
 
 const INSTALLED = 'node_modules/linlab';
 const project = new Project('module');

@@ -4,9 +4,9 @@
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { installOffline } from '../docs/install.ts';
-import { Project } from './project.ts';
-import { CHECKOUT } from './tarballs.ts';
+import { installOffline } from '../support/offline-install.ts';
+import { Project } from '../support/project.ts';
+import { CHECKOUT } from '../support/tarballs.ts';
 
 const project = new Project('module');
 

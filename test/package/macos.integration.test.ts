@@ -1,7 +1,7 @@
 // Runs the macOS code paths on Linux, without /proc and without GNU tools.
 
 import { describe } from 'vitest';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { PlatformProject, testRealProcesses, testNodeOnlyFeatures } from './platforms.ts';
 
 describe.skipIf(missing('namespaces', 'busybox'))('with the platform set to macOS', () => {

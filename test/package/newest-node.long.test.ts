@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { missing } from '../setup/prerequisites.ts';
-import { NEWEST_NODE, Project } from './project.ts';
-import { CHECKOUT } from './tarballs.ts';
+import { missing } from '../support/prerequisites.ts';
+import { NEWEST_NODE, Project } from '../support/project.ts';
+import { CHECKOUT } from '../support/tarballs.ts';
 
 const project = new Project('module', NEWEST_NODE);
 

@@ -3,8 +3,8 @@
 
 import { beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../cli/queue/redis.ts';
-import { CHECKER, expectMatcherToWork, LINLAB, Project } from './project.ts';
-import { tarballs } from './tarballs.ts';
+import { CHECKER, expectMatcherToWork, LINLAB, Project } from '../support/project.ts';
+import { tarballs } from '../support/tarballs.ts';
 
 const PEERS = Object.keys({ ...CHECKER.peerDependencies, ...LINLAB.peerDependencies });
 

@@ -4,15 +4,15 @@
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { heapFlags } from '../../src/cli/store/heap-flags.ts';
 import { startRedis } from '../cli/queue/redis.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import {
   expectMatcherToWork,
   expectTypesToCheck,
   COUNTER_TESTS,
   NEWEST_NODE,
   Project,
-} from './project.ts';
-import { tarballs } from './tarballs.ts';
+} from '../support/project.ts';
+import { tarballs } from '../support/tarballs.ts';
 
 describe('the oldest supported peer dependencies on the current Node version', () => {
   const peers = ['bullmq@6.7.0', 'ioredis@6.0.0', 'vitest@3.0.0', 'fast-check@4.0.0'];

@@ -2,7 +2,7 @@
 
 import { symlinkSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { BIN, PlatformProject, testRealProcesses, testNodeOnlyFeatures } from './platforms.ts';
 
 describe.skipIf(missing('wine'))('on Windows Node.js under Wine', () => {

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { claimPorts } from '../../src/platform/ports.ts';
 import { listProc, readProc } from '../../src/platform/proc.ts';
-import { Project } from './project.ts';
-import { tarballs } from './tarballs.ts';
+import { Project } from '../support/project.ts';
+import { tarballs } from '../support/tarballs.ts';
 
 const FIXTURES = join(import.meta.dirname, 'fixtures/portable');
 export const BIN = 'node_modules/linlab/dist/cli';

@@ -2,10 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { readmeInstaller } from './installers.ts';
-import { expectTypesToCheck, NEWEST_NODE, Project } from './project.ts';
-import { tarballs } from './tarballs.ts';
+import { expectTypesToCheck, NEWEST_NODE, Project } from '../support/project.ts';
+import { tarballs } from '../support/tarballs.ts';
 
 describe.skipIf(missing('newest-node'))("linlab installed with the README's pnpm command", () => {
   const project = new Project('module', NEWEST_NODE);

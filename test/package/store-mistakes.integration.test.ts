@@ -3,8 +3,8 @@
 import { readdirSync } from 'node:fs';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';
-import { Project } from './project.ts';
-import { tarballs } from './tarballs.ts';
+import { Project } from '../support/project.ts';
+import { tarballs } from '../support/tarballs.ts';
 
 const project = new Project('module');
 beforeAll(async () => project.install((await tarballs()).linlab));

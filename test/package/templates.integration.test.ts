@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { TEMPLATES } from '../../src/cli/arguments/templates.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
-import { installOffline } from '../docs/install.ts';
-import { Project } from './project.ts';
-import { CHECKOUT } from './tarballs.ts';
+import { installOffline } from '../support/offline-install.ts';
+import { Project } from '../support/project.ts';
+import { CHECKOUT } from '../support/tarballs.ts';
 
 const project = new Project('commonjs');
 const cli = createCliHarness();

@@ -8,8 +8,8 @@ import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports
 import { buildRunView } from './with-plugin.ts';
 import { HIDDEN_BY_DEFAULT } from '../../src/report/view/message-filter.ts';
 import type { MessageView } from '../../src/report/view/run-view.ts';
-import type { PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import type { PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { memoize } from './memoize.ts';
 import { openDrawer } from './drawers.ts';
 import {
@@ -19,7 +19,7 @@ import {
   mixedFaultScenario,
   createUndecidedRun,
 } from './records.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { NO_STATISTICS } from './statistics.ts';
 
 const isChromiumMissing = missing('chromium');

@@ -13,7 +13,7 @@ import { renderCampaignReport } from '../../src/builtin/reports.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { LOST_WRITE, simulateRecord, STALE_READ } from './records.ts';
 import { createReportOptions } from './observed-runs.ts';
-import { sharedFixture } from '../setup/shared-fixture.ts';
+import { sharedFixture } from '../support/shared-fixture.ts';
 
 /** Text that corrupts HTML, SVG, CSV and Markdown output unless it is escaped. */
 export const INJECTION_TEXT = `=1+1 </td></text><img src=x onerror="document.title='broken'"> "a",'b' \`c\` | [d](e)`;

@@ -3,10 +3,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderRunReport } from '../../src/builtin/reports.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { getPassingCampaign, renderCampaignWithFindings } from './campaigns.ts';
-import type { PageOpener } from './chromium.ts';
-import { createPageOpener, isLeftOf } from './chromium.ts';
+import type { PageOpener } from '../support/chromium.ts';
+import { createPageOpener, isLeftOf } from '../support/chromium.ts';
 import { simulateRecord, STALE_READ } from './records.ts';
 
 const INITIAL = { keepInitialView: true, height: 600 };

@@ -1,8 +1,8 @@
 // Tests the size and speed limits that the large-report benchmark enforces.
 
 import { describe, expect, it } from 'vitest';
-import { largeRun } from '../bench/large-run.ts';
-import { findLimitViolations, LIMITS } from '../bench/report-limits.ts';
+import { largeRun } from '../../bench/large-run.ts';
+import { findLimitViolations, LIMITS } from '../../bench/report-limits.ts';
 
 const AT_LIMITS = { bytes: LIMITS.bytes, firstPictureMs: LIMITS.firstPictureMs };
 

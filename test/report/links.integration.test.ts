@@ -6,13 +6,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
 import { renderRunReport } from '../../src/builtin/reports.ts';
 import { buildRunView } from './with-plugin.ts';
-import { largeRun } from '../bench/large-run.ts';
-import type { PageOptions, PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import { largeRun } from '../../bench/large-run.ts';
+import type { PageOptions, PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { memoize } from './memoize.ts';
 import { simulateRecord, STALE_READ, mixedFaultScenario } from './records.ts';
 import { createReportOptions } from './observed-runs.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const REPORT_OPTIONS = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const renderCached = memoize((runRecord: RunRecord) => renderRunReport(runRecord, REPORT_OPTIONS));

@@ -6,7 +6,7 @@ import { renderMutationReport } from '../../src/report/report.ts';
 import { parseMutationBenchmark } from '../../src/schemas/mutation-benchmark.ts';
 
 it('the badge reports false positives even when every mutant was found', async () => {
-  const json = readFileSync(new URL('../bench/zoo.json', import.meta.url), 'utf8');
+  const json = readFileSync(new URL('../../bench/zoo.json', import.meta.url), 'utf8');
   const benchmark = parseMutationBenchmark(json, 'zoo.json');
   const rows = benchmark.rows
     .filter(({ cases }) => cases.median !== null)

@@ -8,7 +8,7 @@ import { checkable, readHistory } from 'linlab/porcupine/formats';
 import { renderPage } from 'linlab/porcupine/page';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import type { CampaignSummary } from '../../src/report/report.ts';
 import {
   campaignTables,
@@ -35,16 +35,16 @@ import {
   createUndecidedRun,
 } from './records.ts';
 import { findAxeViolations, findAxeViolationsInBothThemes } from './axe.ts';
-import type { PageOptions, PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import type { PageOptions, PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { memoize } from './memoize.ts';
 import { createReportOptions } from './observed-runs.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
 
 const REPORT_OPTIONS = { command: 'npx linlab run --seed 1', version: '0.1.0' };
-const BENCHMARK_FILE = new URL('../bench/zoo.json', import.meta.url);
+const BENCHMARK_FILE = new URL('../../bench/zoo.json', import.meta.url);
 
 let pages: PageOpener;
 let firstCampaign: CampaignSummary;

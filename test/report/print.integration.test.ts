@@ -5,14 +5,14 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runs } from '../../checker/test/trust/runs.ts';
+import { runs } from '../support/runs.ts';
 import { renderMutationReport } from '../../src/report/report.ts';
 import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { parseMutationBenchmark } from '../../src/schemas/mutation-benchmark.ts';
 import { findAxeViolations } from './axe.ts';
 import { getPassingCampaign, renderCampaignWithFindings } from './campaigns.ts';
-import type { PageOptions, PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import type { PageOptions, PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { memoize } from './memoize.ts';
 import {
   corruptRunData,
@@ -23,7 +23,7 @@ import {
   createUndecidedRun,
 } from './records.ts';
 import { createReportOptions } from './observed-runs.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
 const REPORT_OPTIONS = { command: 'npx linlab run --seed 1', version: '0.1.0' };
@@ -31,7 +31,7 @@ const REPORT_OPTIONS = { command: 'npx linlab run --seed 1', version: '0.1.0' };
 const PAPER_WIDTH = Math.floor(((210 - 2 * 12) / 25.4) * 96);
 
 const renderBenchmarkPage = (): Promise<string> => {
-  const file = new URL('../bench/zoo.json', import.meta.url);
+  const file = new URL('../../bench/zoo.json', import.meta.url);
   const benchmark = parseMutationBenchmark(readFileSync(file, 'utf8'), 'zoo.json');
   return renderMutationReport({
     zoo: benchmark,

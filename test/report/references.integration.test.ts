@@ -1,11 +1,11 @@
 // Visual regression tests that compare report pages with the screenshots in references/.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import type { PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { compareWithReference, SCREENSHOT_OPTIONS } from './screenshots.ts';
 import { REFERENCE_PAGES } from './reference-pages.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
 

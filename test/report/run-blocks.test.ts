@@ -22,7 +22,7 @@ import {
 } from '../../src/report/view/run-blocks.ts';
 import { encodeColumns, decodeRows } from '../../src/report/view/column-encoding.ts';
 import type { RunView } from '../../src/report/view/run-view.ts';
-import { largeRun } from '../bench/large-run.ts';
+import { largeRun } from '../../bench/large-run.ts';
 import { simulateRecord, RECONFIGURATION, mixedFaultScenario } from './records.ts';
 
 const DISPLAY_OPTIONS: DisplayOptions = {

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import pixelmatch from 'pixelmatch';
 import { PNG } from 'pngjs';
-import type { PageOptions } from './chromium.ts';
+import type { PageOptions } from '../support/chromium.ts';
 
 const shouldUpdate = process.env['LINLAB_REFERENCES'] === 'renew';
 const REFERENCES_DIR = fileURLToPath(new URL('references', import.meta.url));

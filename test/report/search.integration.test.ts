@@ -7,12 +7,12 @@ import { renderRunReport } from '../../src/builtin/reports.ts';
 import { buildRunView } from './with-plugin.ts';
 import type { OperationView } from '../../src/report/view/run-view.ts';
 import { findAxeViolations } from './axe.ts';
-import type { PageOptions, PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import type { PageOptions, PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { memoize } from './memoize.ts';
 import { openDrawer } from './drawers.ts';
 import { simulateRecord, STALE_READ, mixedFaultScenario } from './records.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const REPORT_OPTIONS = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const renderCached = memoize((run: RunRecord) => renderRunReport(run, REPORT_OPTIONS));

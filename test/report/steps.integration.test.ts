@@ -9,10 +9,10 @@ import { renderRunReport } from '../../src/builtin/reports.ts';
 import { createRunWithTwoViolations, LOST_WRITE, simulateRecord, STALE_READ } from './records.ts';
 import { simulateStepLogs, createReportOptions } from './observed-runs.ts';
 import { findAxeViolationsInBothThemes } from './axe.ts';
-import type { PageOptions, PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import type { PageOptions, PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { memoize } from './memoize.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
 

@@ -25,7 +25,7 @@ import {
   mixedFaultScenario,
 } from './records.ts';
 import { simulateStepLogs } from './observed-runs.ts';
-import { sampleOf } from '../../checker/test/trust/runs.ts';
+import { sampleOf } from '../support/runs.ts';
 import { processName, requestName } from '../../src/kvpaxos/report/narrative/names.ts';
 
 const CORRECT_CODE = CORRECT_STORE.code;

@@ -9,13 +9,13 @@ import { renderRunReport } from '../../src/builtin/reports.ts';
 import { buildRunView } from './with-plugin.ts';
 import { HIDDEN_BY_DEFAULT, isLost } from '../../src/report/view/message-filter.ts';
 import { findAxeViolations } from './axe.ts';
-import type { PageOpener } from './chromium.ts';
-import { createPageOpener } from './chromium.ts';
+import type { PageOpener } from '../support/chromium.ts';
+import { createPageOpener } from '../support/chromium.ts';
 import { openDrawer } from './drawers.ts';
 import { memoize } from './memoize.ts';
 import { simulateRecord, mixedFaultScenario } from './records.ts';
 import { findOverflowingElements } from './overflow.ts';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
 const mixedFaultRun = simulateRecord(mixedFaultScenario(3, 5), null);

@@ -6,7 +6,7 @@ import type { Plugin } from 'esbuild';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestProject } from 'vitest/node';
-import { withoutImpliedImports } from './implied-imports.ts';
+import { withoutImpliedImports } from '../../tools/implied-imports.ts';
 import { PROGRAMS_ENV } from './own-program.ts';
 import { testSourcesPlugin, compileSources, ROOT, STAND_INS } from './sources.ts';
 

@@ -1,6 +1,6 @@
 import type { TestModule } from 'vitest/node';
 import { DefaultReporter } from 'vitest/node';
-import { missingInThisRun } from './prerequisites.ts';
+import { missingInThisRun } from '../support/prerequisites.ts';
 
 const PROGRESS_INTERVAL_MS = 30_000;
 

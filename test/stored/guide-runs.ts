@@ -1,7 +1,7 @@
 // Lists how guides.integration.test.ts runs the programs of the 0.8.0 manual, and which of them need an
 // upgrade step.
 
-import type { Prerequisite } from '../setup/prerequisites.ts';
+import type { Prerequisite } from '../support/prerequisites.ts';
 
 export interface UpgradeStep {
   /** The step in CHANGELOG.md that tells users to make this edit. */

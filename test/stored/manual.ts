@@ -1,7 +1,7 @@
 // Extracts programs, options and flags from the Markdown pages of a stored manual.
 
 import ts from 'typescript';
-import { CODE_BLOCK } from '../docs/markdown.ts';
+import { CODE_BLOCK } from '../support/markdown.ts';
 
 interface Block {
   readonly marker: string;

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runInProcess } from '../../checker/test/cli/run.ts';
+import { runInProcess } from '../support/checker-cli.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { ROOT } from '../cli/child-processes.ts';
 import { raceCache } from './programs/race.ts';

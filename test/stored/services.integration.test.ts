@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { missing } from '../setup/prerequisites.ts';
+import { missing } from '../support/prerequisites.ts';
 import { raceCounter } from './programs/services.ts';
 import { newFolder, releasesWith, unpack } from './releases.ts';
 import { SERVICES } from './services.ts';

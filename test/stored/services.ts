@@ -3,8 +3,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestServer } from '../../checker/test/race/services/servers.ts';
-import { startPostgres, startRedis } from '../../checker/test/race/services/servers.ts';
+import type { TestServer } from '../support/database-servers.ts';
+import { startPostgres, startRedis } from '../support/database-servers.ts';
 
 async function createDirectory(): Promise<TestServer> {
   const url = await mkdtemp(join(tmpdir(), 'linlab-stored-'));

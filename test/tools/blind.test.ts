@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import { findSystem } from '../../src/kvpaxos/testing/registry.ts';
-import { blindReport, shuffledScenarios } from './blind.ts';
+import { blindReport, shuffledScenarios } from '../../tools/blind.ts';
 
 /**
  * Returns the strings that would identify a mutant: its name, its descriptions and the rules it

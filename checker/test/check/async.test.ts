@@ -13,7 +13,8 @@ import type { CounterOutput } from '../../src/models/counter.ts';
 import { parseKv } from '../notation.ts';
 import { kvInputs } from '../inputs.ts';
 import { sequentialKv } from '../oracle.ts';
-import { generateHistory, seededRandom } from '../trust/random.ts';
+import { generateHistory } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 
 /**
  * Builds a history that needs an exponential search: concurrent adds of powers of three, and a read

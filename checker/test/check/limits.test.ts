@@ -9,7 +9,8 @@ import type { CheckProgress } from '../../src/result.ts';
 import type { KvInput, KvOutput, Model, Operation } from '../../src/index.ts';
 import type { MonitorResult } from '../../src/monitors/monitor.ts';
 import { parseKv } from '../notation.ts';
-import { withoutHooks, withoutMonitor } from '../trust/compare-with-oracle.ts';
+import { withoutMonitor } from '../trust/compare-with-oracle.ts';
+import { withoutHooks } from '../../../test/support/without-hooks.ts';
 
 type KvOperations = readonly Operation<KvInput, KvOutput>[];
 

@@ -19,9 +19,10 @@ import type {
 import { buildTimeline } from '../../src/timeline.ts';
 import { isLinearizable, sequentialCounter, sequentialMultiRegister } from '../oracle.ts';
 import type { RandomInt } from '../inputs.ts';
-import { corruptHistory, generateHistory, seededRandom, simulateClients } from '../trust/random.ts';
+import { corruptHistory, generateHistory, simulateClients } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { subjects } from '../trust/subjects.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

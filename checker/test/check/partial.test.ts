@@ -11,7 +11,7 @@ import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
 import { casInput, history } from '../arbitrary.ts';
 import { parseKv } from '../notation.ts';
 import { sequentialCas } from '../oracle.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 /** Returns, for each operation, the length of the longest legal prefix that contains it, or 0. */
 function longestByBruteForce<S, I, O>(

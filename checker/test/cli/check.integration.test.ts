@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync, inflateRawSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseJsonOutput, run } from './run.ts';
+import { parseJsonOutput, run } from '../../../test/support/checker-cli.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'porcupine-ts-'));
 afterAll(() => rmSync(directory, { recursive: true }));

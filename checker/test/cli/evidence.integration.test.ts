@@ -4,7 +4,7 @@
  */
 
 import { expect, it } from 'vitest';
-import { parseJsonOutput, run, runInProcess } from './run.ts';
+import { parseJsonOutput, run, runInProcess } from '../../../test/support/checker-cli.ts';
 
 const twoWrites = (end: string): string =>
   `0 :invoke :write 1\n1 :invoke :write 2\n0 :${end} :write 1\n1 :${end} :write 2\n`;

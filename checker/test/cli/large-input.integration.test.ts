@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
-import { parseJsonOutput, run } from './run.ts';
+import { parseJsonOutput, run } from '../../../test/support/checker-cli.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'large-input-'));
 afterAll(() => rmSync(directory, { recursive: true }));

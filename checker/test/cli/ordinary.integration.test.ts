@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { parseJsonOutput, run } from './run.ts';
+import { parseJsonOutput, run } from '../../../test/support/checker-cli.ts';
 
 /** Converts sequential operations, written as `process outcome f value [final]`, to EDN. */
 function toEdn(...operations: readonly string[]): string {

@@ -6,7 +6,12 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import type { Io } from '../../src/cli/io.ts';
 import { main } from '../../src/cli/main.ts';
-import { HOSTILE_TEXT, HOSTILE_LINE, findControlSequences, READABLE } from '../hostile-text.ts';
+import {
+  HOSTILE_TEXT,
+  HOSTILE_LINE,
+  findControlSequences,
+  READABLE,
+} from '../../../test/support/hostile-text.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'porcupine-ts-escaping-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { recordedDir } from '../recorded.ts';
-import { runInProcess } from './run.ts';
+import { runInProcess } from '../../../test/support/checker-cli.ts';
 
 interface Row {
   readonly file: string;

@@ -13,7 +13,8 @@ import type { SetOutput } from '../../src/models/set.ts';
 import { parseKv } from '../notation.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { Sequential } from '../oracle.ts';
-import { generateHistory, seededRandom } from '../trust/random.ts';
+import { generateHistory } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import type { HasKind, Subject } from '../trust/subjects.ts';
 import { subjects } from '../trust/subjects.ts';
 

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { checkable } from '../../src/formats/index.ts';
 import { checkOperations, explain } from '../../src/index.ts';
 import { expectedVerdicts, filesIn, recordedDir, recordedHistory } from '../recorded.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { relax } from './verify-explanations.ts';
 
 /** The number of non-linearizable histories in each directory. */

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { subjects } from '../trust/subjects.ts';
 import { verifyExplanations } from './verify-explanations.ts';
 

@@ -9,7 +9,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { subjects } from '../trust/subjects.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { verifyExplanations } from './verify-explanations.ts';
 
 const RUNS = runs(500);

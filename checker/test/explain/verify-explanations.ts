@@ -12,7 +12,8 @@ import type { CoreView } from '../../src/explain/view.ts';
 import type { Model, Operation } from '../../src/index.ts';
 import type { RandomInt } from '../inputs.ts';
 import { isLinearizable } from '../oracle.ts';
-import { generateHistory, seededRandom } from '../trust/random.ts';
+import { generateHistory } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import type { HasKind, Subject } from '../trust/subjects.ts';
 
 export interface Tally {

@@ -5,8 +5,8 @@
 import { expect, it } from 'vitest';
 import { createRandomInt } from '../generate/random.ts';
 import type { RandomInt } from '../generate/random.ts';
-import { runs } from '../trust/runs.ts';
-import { call, rows, table, verdictOf } from './verdict.ts';
+import { runs } from '../../../test/support/runs.ts';
+import { call, rows, table, verdictOf } from '../../../test/support/history-text.ts';
 
 interface Step {
   readonly isWrite: boolean;

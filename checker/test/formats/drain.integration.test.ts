@@ -4,8 +4,8 @@
 
 import { expect, it } from 'vitest';
 import { createRandomInt } from '../generate/random.ts';
-import { runs } from '../trust/runs.ts';
-import { call, verdictOf } from './verdict.ts';
+import { runs } from '../../../test/support/runs.ts';
+import { call, verdictOf } from '../../../test/support/history-text.ts';
 
 /** Returns the events, and the elements that remain. A drain takes one element at a time. */
 function execute(seed: number, hasTimeouts: boolean): { text: string; queue: number[] } {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { parseOutcomes } from '../../src/formats/index.ts';
-import { call, reasonOf, rows, table, verdictOf } from './verdict.ts';
+import { call, reasonOf, rows, table, verdictOf } from '../../../test/support/history-text.ts';
 
 const events = (...list: [f: string, value: unknown, response?: object][]): string =>
   JSON.stringify(

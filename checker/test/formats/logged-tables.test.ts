@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { checkFile, explainFile, readHistory } from '../../src/formats/index.ts';
-import { reasonOf, rows, verdictOf } from './verdict.ts';
+import { reasonOf, rows, verdictOf } from '../../../test/support/history-text.ts';
 
 it.each([
   ['a', 'linearizable'],

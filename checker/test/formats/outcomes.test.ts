@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkTransactionText } from '../../src/formats/verdict/check-stream.ts';
 import { parseOutcomes, readHistory } from '../../src/formats/index.ts';
-import { call, rows, table, verdictOf } from './verdict.ts';
+import { call, rows, table, verdictOf } from '../../../test/support/history-text.ts';
 
 const lostPut = (columns: string, put: string, get: string): string =>
   table(columns, `put,x,a,${put}`, `get,x,,${get}`);

@@ -11,7 +11,7 @@ import {
   DESCRIPTIVE_SUFFIXES,
 } from '../../src/formats/operations/keys.ts';
 import { checkWithin } from '../../src/formats/verdict/check-file.ts';
-import { reasonOf, rows, verdictOf } from './verdict.ts';
+import { reasonOf, rows, verdictOf } from '../../../test/support/history-text.ts';
 
 type Step = readonly [f: string, object: string, value: number];
 

@@ -10,7 +10,7 @@ import {
 } from '../../src/formats/index.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
 import { checkTransactionText } from '../../src/formats/verdict/check-stream.ts';
-import { call, reasonOf, table, verdictOf } from './verdict.ts';
+import { call, reasonOf, table, verdictOf } from '../../../test/support/history-text.ts';
 
 const WRITTEN = call(0, 'write', '3') + call(0, 'read', 'nil', '3');
 const NIL_READ = call(0, 'read', 'nil');

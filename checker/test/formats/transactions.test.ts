@@ -12,7 +12,7 @@ import type { Operation } from '../../src/index.ts';
 import { history } from '../arbitrary.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { Sequential } from '../oracle.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 type Step = readonly [f: 'r' | 'w', key: number, value: number | null];
 type Cells = readonly (number | null)[];

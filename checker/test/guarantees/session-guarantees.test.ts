@@ -8,7 +8,7 @@ import { checkSequential, checkSessionGuarantees, kvModel } from '../../src/inde
 import { SESSION_GUARANTEES } from '../../src/guarantees/guarantee.ts';
 import type { KvInput } from '../../src/index.ts';
 import type { SessionGuarantee } from '../../src/guarantees/guarantee.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { sessionHistory } from './random-history.ts';
 import { holdTogether } from './oracle.ts';
 import type { KvOperation } from './notation.ts';

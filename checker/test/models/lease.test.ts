@@ -11,8 +11,8 @@ import type { LeaseInput, Operation } from '../../src/index.ts';
 import type { MutexOutput } from '../../src/models/mutex.ts';
 import { pick } from '../inputs.ts';
 import type { RandomInt } from '../inputs.ts';
-import { seededRandom } from '../trust/random.ts';
-import { runs } from '../trust/runs.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 type LeaseOperation = Operation<LeaseInput, MutexOutput>;
 

@@ -22,7 +22,7 @@ import { sequentialMutex } from '../oracle.ts';
 import { mutexInputs } from '../inputs.ts';
 import type { RandomInt } from '../inputs.ts';
 import { compareWithOracle } from '../monitors/queue-set-helpers.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { sequentialCommits } from './maps.ts';
 
 type Registers = Readonly<Record<string, Scalar | null>>;

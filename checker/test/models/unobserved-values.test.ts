@@ -18,8 +18,9 @@ import {
 import type { KvCommitsOutput } from '../../src/models/kv-commits.ts';
 import type { KvExpiringInput, Model, Operation } from '../../src/index.ts';
 import { isLinearizable, sequentialVersions } from '../oracle.ts';
-import { generateHistory, simulateClients, seededRandom } from '../trust/random.ts';
-import { runs } from '../trust/runs.ts';
+import { generateHistory, simulateClients } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { mapInputs, sequentialCommits } from './maps.ts';
 
 type MapModel = Model<unknown, KvExpiringInput, KvCommitsOutput>;

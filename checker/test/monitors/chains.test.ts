@@ -17,8 +17,8 @@ import {
 } from '../../src/monitors/chains.ts';
 import type { ChainPart, ChainColumns } from '../../src/monitors/chains.ts';
 import type { RandomInt } from '../inputs.ts';
-import { seededRandom } from '../trust/random.ts';
-import { runs } from '../trust/runs.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 interface Item {
   readonly role: number;

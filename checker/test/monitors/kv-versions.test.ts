@@ -8,7 +8,7 @@ import { ILLEGAL, UNKNOWN, checkOperations, versionedKv, verifyWitness } from '.
 import type { KvInput } from '../../src/index.ts';
 import type { Versioned, VersionedOutput } from '../../src/models/kv-versions.ts';
 import { isLinearizable } from '../oracle.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import {
   compareWithOracle,
   runMonitor,

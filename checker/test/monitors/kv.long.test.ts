@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { kv, versionedKv } from '../../src/index.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { compareWithOracle } from './kv-helpers.ts';
 import { keyHistory, sequentialKey, sequentialVersions, versionedHistory } from './kv-histories.ts';
 

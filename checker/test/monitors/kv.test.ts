@@ -12,7 +12,7 @@ import type { CompletedOperation } from '../../src/history.ts';
 import type { KvInput } from '../../src/index.ts';
 import { isLinearizable } from '../oracle.ts';
 import { kvText, linHist, linHistKv, linHistNames, recordedDir } from '../recorded.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import {
   compareWithOracle,
   runMonitor,

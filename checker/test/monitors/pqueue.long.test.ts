@@ -1,7 +1,7 @@
 /** Tests the priority queue monitor on more and longer random histories than the unit tests. */
 
 import { describe, expect, it } from 'vitest';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import {
   compareWithPendingRemovals,
   compareWithOracle,

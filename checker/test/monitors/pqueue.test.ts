@@ -10,7 +10,7 @@ import { checkOperations, pqueue, verifyCertificate } from '../../src/index.ts';
 import type { CompletedOperation } from '../../src/history.ts';
 import type { Operation, PqueueInput } from '../../src/index.ts';
 import type { PqueueOutput } from '../../src/models/pqueue.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import {
   compareWithPendingRemovals,
   compareWithOracle,

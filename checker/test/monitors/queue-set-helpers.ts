@@ -10,7 +10,8 @@ import { checkOperations, verifyCertificate } from '../../src/index.ts';
 import type { RandomInt, InputGenerator } from '../inputs.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { Sequential } from '../oracle.ts';
-import { generateHistory, seededRandom } from '../trust/random.ts';
+import { generateHistory } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import type { HasKind } from '../trust/subjects.ts';
 
 type Operations<I, O> = readonly Operation<I, O>[];

@@ -8,7 +8,7 @@ import type { Operation, QueueInput } from '../../src/index.ts';
 import type { QueueOutput } from '../../src/models/queue.ts';
 import { checkable } from '../../src/formats/index.ts';
 import { filesIn, recordedDir, recordedHistory } from '../recorded.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { compareWithOracle } from './queue-set-helpers.ts';
 import { queue } from './queue-set-subjects.ts';
 

@@ -15,7 +15,8 @@ import { registerMonitor } from '../../src/monitors/register.ts';
 import { buildTimeline } from '../../src/timeline.ts';
 import type { RandomInt, InputGenerator } from '../inputs.ts';
 import { isLinearizable, sequentialCas } from '../oracle.ts';
-import { generateHistory, seededRandom, shrinkHistory } from '../trust/random.ts';
+import { generateHistory, shrinkHistory } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 
 export type CasOperation = Operation<CasRegisterInput, CasRegisterOutput>;
 export type CasHistory = readonly CasOperation[];

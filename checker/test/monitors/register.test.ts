@@ -11,8 +11,9 @@ import { checkOperations } from '../../src/index.ts';
 import { casInputs } from '../inputs.ts';
 import { sequentialCas } from '../oracle.ts';
 import { linHist, linHistNames, linHistRegister, recordedDir } from '../recorded.ts';
-import { simulateClients, seededRandom } from '../trust/random.ts';
-import { runs } from '../trust/runs.ts';
+import { simulateClients } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { runs } from '../../../test/support/runs.ts';
 import {
   OPERATION_MIXES,
   compareWithOracle,

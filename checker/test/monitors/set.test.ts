@@ -9,7 +9,7 @@ import type { SetOutput } from '../../src/models/set.ts';
 import { checkable } from '../../src/formats/index.ts';
 import { filesIn, recordedDir, recordedHistory } from '../recorded.ts';
 import { setMonitor } from '../../src/monitors/set.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { compareWithOracle } from './queue-set-helpers.ts';
 import { set } from './queue-set-subjects.ts';
 

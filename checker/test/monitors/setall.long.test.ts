@@ -1,7 +1,7 @@
 /** Tests the grow-only set monitor on more and longer random histories than the unit tests. */
 
 import { expect, it } from 'vitest';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { compareWithOracle } from './queue-set-helpers.ts';
 import { setall } from './queue-set-subjects.ts';
 

@@ -10,7 +10,7 @@ import type { Operation, SetAllInput } from '../../src/index.ts';
 import type { SetAllOutput } from '../../src/models/setall.ts';
 import { checkable } from '../../src/formats/index.ts';
 import { filesIn, recordedDir, recordedHistory } from '../recorded.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { compareWithOracle } from './queue-set-helpers.ts';
 import { setall } from './queue-set-subjects.ts';
 

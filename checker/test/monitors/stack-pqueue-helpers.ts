@@ -26,9 +26,9 @@ import {
   corruptHistory,
   generateHistory,
   simulateClients,
-  seededRandom,
   shrinkHistory,
 } from '../trust/random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import type { HasKind } from '../trust/subjects.ts';
 
 export interface Tally {

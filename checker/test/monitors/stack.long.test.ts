@@ -1,7 +1,7 @@
 /** Tests the stack monitor on more and longer random histories than the unit tests. */
 
 import { describe, expect, it } from 'vitest';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import {
   compareWithPendingRemovals,
   compareWithOracle,

@@ -10,7 +10,7 @@ import { checkOperations, ILLEGAL, stack, verifyCertificate } from '../../src/in
 import type { Operation, StackInput } from '../../src/index.ts';
 import type { StackOutput } from '../../src/models/stack.ts';
 import type { StackState } from '../../src/models/stack.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import {
   compareWithPendingRemovals,
   compareWithOracle,

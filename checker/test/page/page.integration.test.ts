@@ -13,8 +13,8 @@ import { renderCoreDiagram } from '../../src/page/core-diagram.ts';
 import { renderPage } from '../../src/page/index.ts';
 import { clientSource } from '../../tools/page.mjs';
 import { parseKv } from '../notation.ts';
-import { missing } from '../../../test/setup/prerequisites.ts';
-import { closePages, isLeftOf, newPage } from '../../../test/report/chromium.ts';
+import { missing } from '../../../test/support/prerequisites.ts';
+import { closePages, isLeftOf, newPage } from '../../../test/support/chromium.ts';
 
 const skipped = missing('chromium');
 

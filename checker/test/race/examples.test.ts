@@ -4,7 +4,7 @@
 // @module-tag sampled
 
 import { describe, expect, it } from 'vitest';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import type { RaceResult } from '../../src/race/index.ts';
 import { RaceError } from '../../src/race/index.ts';
 import { SUBJECTS } from './subjects.ts';

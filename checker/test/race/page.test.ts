@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CachedStore, raceOf } from '../../examples/races/cache.ts';
 import { parseRaceFile } from '../../src/page/race-file.ts';
-import { runInProcess } from '../cli/run.ts';
+import { runInProcess } from '../../../test/support/checker-cli.ts';
 import { messageOf } from './message-of.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'race-page-'));

@@ -15,7 +15,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { race } from '../../src/race/index.ts';
 import type { Calls, ReferenceImplementation, RaceOptions, Slow } from '../../src/race/index.ts';
 import { filesIn, recordedDir } from '../recorded.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { messageOf } from './message-of.ts';
 
 type Subject = Record<string, (...args: unknown[]) => unknown>;

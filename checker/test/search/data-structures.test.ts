@@ -15,7 +15,7 @@ import {
   newConfigSet,
   resetConfigSet,
 } from '../../src/search/config-set.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 describe('sortedIndices', () => {
   it('sorts by key and breaks ties by index', () => {

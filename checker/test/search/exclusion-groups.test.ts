@@ -11,7 +11,7 @@ import { casRegister } from '../../src/index.ts';
 import type { CasRegisterInput, Operation } from '../../src/index.ts';
 import type { CasRegisterOutput } from '../../src/models/cas-register.ts';
 import { isLinearizable, sequentialCas } from '../oracle.ts';
-import { searchHistory, SEARCH_MODES } from './run-search.ts';
+import { searchHistory, SEARCH_MODES } from '../../../test/support/run-search.ts';
 
 type CasOperation = Operation<CasRegisterInput, CasRegisterOutput>;
 

@@ -3,7 +3,7 @@
 // @module-tag slow
 // @module-tag sampled
 
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { describePruning } from './pruning.ts';
 
 describePruning(runs(600));

@@ -21,7 +21,7 @@ import { mapInputs, sequentialCommits } from '../models/maps.ts';
 import { isLinearizable, sequentialKv } from '../oracle.ts';
 import type { Sequential } from '../oracle.ts';
 import { subjects } from '../trust/subjects.ts';
-import { searchHistory, SEARCH_MODES } from './run-search.ts';
+import { searchHistory, SEARCH_MODES } from '../../../test/support/run-search.ts';
 import { unpartitionedKv } from './unpartitioned-kv.ts';
 
 const HOOKS = ['isReadOnly', 'observes', 'overwrites', 'enables', 'excludes', 'commutes'] as const;

@@ -3,7 +3,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { printable } from '../../src/text/printable.ts';
-import { HOSTILE_TEXT, findControlSequences, READABLE } from '../hostile-text.ts';
+import {
+  HOSTILE_TEXT,
+  findControlSequences,
+  READABLE,
+} from '../../../test/support/hostile-text.ts';
 
 /** Generates strings from fragments of terminal escapes and CI commands. */
 const text = fc

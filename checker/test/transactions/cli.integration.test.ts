@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
-import { run } from '../cli/run.ts';
+import { run } from '../../../test/support/checker-cli.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'isolation-'));
 afterAll(() => rmSync(directory, { recursive: true }));

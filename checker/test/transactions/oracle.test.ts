@@ -7,7 +7,7 @@ import { ISOLATION_LEVELS } from '../../src/transactions/levels.ts';
 import { checkTransactions } from '../../src/index.ts';
 import { satisfies } from './oracle.ts';
 import { simulate } from './simulate.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 const HISTORIES = Number(process.env['ISOLATION_HISTORIES'] ?? runs(2_000));
 

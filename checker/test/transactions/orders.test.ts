@@ -10,7 +10,7 @@ import { createRng } from '../../src/race/engine/rng.ts';
 import { ORDER } from '../../src/transactions/graph.ts';
 import { hasExecution, isExecution } from '../../src/transactions/orders/replay.ts';
 import { readEvents } from '../../src/transactions/read-events.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { satisfies } from './oracle.ts';
 import { recordStore } from './snapshot-store.ts';
 

@@ -7,7 +7,7 @@ import { createRandomInt } from '../generate/random.ts';
 import { checkTransactions } from '../../src/index.ts';
 import type { MicroOperation } from '../../src/transactions/types.ts';
 import type { TransactionEvent } from '../../src/index.ts';
-import { runs } from '../trust/runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 
 const ORDERS = ['012', '021', '102', '120', '201', '210'];
 

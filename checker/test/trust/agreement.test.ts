@@ -8,7 +8,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { compareWithOracle, formatTally } from './compare-with-oracle.ts';
-import { runs } from './runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { subjects } from './subjects.ts';
 
 const RUNS = runs(6000);

@@ -16,8 +16,9 @@ import { isLinearizable } from '../oracle.ts';
 import type { RandomInt } from '../inputs.ts';
 import { makePending, shuffle, widenIntervals } from './transformations.ts';
 import type { Operations } from './transformations.ts';
-import { generateHistory, seededRandom, shrinkHistory } from './random.ts';
-import { runs } from './runs.ts';
+import { generateHistory, shrinkHistory } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { subjects } from './subjects.ts';
 import type { HasKind, Subject } from './subjects.ts';
 

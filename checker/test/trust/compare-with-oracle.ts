@@ -8,7 +8,9 @@ import { checkOperations, verifyCertificate, verifyWitness } from '../../src/ind
 import type { CheckResult, Model, Operation } from '../../src/index.ts';
 import { isLinearizable } from '../oracle.ts';
 import type { RandomInt } from '../inputs.ts';
-import { generateHistory, seededRandom, shrinkHistory } from './random.ts';
+import { generateHistory, shrinkHistory } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { withoutHooks } from '../../../test/support/without-hooks.ts';
 import type { HasKind, Subject } from './subjects.ts';
 
 export interface Tally {
@@ -24,22 +26,6 @@ export interface Tally {
 export function withoutMonitor<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
   const { monitor: _, ...searchOnlyModel } = model;
   return searchOnlyModel;
-}
-
-/**
- * Removes the model's monitor and pruning hooks. `partition` stays, because the model's state
- * describes only one partition.
- */
-export function withoutHooks<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
-  const { name, init, step, partition, equal, hash } = model;
-  return {
-    name,
-    init,
-    step,
-    ...(partition && { partition }),
-    ...(equal && { equal }),
-    ...(hash && { hash }),
-  };
 }
 
 /**

@@ -11,10 +11,12 @@ import { describe, expect, it } from 'vitest';
 import { checkOperations, verifyCertificate, verifyWitness } from '../../src/index.ts';
 import type { CheckResult, Model, Operation } from '../../src/index.ts';
 import type { InputGenerator } from '../inputs.ts';
-import { withoutHooks, withoutMonitor } from './compare-with-oracle.ts';
-import { corruptHistory, simulateClients, seededRandom } from './random.ts';
+import { withoutMonitor } from './compare-with-oracle.ts';
+import { withoutHooks } from '../../../test/support/without-hooks.ts';
+import { corruptHistory, simulateClients } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import type { RunShape } from './random.ts';
-import { runs as scaleRuns } from './runs.ts';
+import { runs as scaleRuns } from '../../../test/support/runs.ts';
 import { subjects } from './subjects.ts';
 import type { HasKind, Subject } from './subjects.ts';
 

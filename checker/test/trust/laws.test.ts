@@ -23,13 +23,9 @@ import {
   widenIntervals,
 } from './transformations.ts';
 import type { Renaming, Operations } from './transformations.ts';
-import {
-  generateHistory,
-  generateSequentialHistory,
-  seededRandom,
-  shrinkHistory,
-} from './random.ts';
-import { runs } from './runs.ts';
+import { generateHistory, generateSequentialHistory, shrinkHistory } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { subjects } from './subjects.ts';
 import type { HasKind, Subject } from './subjects.ts';
 

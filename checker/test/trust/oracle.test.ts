@@ -12,9 +12,9 @@ import {
   generateHistory,
   simulateClients,
   generateSequentialHistory,
-  seededRandom,
   shrinkHistory,
 } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { subjects } from './subjects.ts';
 import type { HasKind, Subject } from './subjects.ts';
 

@@ -14,10 +14,11 @@ import type { Peer } from '../../bench/peers.ts';
 import { checkOperations } from '../../src/index.ts';
 import type { Operation } from '../../src/index.ts';
 import type { InputGenerator } from '../inputs.ts';
-import { corruptHistory, generateHistory, simulateClients, seededRandom } from './random.ts';
+import { corruptHistory, generateHistory, simulateClients } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import { subjects } from './subjects.ts';
 import type { HasKind, Subject } from './subjects.ts';
-import { missing } from '../../../test/setup/prerequisites.ts';
+import { missing } from '../../../test/support/prerequisites.ts';
 
 const command = process.env['PORCUPINE'] ?? '';
 

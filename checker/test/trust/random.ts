@@ -11,18 +11,6 @@ import type { RandomInt, InputGenerator } from '../inputs.ts';
 import type { Sequential } from '../oracle.ts';
 import type { HasKind } from './subjects.ts';
 
-/** Creates a seeded PRNG: a Weyl sequence passed through the 32-bit finalizer of MurmurHash3. */
-export function seededRandom(seed: number): RandomInt {
-  let state = Math.imul(seed + 1, 0x9e3779b1);
-  return (end) => {
-    state = (state + 0x6d2b79f5) | 0;
-    let bits = state;
-    bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
-    bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);
-    return ((bits ^ (bits >>> 16)) >>> 0) % end;
-  };
-}
-
 /**
  * Generates a history of 4 to `count` operations, sorted by call time. It may contain a violation.
  */

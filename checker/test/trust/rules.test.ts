@@ -14,7 +14,8 @@ import type { Model, Operation } from '../../src/index.ts';
 import type { PartitionKey } from '../../src/model.ts';
 import type { RandomInt } from '../inputs.ts';
 import type { Sequential } from '../oracle.ts';
-import { generateHistory, seededRandom } from './random.ts';
+import { generateHistory } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
 import {
   CHAIN_RULES,
   CONTRADICTION_RULES,
@@ -23,7 +24,7 @@ import {
   STRICT_PREMISE_RULES,
   RULES,
 } from './rules.ts';
-import { runs } from './runs.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { subjects } from './subjects.ts';
 import type { HasKind, Subject } from './subjects.ts';
 

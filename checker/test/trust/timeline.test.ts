@@ -11,8 +11,9 @@ import type { HistoryEvent, Model, Operation } from '../../src/index.ts';
 import type { PartitionKey } from '../../src/model.ts';
 import { isPendingRead, buildTimeline } from '../../src/timeline.ts';
 import { shuffle } from './transformations.ts';
-import { generateHistory, simulateClients, seededRandom } from './random.ts';
-import { runs } from './runs.ts';
+import { generateHistory, simulateClients } from './random.ts';
+import { seededRandom } from '../../../test/support/seeded-random.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { subjects } from './subjects.ts';
 import type { HasKind, Subject } from './subjects.ts';
 

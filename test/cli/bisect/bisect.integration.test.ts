@@ -9,7 +9,7 @@ import { parseBisect } from '../../../src/schemas/output.ts';
 import type { CliResult } from '../cli-harness.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import { newRepository } from './repository.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const SCENARIO = join(ROOT, 'scenarios/mutants/no-dedup.json');

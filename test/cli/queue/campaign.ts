@@ -12,7 +12,7 @@ import { normalizeCampaign } from '../child-processes.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
 import { spawnWorker } from './workers.ts';
-import { sharedFixture } from '../../setup/shared-fixture.ts';
+import { sharedFixture } from '../../support/shared-fixture.ts';
 
 export const CASES = 50;
 export const CAMPAIGN = [

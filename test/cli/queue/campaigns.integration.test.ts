@@ -11,7 +11,7 @@ import {
   redis,
   startWorker,
 } from './campaign.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   it('gives the same result as one or two local workers', async () => {

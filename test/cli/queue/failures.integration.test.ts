@@ -16,7 +16,7 @@ import { parseJsonOutput, createCliHarness } from '../cli-harness.ts';
 import { ROOT, until } from '../child-processes.ts';
 import type { TestRedis } from './redis.ts';
 import { freePort, startRedis } from './redis.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const cli = createCliHarness();
 const remoteCli = createCliHarness();

@@ -11,7 +11,7 @@ import { normalizeCampaign, spawnLinlab, until } from '../child-processes.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
 import { spawnWorker } from './workers.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const KILL_EVERY_MS = 5_000;
 

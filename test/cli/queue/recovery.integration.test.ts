@@ -13,7 +13,7 @@ import {
   redis,
   startWorker,
 } from './campaign.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   it('counts every case exactly once when workers are killed', async () => {

@@ -7,7 +7,7 @@ import { spawnLinlab, until } from '../child-processes.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
 import { spawnWorker } from './workers.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const SYSTEM = resolve(import.meta.dirname, '../fixtures/short-cases.ts');
 const CAMPAIGN = ['run', '--system', SYSTEM, '--host', 'sim', '--cases', '20000', '--seed', '3'];

@@ -12,7 +12,7 @@ import { createCliHarness } from '../cli-harness.ts';
 import { until } from '../child-processes.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const cli = createCliHarness();
 const servers: TestRedis[] = [];

@@ -7,7 +7,7 @@ import { createCliHarness } from '../cli-harness.ts';
 import { spawnLinlab, until } from '../child-processes.ts';
 import { startRedis } from './redis.ts';
 import { spawnWorker } from './workers.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const HANGING_SYSTEM = resolve(import.meta.dirname, '../fixtures/hangs-in-worker.ts');
 

@@ -10,7 +10,7 @@ import type { ProcessHandle } from '../child-processes.ts';
 import { spawnLinlab, until } from '../child-processes.ts';
 import type { TestRedis } from './redis.ts';
 import { startRedis } from './redis.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const HANGING_SYSTEM = resolve(import.meta.dirname, '../fixtures/hangs-in-worker.ts');
 /** A generous timeout that only detects hangs. */

@@ -6,14 +6,14 @@ import { join, resolve } from 'node:path';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findAxeViolationsInBothThemes } from '../../report/axe.ts';
-import { closePages, newPage } from '../../report/chromium.ts';
+import { closePages, newPage } from '../../support/chromium.ts';
 import { findOverflowingElements } from '../../report/overflow.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import type { ProcessHandle } from '../child-processes.ts';
 import { spawnLinlab, until } from '../child-processes.ts';
 import type { TestServer } from './test-server.ts';
 import { addFailedCampaign, postForm, startTestServer, fetchCsrfToken } from './test-server.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
 const HANGING_SYSTEM = resolve(import.meta.dirname, '../fixtures/never-ends.ts');

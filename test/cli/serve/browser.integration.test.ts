@@ -6,14 +6,14 @@ import { join, resolve } from 'node:path';
 import { unzipSync } from 'fflate';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { PageOptions } from '../../report/chromium.ts';
-import { closePages, newPage } from '../../report/chromium.ts';
+import type { PageOptions } from '../../support/chromium.ts';
+import { closePages, newPage } from '../../support/chromium.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import type { ProcessHandle } from '../child-processes.ts';
 import { spawnLinlab } from '../child-processes.ts';
 import type { TestServer } from './test-server.ts';
 import { addFailedCampaign, startTestServer, fetchCsrfToken } from './test-server.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const isChromiumMissing = missing('chromium');
 const HANGING_SYSTEM = resolve(import.meta.dirname, '../fixtures/never-ends.ts');

@@ -10,9 +10,9 @@ import { listPage } from '../../../src/cli/serve/pages/list-page.ts';
 import { messagePage, replayPage } from '../../../src/cli/serve/pages/replay-page.ts';
 import type { ReplayState } from '../../../src/cli/serve/replays.ts';
 import type { LiveOutput } from '../../../src/schemas/live.ts';
-import { createPageOpener } from '../../report/chromium.ts';
+import { createPageOpener } from '../../support/chromium.ts';
 import { findOverflowingElements } from '../../report/overflow.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const LONG_WORD = 'x'.repeat(80);
 const timestamp = new Date(0);

@@ -19,7 +19,7 @@ import {
   startTestServer,
   fetchCsrfToken,
 } from './test-server.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const cli = createCliHarness();
 const HANGING_SYSTEM = resolve(import.meta.dirname, '../fixtures/never-ends.ts');

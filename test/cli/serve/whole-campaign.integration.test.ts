@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import { expectServedWhole, filesIn } from './whole-campaign.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ownProgram } from '../../../src/runner/workers/own-program.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { Deployment, PATIENT } from './deployment.ts';
 
 /** Every write to this device fails with ENOSPC. */

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import type { DevCluster } from './cli-harness.ts';
 import { createStoreCli, startDevCluster } from './cli-harness.ts';
 

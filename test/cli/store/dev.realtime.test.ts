@@ -4,11 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  HOSTILE_TEXT,
-  findControlSequences,
-  READABLE,
-} from '../../../checker/test/hostile-text.ts';
+import { HOSTILE_TEXT, findControlSequences, READABLE } from '../../support/hostile-text.ts';
 import { Dealer } from 'zeromq';
 import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import { connect, KvError } from '../../../src/kvpaxos/runtime/client/connect.ts';

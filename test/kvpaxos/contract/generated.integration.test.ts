@@ -9,7 +9,7 @@ import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/gene
 import { newGenerator } from '../plain-cases.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { CORRECT_STORE, findSystem } from '../../../src/kvpaxos/testing/registry.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 const CASES_UNMODIFIED = runs(160);
 const CASES_MUTANT = runs(40);

@@ -33,7 +33,7 @@ import type { Message } from '../../../src/kvpaxos/protocol/message.ts';
 import type { SnapshotChunk, SnapshotHeader } from '../../../src/kvpaxos/protocol/snapshot.ts';
 import { chunk, format, header, message, record } from './arbitrary.ts';
 import { SAMPLE_HEADER, SAMPLE_MESSAGES } from './samples.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 /** An encoder and a decoder, with an arbitrary that generates their values. */
 interface Codec<T> {

@@ -2,9 +2,9 @@
 // cannot observe.
 
 import { beforeAll, expect, it } from 'vitest';
-import type { Mutant } from '../../bench/protocol-mutants/mutant.ts';
-import { listMutants } from '../../bench/protocol-mutants/mutant.ts';
-import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
+import type { Mutant } from '../../../bench/protocol-mutants/mutant.ts';
+import { listMutants } from '../../../bench/protocol-mutants/mutant.ts';
+import { searchMutants } from '../../../bench/protocol-mutants/searcher.ts';
 
 const MUTATIONS = [
   ['books-right', 'paxos/acceptor.ts', 'if (previous !== undefined) ;'],

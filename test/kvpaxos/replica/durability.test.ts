@@ -13,7 +13,7 @@ import { formatBallot } from '../../../src/kvpaxos/protocol/ballot.ts';
 import type { PeerMessage } from '../../../src/kvpaxos/protocol/message.ts';
 import type { RecoveredRecord } from '../../../src/kvpaxos/protocol/record.ts';
 import type { Effect } from '../../../src/kvpaxos/replica/io.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 type Step = Extract<TraceEntry, { readonly kind: 'replica' }>;
 

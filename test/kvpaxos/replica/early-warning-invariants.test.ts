@@ -5,7 +5,7 @@
 // @module-tag sampled
 
 import { describe, expect, test } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { newGenerator } from '../plain-cases.ts';

@@ -20,7 +20,7 @@ import {
   observeStart,
 } from '../../../src/kvpaxos/replica/invariants.ts';
 import type { Effect } from '../../../src/kvpaxos/replica/io.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 const [r0, r1, r2] = [replicaId(0), replicaId(1), replicaId(2)];
 const ballot = (round: number, replica = r0) => ({ round, replica });

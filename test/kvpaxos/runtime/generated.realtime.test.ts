@@ -12,7 +12,7 @@ import { faultsOn, HostError } from '../../../src/lab/run/system.ts';
 import type { PlannedOperation, Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { SingleKeyOperation } from '../../../src/kvpaxos/kv/operation.ts';
 import { CORRECT_STORE, findSystem } from '../../../src/kvpaxos/testing/registry.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { ADD_SPARE, scenarioUntil } from '../testing/world/operator-scenarios.ts';
 
 const CASES = runs(40);

@@ -4,7 +4,7 @@
 // @module-tag sampled
 
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { invokeOk, WatchVerifier, Workload, waitUntil, ClusterHarness } from './cluster-harness.ts';
 
 /** These tests run in real time, so they take much longer on a loaded machine. */

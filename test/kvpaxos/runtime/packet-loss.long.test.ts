@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const UNSHARE_FLAGS = ['--map-root-user', '--net', '--mount'];
 const run = promisify(execFile);

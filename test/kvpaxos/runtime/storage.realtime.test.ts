@@ -9,7 +9,7 @@ import type { KvClient } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import { connect } from '../../../src/kvpaxos/runtime/client/connect.ts';
 import { spawnProgram } from '../../cli/child-processes.ts';
 import { freePort } from '../../cli/queue/redis.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const VALUE = 'v'.repeat(100_000);
 

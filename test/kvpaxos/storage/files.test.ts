@@ -20,7 +20,7 @@ import type { Fault, FaultyLayer } from './faulty-layer.ts';
 import { withFaultInjection } from './faulty-layer.ts';
 import type { RandomInt, MemoryLayer } from './memory-layer.ts';
 import { memoryLayer } from './memory-layer.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 const INITIAL_CONTENTS: InitialDiskContents = { records: [IDENTITY], snapshot: snapshotOf(1, 1) };
 const noLock = (): Promise<() => Promise<void>> => Promise.resolve(() => Promise.resolve());

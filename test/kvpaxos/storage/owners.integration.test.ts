@@ -11,7 +11,7 @@ import { formatFiles, openFiles } from '../../../src/kvpaxos/runtime/files/files
 import { slotAt } from '../../../src/kvpaxos/protocol/ids.ts';
 import type { InitialDiskContents } from '../../../src/kvpaxos/storage/disk.ts';
 import { IDENTITY } from './arbitrary.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const INITIAL_CONTENTS: InitialDiskContents = { records: [IDENTITY], snapshot: null };
 const SMALL_SEGMENTS = { segmentBytes: 8192 };

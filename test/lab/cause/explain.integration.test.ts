@@ -22,9 +22,9 @@ import { shrink } from '../../../src/lab/shrink/shrink.ts';
 import { loadShrinkOptions } from '../../../src/lab/shrink/system-options.ts';
 import { formatRun } from '../../../src/schemas/run.ts';
 import { findAxeViolationsInBothThemes } from '../../report/axe.ts';
-import { createPageOpener } from '../../report/chromium.ts';
+import { createPageOpener } from '../../support/chromium.ts';
 import { findOverflowingElements } from '../../report/overflow.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { scenarioWith } from '../../systems/simulated/systems.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 

@@ -13,8 +13,8 @@ import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { formatRun } from '../../../src/schemas/run.ts';
 import { findAxeViolationsInBothThemes } from '../../report/axe.ts';
-import { createPageOpener } from '../../report/chromium.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { createPageOpener } from '../../support/chromium.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { scenarioWith } from '../../systems/simulated/systems.ts';
 
 const cwd = realpathSync(mkdtempSync(`${tmpdir()}/linlab-facts-`));

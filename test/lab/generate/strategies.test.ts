@@ -12,7 +12,7 @@ import type { Strategy } from '../../../src/lab/generate/strategies.ts';
 import { hasTriggers, PORTFOLIO, STRATEGIES } from '../../../src/lab/generate/strategies.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { runs, sampleOf } from '../../../checker/test/trust/runs.ts';
+import { runs, sampleOf } from '../../support/runs.ts';
 
 const settings = { ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS };
 const CASES = 300;

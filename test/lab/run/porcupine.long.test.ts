@@ -12,7 +12,7 @@ import type { Peer } from '../../../checker/bench/peers.ts';
 import { startPorcupine } from '../../../checker/bench/peers.ts';
 import type { KvHistory } from './sampled-histories.ts';
 import { historiesOf, CLIENT_VISIBLE_MUTANTS } from './sampled-histories.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const command = process.env['PORCUPINE'] ?? '';
 const LIMIT_MS = 2000;

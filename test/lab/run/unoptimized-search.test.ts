@@ -6,8 +6,8 @@
 
 import { checkOperations, kvModel } from 'porcupine-ts';
 import { describe, expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
-import { withoutHooks } from '../../../checker/test/trust/compare-with-oracle.ts';
+import { runs } from '../../support/runs.ts';
+import { withoutHooks } from '../../support/without-hooks.ts';
 import { modelFor } from '../../../src/kvpaxos/kv/model.ts';
 import type { KvHistory } from './sampled-histories.ts';
 import { historiesOf, CLIENT_VISIBLE_MUTANTS } from './sampled-histories.ts';

@@ -11,7 +11,7 @@ import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import { readJson } from '../../../checker/src/text/json-parser.ts';
 import { anyScenario } from './arbitrary.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 /** Returns a deep copy with the keys of every object in reverse order. */
 function reverseKeys(value: unknown): unknown {

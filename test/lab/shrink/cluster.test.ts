@@ -15,7 +15,7 @@ import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { shrink } from '../../kvpaxos/store-shrinker.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 const EMPTY_SCENARIO: Scenario = {
   format: 'linlab/scenario@1',

@@ -9,7 +9,7 @@ import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { minimize } from 'linlab/porcupine/internal';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { partsOf, withParts } from '../../../src/lab/shrink/parts.ts';
 import { SHRINK_RUNS_MAX } from '../../../src/lab/shrink/shrink.ts';
 import { shrink } from '../../kvpaxos/store-shrinker.ts';

@@ -2,7 +2,7 @@
 // @module-tag sampled
 
 import { describe, expect, test } from 'vitest';
-import { runs, sampleOf } from '../../../checker/test/trust/runs.ts';
+import { runs, sampleOf } from '../../support/runs.ts';
 import type { FaultKind } from '../../../src/lab/faults/fault.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { simulate } from '../../../src/kvpaxos/testing/sim/simulate.ts';

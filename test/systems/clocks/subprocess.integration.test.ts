@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { describeLog } from '../../../src/systems/maelstrom/node-log.ts';
 import { createPipeSource } from '../../../src/systems/maelstrom/output-pipe.ts';
 import { Program, yieldToEventLoop } from '../../../src/systems/maelstrom/program.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const fixtures = join(import.meta.dirname, 'fixtures');
 const folder = mkdtempSync(join(tmpdir(), 'linlab-clocks-'));

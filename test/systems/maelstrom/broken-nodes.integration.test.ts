@@ -4,7 +4,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Finding } from '../../../src/lab/campaign/findings/finding-types.ts';
@@ -19,7 +19,7 @@ import {
   lacksInterpreter,
   fixtureSystem,
 } from './nodes.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 /** Each row has the node file, workload, faults, `--bug` value, and expected verdict or anomaly. */
 const BUGGY_NODES = [

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { linlabArgv } from '../../cli/child-processes.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { NODES_DIRECTORY, casesOf, fixtureSystem } from './nodes.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 
 describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', () => {
   const cli = createCliHarness();

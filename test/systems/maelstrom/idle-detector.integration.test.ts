@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { IdleDetector, canDetectIdle } from '../../../src/systems/maelstrom/idle-detector.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 /** A script with two threads that alternate, so that one of them is always runnable. */
 const ALTERNATING_THREADS = `

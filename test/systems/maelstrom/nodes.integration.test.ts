@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { operationsOf } from 'linlab/porcupine';
 import { expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { PROGRAMS_ENV } from '../../setup/own-program.ts';
@@ -20,7 +20,7 @@ import {
   fixtureSystem,
   NODES_DIRECTORY,
 } from './nodes.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const CORRECT_NODES = [
   ['../../../../examples/maelstrom-node.mjs', 'lin-kv', []],

@@ -15,7 +15,7 @@ import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { MaelstromOptions } from '../../../src/systems/maelstrom/command-line.ts';
 import { definitionOf } from '../../../src/systems/maelstrom/command-line.ts';
 import { maelstromSystem } from '../../../src/systems/maelstrom/system.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 export const lacksInterpreter = (file: string): boolean =>
   file.endsWith('.py') && missing('python');

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { compileKvpaxos } from './compiled-store.ts';
 import { casesOf, firstFailure, fixtureSystem } from './nodes.ts';
 

@@ -3,8 +3,8 @@
 // @module-tag sampled
 
 import { afterAll, expect, it } from 'vitest';
-import { deepOnly } from '../../../checker/test/trust/runs.ts';
-import { runInProcess } from '../../../checker/test/cli/run.ts';
+import { deepOnly } from '../../support/runs.ts';
+import { runInProcess } from '../../support/checker-cli.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { NODES_DIRECTORY } from './nodes.ts';
 

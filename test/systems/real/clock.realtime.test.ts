@@ -13,7 +13,7 @@ import { fallbackFolder, prepareFaketime } from '../../../src/platform/faketime.
 import { Watchdog } from '../../../src/platform/watchdog.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
 import { during, get, scenario, STORE } from '../server/store.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const SERVER = `${import.meta.dirname}/fixtures/clock-server.mjs`;
 

@@ -12,7 +12,7 @@ import { startRealCluster } from '../../../src/systems/real/starter.ts';
 import { FuseDisks } from '../../../src/systems/real/fuse/disks.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
 import { during, get, executeAndCheck, put, scenario, STORE } from '../server/store.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 // Point TMPDIR at a symbolic link, as it is on some machines.
 const scratch = mkdtempSync(join(tmpdir(), 'linlab disks-'));

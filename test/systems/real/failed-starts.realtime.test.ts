@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { ClusterNode } from '../../../src/systems/server/definition.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { programWith } from '../simulated/programs.ts';
 import { during, get, scenario } from '../server/store.ts';
 import { durable } from '../simulated/systems.ts';

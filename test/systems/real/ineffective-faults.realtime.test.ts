@@ -7,7 +7,7 @@ import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { runRecord } from '../../../src/lab/run/record.ts';
 import type { ProcessDefinition } from '../../../src/systems/server/definition.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { during, put, scenario, STORE } from '../server/store.ts';
 
 const PERIOD = { atMs: 0, forMs: 20 };

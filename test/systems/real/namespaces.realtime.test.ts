@@ -9,7 +9,7 @@ import type { Cluster } from '../../../src/systems/server/cluster.ts';
 import { startRealCluster } from '../../../src/systems/real/starter.ts';
 import type { ProcessDefinition } from '../../../src/systems/server/definition.ts';
 import { STORE } from '../server/store.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const NODES: ProcessDefinition = {
   ...STORE,

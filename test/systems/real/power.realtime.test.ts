@@ -8,14 +8,14 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { FileContent } from '../../../src/systems/server/disk/content.ts';
 import { FuseDisks } from '../../../src/systems/real/fuse/disks.ts';
 import { processSystem } from '../../../src/systems/real/system.ts';
 import { command, during, get, executeAndCheck, put, scenario, STORE } from '../server/store.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const lacksFuse = missing('fuse');
 

@@ -11,7 +11,7 @@ import { Program as MaelstromProgram } from '../../../src/systems/maelstrom/prog
 import { Watchdog } from '../../../src/platform/watchdog.ts';
 import { readProc } from '../../../src/platform/proc.ts';
 import { Program } from '../../../src/systems/real/program.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 /** A command that prints its pid, then closes its output streams and clears its environment. */
 const SERVER = `sh -c 'echo $$; exec env -i sleep 300 >&- 2>&-'`;

@@ -15,7 +15,7 @@ import { claimPorts, HOST } from '../../../src/platform/ports.ts';
 import type { Program } from '../../../src/systems/real/program.ts';
 import { Relay } from '../../../src/systems/shared/relay.ts';
 import { STORE } from '../server/store.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 const shouldSkip = missing('proc', 'util-linux');
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { checkRun } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { agents, durable, scenarioWith } from '../simulated/systems.ts';
 
 /** Spans order the operations and faults, whatever the speed of the machine. */

@@ -8,7 +8,7 @@ import type { RunningSystem, SystemUnderTest } from '../../../src/lab/run/system
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { executeAndCheck, clientStep, scenario } from '../server/store.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 let running: RunningSystem | null = null;
 afterEach(async () => {

@@ -9,7 +9,7 @@ import { describeUnapplied } from '../../../src/lab/narrative/unapplied.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { FuseDisks } from '../../../src/systems/real/fuse/disks.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import {
   EXPERIMENTS,
   journal,

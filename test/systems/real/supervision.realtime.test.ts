@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { runCampaign } from '../../../src/index.ts';
 import { describePartialPass } from '../../../src/lab/campaign/verdict.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';
 
 describe.skipIf(missing('fuse'))('on a disk that loses power', () => {

@@ -10,7 +10,7 @@ import { parseGo } from '../../../src/systems/real/threads/stacks.ts';
 import type { ProcessDefinition } from '../../../src/systems/server/definition.ts';
 import { withFollowUps } from '../../../src/systems/server/rules/follow-up.ts';
 import { createCliHarness, parseJsonOutput } from '../../cli/cli-harness.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { get, put, scenario, STORE } from '../server/store.ts';
 
 const cwd = `${import.meta.dirname}/fixtures/stuck`;

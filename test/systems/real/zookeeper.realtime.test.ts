@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { parseScenario, runCampaign } from '../../../src/index.ts';
 import { replayScenario } from '../../../src/lab/replay/replay.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

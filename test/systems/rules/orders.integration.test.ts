@@ -8,7 +8,7 @@ import { system } from '../../../examples/orders.ts';
 import { defineSystem, testSystem } from '../../../src/index.ts';
 import { executeOnce } from '../../../src/lab/replay/execute.ts';
 import { verdictSentence } from '../../../src/report/verdict.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { scenarioWith } from '../simulated/systems.ts';
 
 const place = { kind: 'place', cart: 'a', afterMs: 10 };

@@ -4,7 +4,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { createRandom } from '../../../src/systems/server/disk/content.ts';
 import { FILE_TYPE, InodeTree } from '../../../src/systems/server/disk/tree.ts';
 

@@ -9,7 +9,7 @@ import { system as lossyStore } from '../../../examples/hasty-store.ts';
 import { system as durableStore } from '../../../examples/http-store.ts';
 import type { SystemUnderTest } from '../../../src/lab/run/system.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import { executeAndCheck, clientStep, scenario } from './store.ts';
 
 /** Generates a scenario with two clients and one crash. */

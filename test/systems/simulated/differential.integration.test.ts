@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { ENDINGS, LISTENERS } from './endings.ts';
 import { programWith } from './programs.ts';

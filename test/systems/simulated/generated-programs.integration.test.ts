@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { runs } from '../../../checker/test/trust/runs.ts';
+import { runs } from '../../support/runs.ts';
 import type { Program } from './generated-programs.ts';
 import { PROGRAMS } from './generated-programs.ts';
 import { programWith } from './programs.ts';

@@ -5,12 +5,12 @@
 import { writeFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deepOnly, runs } from '../../../checker/test/trust/runs.ts';
+import { deepOnly, runs } from '../../support/runs.ts';
 import { defineSystem } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { CONTROL_FILE } from '../../../src/systems/real/fuse/file-system.ts';
 import { currentProcess } from '../../../src/systems/simulated/process.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { scenarioWith } from './systems.ts';
 
 const PACKAGES = [

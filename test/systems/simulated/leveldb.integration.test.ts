@@ -4,7 +4,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deepOnly, runs } from '../../../checker/test/trust/runs.ts';
+import { deepOnly, runs } from '../../support/runs.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { bothHosts } from './both-hosts.ts';

@@ -7,11 +7,11 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { SystemUnderTest } from '../../../src/index.ts';
 import { checkRun, parseScenario } from '../../../src/index.ts';
-import { system, systemAt } from '../../bench/known-bugs/blind/members/system.ts';
-import { CHECKOUT } from '../../bench/known-bugs/cases.ts';
-import { changedSource, VARIANTS } from '../../bench/known-bugs/subjects.ts';
+import { system, systemAt } from '../../../bench/known-bugs/blind/members/system.ts';
+import { CHECKOUT } from '../../../bench/known-bugs/cases.ts';
+import { changedSource, VARIANTS } from '../../../bench/known-bugs/subjects.ts';
 
-const STORE = join(CHECKOUT, 'test/bench/known-bugs/blind/members');
+const STORE = join(CHECKOUT, 'bench/known-bugs/blind/members');
 
 function storeWith(bug: string): SystemUnderTest {
   const { subject, change } = VARIANTS.find(({ name }) => name === `members-${bug}`) ?? {};

@@ -7,7 +7,7 @@ import { runCampaign, testSystem } from '../../../src/index.ts';
 import type { SystemUnderTest } from '../../../src/index.ts';
 import { describeGaps } from '../../../src/lab/campaign/inconclusive.ts';
 import type { ClusterNode, ProcessFault } from '../../../src/systems/server/definition.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { programWith } from './programs.ts';
 import { durable, scenarioWith } from './systems.ts';
 

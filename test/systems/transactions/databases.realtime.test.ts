@@ -3,10 +3,10 @@
 // @module-tag own-process
 
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { startMariadb, startPostgres } from '../../../checker/test/race/services/servers.ts';
+import { startMariadb, startPostgres } from '../../support/database-servers.ts';
 import type { CampaignOptions, Scenario } from '../../../src/index.ts';
 import { checkRun, runCampaign } from '../../../src/index.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { expectScriptResults } from './paste-script.ts';
 
 afterEach(() => vi.unstubAllEnvs());

@@ -1,13 +1,13 @@
 // Runs `linlab isolation` against real PostgreSQL and MariaDB servers.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { TestServer } from '../../../checker/test/race/services/servers.ts';
-import { startMariadb, startPostgres } from '../../../checker/test/race/services/servers.ts';
+import type { TestServer } from '../../support/database-servers.ts';
+import { startMariadb, startPostgres } from '../../support/database-servers.ts';
 import { isolationSchema } from '../../../src/schemas/isolation.ts';
 import { databaseAt } from '../../../src/systems/transactions/database.ts';
 import { surveyIsolation } from '../../../src/systems/transactions/survey.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
-import { missing } from '../../setup/prerequisites.ts';
+import { missing } from '../../support/prerequisites.ts';
 import { expectScriptResults } from './paste-script.ts';
 
 const cli = createCliHarness();

@@ -4,10 +4,10 @@
 
 import pg from 'pg';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceError } from '../../../src/race/index.ts';
 import { PASSED } from './search.ts';
-import { startPostgres } from './servers.ts';
+import { startPostgres } from '../../../../test/support/database-servers.ts';
 import type { Options } from './verdicts.ts';
 import { raceOn, search, useService } from './verdicts.ts';
 

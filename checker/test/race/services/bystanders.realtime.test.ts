@@ -6,15 +6,15 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
-import { deepOnly, runs } from '../../trust/runs.ts';
+import { deepOnly, runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { LOCK_MS, WORKLOADS, counterRace, perform } from './bystanders.ts';
 import { useFewSamples } from './few-samples.ts';
 import { compileFixture } from './programs.ts';
 import { PASSED, sleep } from './search.ts';
-import type { TestServer } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
 import {
   startCounters,
   startMariadb,
@@ -22,7 +22,7 @@ import {
   startPgbouncer,
   startPostgres,
   startRedis,
-} from './servers.ts';
+} from '../../../../test/support/database-servers.ts';
 
 const SERVERS = [
   ['postgres', startPostgres],

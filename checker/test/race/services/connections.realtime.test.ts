@@ -8,7 +8,7 @@ import pg from 'pg';
 import postgres from 'postgres';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { benefitsFromOverlap } from '../../../src/wire/postgres-commit.ts';
@@ -17,8 +17,14 @@ import { messageOf } from '../message-of.ts';
 import { WORKLOADS } from './bystanders.ts';
 import { compileFixture } from './programs.ts';
 import { PASSED, SEARCH, sleep } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { PASSWORD, startCounters, startMariadb, startPostgres, startRedis } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import {
+  PASSWORD,
+  startCounters,
+  startMariadb,
+  startPostgres,
+  startRedis,
+} from '../../../../test/support/database-servers.ts';
 
 type Service = { op(): unknown };
 type Options = Partial<RaceOptions<Service>>;

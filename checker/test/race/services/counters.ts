@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { expect, onTestFinished } from 'vitest';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
-import { deepOnly } from '../../trust/runs.ts';
+import { deepOnly } from '../../../../test/support/runs.ts';
 import { sleep } from './search.ts';
 
 export interface Counter {

@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceError } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { useFewSamples } from './few-samples.ts';
-import { startPostgres } from './servers.ts';
+import { startPostgres } from '../../../../test/support/database-servers.ts';
 
 const pausedAt = (request: string, then = '') =>
   `[["op"]] [["op"]] ${then}@ data A1 B1 A1:pg.${request}?`;

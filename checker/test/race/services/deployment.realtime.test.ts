@@ -5,13 +5,13 @@ import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceError, RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, sleep } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startPostgres, startRedis } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startPostgres, startRedis } from '../../../../test/support/database-servers.ts';
 
 type App = { op(): unknown; stop?(): unknown };
 type Options = Partial<RaceOptions<App>>;

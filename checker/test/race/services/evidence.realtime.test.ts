@@ -5,10 +5,10 @@
 import { createHash, randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
-import { runs } from '../../trust/runs.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
+import { runs } from '../../../../test/support/runs.ts';
 import { PASSED, directed, sleep } from './search.ts';
-import { startPostgres } from './servers.ts';
+import { startPostgres } from '../../../../test/support/database-servers.ts';
 import {
   TWO_CALLS,
   WRONG_DATA,

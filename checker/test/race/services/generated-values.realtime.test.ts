@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { race } from '../../../src/race/index.ts';
-import { deepOnly, runs } from '../../trust/runs.ts';
+import { deepOnly, runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, sleep } from './search.ts';
 

@@ -13,15 +13,15 @@ import express from 'express';
 import { Redis } from 'ioredis';
 import request from 'supertest';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
-import { runs } from '../../trust/runs.ts';
+import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSED, SEARCH, SMALL, directed, key } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startRedis } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startRedis } from '../../../../test/support/database-servers.ts';
 
 type Service = { op(id: string): unknown };
 

@@ -3,13 +3,13 @@
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSED, SEARCH, SMALL, key, pausedAt } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startMariadb, startPostgres } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startMariadb, startPostgres } from '../../../../test/support/database-servers.ts';
 import { MYSQL_LIBRARIES, POSTGRES_LIBRARIES, ROWS, SCHEMA } from './sql-libraries.ts';
 
 interface Admin {

@@ -5,10 +5,10 @@
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSED } from './search.ts';
-import { startMariadb, startPostgres } from './servers.ts';
+import { startMariadb, startPostgres } from '../../../../test/support/database-servers.ts';
 import { WRONG_DATA, search } from './verdicts.ts';
 
 interface Session {

@@ -2,11 +2,11 @@
 
 import pg from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key } from './search.ts';
-import { startPostgres } from './servers.ts';
+import { startPostgres } from '../../../../test/support/database-servers.ts';
 
 it.skipIf(missing('postgres'))(
   'finds colliding migrations in the second run, and passes them under a lock',

@@ -4,12 +4,12 @@ import type { ClientSession, Collection } from 'mongodb';
 import { BSON, MongoClient } from 'mongodb';
 import mongoose from 'mongoose';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { readDocument, stringify } from '../../../src/wire/bson.ts';
 import { Fields } from '../../../src/wire/reader.ts';
 import { PASSED, unwrapped } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startMongodb } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startMongodb } from '../../../../test/support/database-servers.ts';
 import { ONE_CALL, TWO_CALLS, WRONG_DATA, search, useService } from './verdicts.ts';
 
 it('decodes each BSON type that the driver encodes', () => {

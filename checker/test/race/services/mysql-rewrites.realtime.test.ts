@@ -4,15 +4,15 @@
 
 import mysql from 'mysql2/promise';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { loadReach } from '../../../src/race/services/data/mysql-reach.ts';
 import { MysqlTable } from '../../../src/race/services/data/mysql-table.ts';
 import { mysql as mysqlProtocol } from '../../../src/wire/mysql.ts';
-import { deepOnly } from '../../trust/runs.ts';
+import { deepOnly } from '../../../../test/support/runs.ts';
 import type { Counter } from './counters.ts';
 import { expectVerdicts, startBystander } from './counters.ts';
 import { useFewSamples } from './few-samples.ts';
-import { PASSWORD, startMariadb } from './servers.ts';
+import { PASSWORD, startMariadb } from '../../../../test/support/database-servers.ts';
 import { MANY, WRITES, expectExactSnapshots, openInspector } from './snapshots.ts';
 
 useFewSamples();

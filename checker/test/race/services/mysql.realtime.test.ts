@@ -5,14 +5,14 @@
 import type { Pool, PoolConnection, ResultSetHeader, RowDataPacket } from 'mysql2/promise';
 import { createConnection, createPool } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
-import { runs } from '../../trust/runs.ts';
+import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key, unwrapped } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startMariadb } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startMariadb } from '../../../../test/support/database-servers.ts';
 import { ROWS, SCHEMA } from './sql-libraries.ts';
 
 type Service = { op(id: string): unknown };

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { sharedFixture } from '../../../../test/setup/shared-fixture.ts';
+import { sharedFixture } from '../../../../test/support/shared-fixture.ts';
 
 /** Compiles a program in `../fixtures`, and returns its path. */
 export async function compileFixture(name: string): Promise<string> {

@@ -8,12 +8,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { InconclusiveError } from '../../../src/race/index.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSED } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startRedis } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startRedis } from '../../../../test/support/database-servers.ts';
 import type { Options } from './verdicts.ts';
 import { WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
 

@@ -6,11 +6,11 @@ import { randomUUID } from 'node:crypto';
 import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { SAMPLES } from '../../../src/race/runner.ts';
-import { runs } from '../../trust/runs.ts';
+import { runs } from '../../../../test/support/runs.ts';
 import { PASSED, sleep } from './search.ts';
-import { startRedis } from './servers.ts';
+import { startRedis } from '../../../../test/support/database-servers.ts';
 import type { Options } from './verdicts.ts';
 import {
   ONE_CALL,

@@ -6,14 +6,14 @@ import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
-import { runs } from '../../trust/runs.ts';
+import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key, sleep, unwrapped } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startRedis } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startRedis } from '../../../../test/support/database-servers.ts';
 
 type Service = { op(id: string): unknown };
 

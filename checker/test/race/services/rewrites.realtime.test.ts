@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import pg from 'pg';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { MongoCollection } from '../../../src/race/services/data/mongodb-collection.ts';
 import { findTables } from '../../../src/race/services/data/postgres-table.ts';
 import type { MongoInspector } from '../../../src/wire/mongodb-inspector.ts';
@@ -14,7 +14,12 @@ import { postgres } from '../../../src/wire/postgres.ts';
 import type { Counter } from './counters.ts';
 import { MODE, expectVerdicts, raceCounter, startBystander } from './counters.ts';
 import { useFewSamples } from './few-samples.ts';
-import { PASSWORD, startMongodb, startPostgres, startRedis } from './servers.ts';
+import {
+  PASSWORD,
+  startMongodb,
+  startPostgres,
+  startRedis,
+} from '../../../../test/support/database-servers.ts';
 import { MANY, WRITES, expectExactSnapshots, openInspector } from './snapshots.ts';
 
 useFewSamples();

@@ -12,18 +12,18 @@ import { PGlite } from '@electric-sql/pglite';
 import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { parseRaceFile } from '../../../src/page/race-file.ts';
 import { renderRace } from '../../../src/page/race-page.ts';
 import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import type { ServerSettings } from '../../../src/race/services/options.ts';
 import { parseServices, resolveAddresses } from '../../../src/race/services/options.ts';
-import { runs } from '../../trust/runs.ts';
+import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { PASSED, SEARCH, key } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { PASSWORD, startRedis } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { PASSWORD, startRedis } from '../../../../test/support/database-servers.ts';
 
 type Service = { op(id: string): unknown };
 

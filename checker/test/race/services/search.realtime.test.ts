@@ -5,7 +5,7 @@
 import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
 import type { CheckedRun } from '../../../src/race/oracle/check-run.ts';
 import { Examiner } from '../../../src/race/outcome/examiner.ts';
@@ -13,8 +13,8 @@ import { Runner } from '../../../src/race/runner.ts';
 import { Planner } from '../../../src/race/search/directed/planner.ts';
 import { Flows } from '../../../src/race/search/flows/flows.ts';
 import { SEARCH } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startRedis } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startRedis } from '../../../../test/support/database-servers.ts';
 
 describe.skipIf(missing('redis'))('the search with services', () => {
   let server: TestServer;

@@ -1,7 +1,7 @@
 /** Options that the tests of services share. */
 
 import * as fc from 'fast-check';
-import { deepOnly, runs } from '../../trust/runs.ts';
+import { deepOnly, runs } from '../../../../test/support/runs.ts';
 
 export const key = fc.constantFrom('a', 'b');
 

@@ -2,12 +2,12 @@
 
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
 import { SEARCH, sleep } from './search.ts';
-import type { TestServer } from './servers.ts';
-import { startPostgres } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startPostgres } from '../../../../test/support/database-servers.ts';
 
 describe.skipIf(missing('postgres'))(
   'a transaction that other code begins in a pool callback',

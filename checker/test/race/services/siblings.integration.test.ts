@@ -5,12 +5,12 @@
 import * as fc from 'fast-check';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { race, resultOf } from '../../../src/race/index.ts';
 import { Runner } from '../../../src/race/runner.ts';
 import { RESET, SCHEMA, createOrders } from './orders.ts';
-import type { TestServer } from './servers.ts';
-import { startPostgres } from './servers.ts';
+import type { TestServer } from '../../../../test/support/database-servers.ts';
+import { startPostgres } from '../../../../test/support/database-servers.ts';
 
 /** About 100 of these runs are scheduled. */
 const RUNS = 150;

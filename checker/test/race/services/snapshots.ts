@@ -6,7 +6,7 @@ import { diffSnapshots } from '../../../src/race/services/data/snapshot.ts';
 import type { Source } from '../../../src/race/services/data/store.ts';
 import { SocketClient } from '../../../src/wire/client.ts';
 import type { Protocol } from '../../../src/wire/protocol.ts';
-import { deepOnly } from '../../trust/runs.ts';
+import { deepOnly } from '../../../../test/support/runs.ts';
 
 /** More rows than one read returns. */
 export const [MANY = 5_100] = deepOnly(20_000);

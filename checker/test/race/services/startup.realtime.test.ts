@@ -4,13 +4,13 @@
 
 import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceError, RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
 import { useFewSamples } from './few-samples.ts';
 import { PASSED, SEARCH } from './search.ts';
-import { startPostgres } from './servers.ts';
+import { startPostgres } from '../../../../test/support/database-servers.ts';
 
 type App = { op(): unknown; started: Promise<unknown> };
 type Options = Partial<RaceOptions<App>>;

@@ -8,11 +8,11 @@ import * as fc from 'fast-check';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { missing } from '../../../../test/setup/prerequisites.ts';
+import { missing } from '../../../../test/support/prerequisites.ts';
 import { resultOf } from '../../../src/race/index.ts';
 import type { RaceError } from '../../../src/race/index.ts';
 import { PASSED, directed, sleep } from './search.ts';
-import { startMariadb, startPostgres } from './servers.ts';
+import { startMariadb, startPostgres } from '../../../../test/support/database-servers.ts';
 import type { Options, Service } from './verdicts.ts';
 import {
   ONE_CALL,

@@ -6,8 +6,8 @@
 import fc from 'fast-check';
 import { checkOperations, operationsOf, verifyWitness } from 'linlab/porcupine';
 import { expect, test } from 'vitest';
-import { SEARCH_MODES, searchHistory } from '../../../../checker/test/search/run-search.ts';
-import { runs } from '../../../../checker/test/trust/runs.ts';
+import { SEARCH_MODES, searchHistory } from '../../../support/run-search.ts';
+import { runs } from '../../../support/runs.ts';
 import { ANOMALIES, constrain } from '../../../../src/kvpaxos/testing/history/check.ts';
 import { clientModel } from '../../../../src/kvpaxos/testing/history/model.ts';
 import type { ModelOperation } from '../../../../src/kvpaxos/testing/history/watches.ts';

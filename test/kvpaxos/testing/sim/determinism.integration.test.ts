@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { runs } from '../../../../checker/test/trust/runs.ts';
+import { runs } from '../../../support/runs.ts';
 import { runFolder, SHORT_LIVED_FLAGS } from '../../../setup/own-program.ts';
 import { ROOT } from '../../../setup/sources.ts';
 
@@ -14,7 +14,7 @@ test('generated cases have the same trace hashes in two processes', async () => 
   // A bundle starts much faster than the sources. The simulator needs neither of the other hosts.
   const outfile = join(runFolder(), 'twice.mjs');
   await build({
-    entryPoints: [join(ROOT, 'test/bench/twice.ts')],
+    entryPoints: [join(ROOT, 'bench/twice.ts')],
     external: ['*/live-host.ts', '*/zeromq/host.ts'],
     conditions: ['@linlab/source'],
     outfile,

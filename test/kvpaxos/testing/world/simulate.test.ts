@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { runs } from '../../../../checker/test/trust/runs.ts';
+import { runs } from '../../../support/runs.ts';
 import { FAULT_KINDS } from '../../../../src/kvpaxos/testing/faults.ts';
 import { simulate } from '../../../../src/kvpaxos/testing/sim/simulate.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../../src/lab/generate/generate.ts';
