@@ -1,12 +1,10 @@
 // Builds linlab into dist/: declarations, code, CommonJS entries, prebuilt scripts and JSON schemas.
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import { transform } from 'esbuild';
 import {
   bundle,
-  indentWithTabs,
   manifestOf,
   resetToDeclarations,
   writeFile,
@@ -77,7 +75,7 @@ const moduleUrls = {
 async function compact(text) {
   const modules = text.match(/^\/\/ (?:src|\S*node_modules)\//gm) ?? [];
   const isOwn = 2 * modules.filter((line) => line === '// src/').length >= modules.length;
-  if (isOwn) return indentWithTabs(text);
+  if (isOwn) return text;
   return (await transform(text, { minify: true })).code;
 }
 
@@ -122,5 +120,5 @@ for (const [page, entry] of Object.entries(PAGE_ENTRIES)) {
   writeFile(join(dist, `${entry}.js`), await pageScript(page));
 }
 writeFile(join(root, PREBUILT_CLOCK_SCRIPT), readFileSync(clockScript(), 'utf8'));
-writeFileSync(join(root, PREBUILT_WORKER), gzipSync(await buildPrebuiltWorker(), { level: 9 }));
+writeFile(join(root, PREBUILT_WORKER), await buildPrebuiltWorker());
 for (const [name, text] of publishedSchemas()) writeFile(join(dist, 'schemas', name), text);

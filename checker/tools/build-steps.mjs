@@ -3,7 +3,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { parse } from 'acorn';
 import { build } from 'esbuild';
 
 const TSC = resolve(import.meta.dirname, '../../node_modules/typescript-7/bin/tsc');
@@ -14,37 +13,6 @@ export const manifestOf = (root) => JSON.parse(readFileSync(join(root, 'package.
 export function writeFile(path, text) {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
-}
-
-/** The declarations already have the doc comments that the bundler keeps inside classes. */
-export function withoutDocComments(code) {
-  const comments = [];
-  parse(code, { ecmaVersion: 'latest', sourceType: 'module', onComment: comments });
-  const parts = [];
-  let keptFrom = 0;
-  for (const { start, end } of comments) {
-    const lineStart = code.lastIndexOf('\n', start) + 1;
-    const hasOwnLines = code.slice(lineStart, start).trim() === '' && code[end] === '\n';
-    if (!hasOwnLines || !code.startsWith('/**', start)) continue;
-    parts.push(code.slice(keptFrom, lineStart));
-    keptFrom = end + 1;
-  }
-  return parts.join('') + code.slice(keptFrom);
-}
-
-/** Indentation is a large part of the bundles. Lines inside a template literal keep theirs. */
-export function indentWithTabs(code) {
-  const literals = [];
-  const onToken = ({ type, start, end }) => {
-    if (/template/i.test(type.label) && code.slice(start, end).includes('\n'))
-      literals.push({ start, end });
-  };
-  parse(code, { ecmaVersion: 'latest', sourceType: 'module', onToken });
-  return code.replace(/^(?: {2})+/gm, (spaces, at) =>
-    literals.some(({ start, end }) => start <= at && at < end)
-      ? spaces
-      : '\t'.repeat(spaces.length / 2),
-  );
 }
 
 /** Lists the exported modules as paths below src/, without extension. */
@@ -69,9 +37,7 @@ export function resetToDeclarations(root, tsconfig) {
   };
   for (const module of exportedModules(root)) visit(join(dist, module));
   rmSync(dist, { recursive: true });
-  // The compiler indents with four spaces, which are a large part of the declarations.
-  const withTabs = (text) => text.replace(/^(?: {4})+/gm, ({ length }) => '\t'.repeat(length / 4));
-  for (const [module, text] of reachable) writeFile(`${module}.d.ts`, withTabs(text));
+  for (const [module, text] of reachable) writeFile(`${module}.d.ts`, text);
 }
 
 /**

@@ -3,13 +3,7 @@
 
 import { join, resolve } from 'node:path';
 import { transform } from 'esbuild';
-import {
-  bundle,
-  indentWithTabs,
-  resetToDeclarations,
-  withoutDocComments,
-  writeFile,
-} from './build-steps.mjs';
+import { bundle, resetToDeclarations, writeFile } from './build-steps.mjs';
 
 const root = resolve(import.meta.dirname, '..');
 const ESM_ONLY = join(root, 'dist', 'vitest');
@@ -40,7 +34,7 @@ const command = await bundle(root, [], {
   minify: true,
 });
 for (const { path, text } of await bundle(root, [], { packages: 'external' })) {
-  writeFile(path, indentWithTabs(withoutDocComments(text)));
+  writeFile(path, text);
   if (path.startsWith(ESM_ONLY)) continue;
   writeFile(path.replace(/\.js$/, '.cjs'), await toCommonJs(text));
 }

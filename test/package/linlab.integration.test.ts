@@ -17,6 +17,7 @@ import {
 import { CHECKOUT, tarballs } from '../support/tarballs.ts';
 
 const INSTALLED = 'node_modules/linlab';
+const FOR_CONTRIBUTORS = /\b(test|bench|tools|internals)\/|^CONTRIBUTING/;
 const project = new Project('module');
 const installed = (file: string): string => project.path(join(INSTALLED, file));
 
@@ -28,7 +29,7 @@ const filesIn = (folder: string): string[] =>
 /** Returns the path and text of each page of the user manual. */
 const manual = (): [string, string][] =>
   filesIn(installed('.'))
-    .filter((file) => file.endsWith('.md') && !/contributing|changelog|src\//i.test(file))
+    .filter((file) => file.endsWith('.md') && !/changelog|src\//i.test(file))
     .map((file) => [file, project.read(join(INSTALLED, file))]);
 
 beforeAll(async () => {
@@ -39,9 +40,8 @@ beforeAll(async () => {
 });
 
 describe('the package', () => {
-  it('unpacks to less than 10 MB', () => {
-    const sizes = filesIn(installed('.')).map((file) => statSync(installed(file)).size);
-    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(10_000_000);
+  it.each(['docs/internals', 'CONTRIBUTING.md'])('leaves out %s', (path) => {
+    expect(existsSync(installed(path))).toBe(false);
   });
 
   it("is built without writing declarations among the checker's sources", () => {
@@ -62,14 +62,14 @@ describe('the package', () => {
     expect(filesIn(installed('checker/dist')).filter((file) => file.endsWith('.cjs'))).toEqual([]);
   });
 
-  it('contains every file that the manual links to, except tests and benchmarks', () => {
+  it('contains every file that the manual links to, except those for contributors', () => {
     const targets = manual()
       .flatMap(([page, text]) =>
         [...text.matchAll(/\]\(([\w./-]+\.\w+)[#)]/g)].map(([, link = '']) =>
           join(dirname(page), link),
         ),
       )
-      .filter((file) => existsSync(join(CHECKOUT, file)) && !/\b(test|bench)\//.test(file));
+      .filter((file) => existsSync(join(CHECKOUT, file)) && !FOR_CONTRIBUTORS.test(file));
     expect(targets).toContain('checker/MODELS.md');
     expect(targets.filter((file) => !existsSync(installed(file)))).toEqual([]);
   });

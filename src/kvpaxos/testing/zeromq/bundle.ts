@@ -7,7 +7,6 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { gunzipSync } from 'node:zlib';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { HostError } from '../../../lab/run/system.ts';
 import { buildWithRestart } from '../../../platform/esbuild.ts';
@@ -36,8 +35,8 @@ const LINLAB_ROOT = fileURLToPath(new URL('../../../', MODULE_URL));
 /** The module of the built-in systems. */
 const REGISTRY = new URL(`../registry.${FROM_SOURCES ? 'ts' : 'js'}`, MODULE_URL).href;
 
-/** The package has their worker as a compressed script, because bundling it would slow every start. */
-export const PREBUILT_WORKER = 'dist/kvpaxos/testing/zeromq/worker.cjs.gz';
+/** The package has their worker as a script, because bundling it would slow every start. */
+export const PREBUILT_WORKER = 'dist/kvpaxos/testing/zeromq/worker.cjs';
 
 function pathOf(module: string): string {
   return module.startsWith('file:') ? fileURLToPath(module) : module;
@@ -120,7 +119,7 @@ export const buildPrebuiltWorker = (): Promise<string> =>
 /** Returns null if the code needs top-level `await`, `import.meta` or a computed dynamic import. */
 async function scriptFor(module: string, role: Role): Promise<string | null> {
   if (!FROM_SOURCES && role === 'lockstep' && module === REGISTRY)
-    return gunzipSync(readFileSync(join(LINLAB_ROOT, '..', PREBUILT_WORKER))).toString();
+    return readFileSync(join(LINLAB_ROOT, '..', PREBUILT_WORKER), 'utf8');
   return buildSource(module, role, SCRIPT_OPTIONS).catch(() => null);
 }
 
