@@ -1,3 +1,5 @@
+// @module-tag search
+
 import { test } from 'vitest';
 import { expectSameOverZeromq, scenariosIn } from './saved-scenarios.ts';
 

@@ -55,7 +55,7 @@ const COMMANDS = {
     references: [
       'sh',
       '-c',
-      "RUNS_SHARE=1 LINLAB_REFERENCES=renew vitest run --project 'integration*' report/references report/large -t 'reference screenshot'",
+      "TEST_SCALE=1 LINLAB_REFERENCES=renew vitest run --project 'integration*' report/references report/large -t 'reference screenshot'",
     ],
     sample: tool('sample'),
     scenarios: tool('mutant-scenarios'),

@@ -1,4 +1,4 @@
-// Runs generated cases on unmodified kvpaxos. RUNS_SHARE multiplies the number of cases.
+// Runs generated cases on unmodified kvpaxos. TEST_SCALE multiplies the number of cases.
 
 import { expect, test } from 'vitest';
 import { runs } from '../support/runs.ts';

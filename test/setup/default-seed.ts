@@ -1,5 +1,5 @@
 // Replaces the `default-seed.ts` of each package during tests, so that a failure can be repeated.
 
-import { ROUND } from './round.ts';
+import { SEED } from '../support/seed.ts';
 
-export const defaultSeed = (): number => ROUND;
+export const defaultSeed = (): number => SEED;

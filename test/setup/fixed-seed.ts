@@ -1,13 +1,6 @@
-// Gives property tests the same inputs in every run.
+// Lets a failed property test be repeated.
 
 import fc from 'fast-check';
-import { inject } from 'vitest';
+import { SEED } from '../support/seed.ts';
 
-declare module 'vitest' {
-  interface ProvidedContext {
-    /** The default seed of fast-check. */
-    seed: number;
-  }
-}
-
-fc.configureGlobal({ seed: inject('seed') });
+fc.configureGlobal({ seed: SEED });

@@ -49,21 +49,12 @@ export const SHORT_LIVED_FLAGS = [
   '--min-semi-space-size=16',
 ];
 
-/**
- * Optimizes on the main thread, because a background compiler starves when all cores are busy. The
- * resulting pauses make this flag unsuitable for real-time tests.
- */
-export const MAIN_THREAD_JIT_FLAG = '--no-concurrent-recompilation';
-
 function v8FlagsOf(program: string): string[] {
-  // Benchmarks run with the same flags as in production, and so does kvpaxos in the deep tier.
+  // Benchmarks run with the same flags as in production, and so does kvpaxos in the long tiers.
   if (process.env['VITEST'] === undefined) return [];
   if (program === 'kvpaxos')
     return process.execArgv.filter((flag) => LAZY_JIT_FLAGS.includes(flag));
-  return [
-    ...SHORT_LIVED_FLAGS,
-    ...process.execArgv.filter((flag) => flag === MAIN_THREAD_JIT_FLAG),
-  ];
+  return SHORT_LIVED_FLAGS;
 }
 
 export function ownProgram(name: string): OwnProgram {

@@ -44,9 +44,8 @@ export async function setup(project?: TestProject): Promise<() => void> {
   // Loading extra CA certificates slows every process start, and tests connect only to this
   // machine.
   delete process.env['NODE_EXTRA_CA_CERTS'];
-  // A nested vitest must not overwrite the results of this run, or inherit its share.
+  // A nested vitest must not overwrite the results of this run.
   delete process.env['LINLAB_TEST_RESULTS'];
-  delete process.env['LINLAB_NODE_SHARE'];
   // A nested vitest reuses the programs of the outer run.
   if (process.env[PROGRAMS_ENV] !== undefined) return () => undefined;
   mkdirSync(CACHE, { recursive: true });

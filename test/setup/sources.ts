@@ -22,7 +22,7 @@ export const STAND_INS = ['own-program', 'default-seed', 'machine-load'].map((na
 /** The stand-ins, and the modules that they import. */
 const STAND_IN_FILES = [
   ...STAND_INS.map(({ replacement }) => replacement),
-  join(import.meta.dirname, 'round.ts'),
+  join(import.meta.dirname, '../support/seed.ts'),
 ];
 
 const standInFor = (specifier: string): string | undefined =>

@@ -40,7 +40,7 @@ let bundle: Promise<string> | undefined;
 /** Bundles the CLI into the directory layout of the installed package. */
 async function buildBundle(): Promise<string> {
   const outdir = join(directory, 'dist', 'cli');
-  copyFileSync(join(SOURCES, '../../checker/package.json'), join(directory, 'package.json'));
+  copyFileSync(join(SOURCES, '../../package.json'), join(directory, 'package.json'));
   await build({
     entryPoints: ['porcupine-ts.ts', 'main.ts', 'check-process.ts', 'check-thread.ts'].map((name) =>
       join(SOURCES, name),

@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
-import { lazyJitOptions, nodeDirectories } from './v8-flags.ts';
+import { lazyJitOptions } from './v8-flags.ts';
 import { CHECKOUT } from './tarballs.ts';
 
 export const NEWEST_NODE = process.env['LINLAB_NEWEST_NODE'] ?? '';
@@ -36,7 +36,7 @@ export const specifiersOf = ({ name, exports }: Manifest): string[] =>
  * Environment variables of the surrounding test run that must not leak into the project's programs.
  */
 const OUTER_VARIABLES =
-  /^(VITEST|RUNS_SHARE$|LINLAB_|NODE_(OPTIONS|PATH)$|FORCE_COLOR$|npm_config_local_prefix$)/;
+  /^(VITEST|TEST_SCALE$|LINLAB_|NODE_(OPTIONS|PATH)$|FORCE_COLOR$|npm_config_local_prefix$)/;
 
 /**
  * A temporary npm project that exists while the enclosing suite runs. The constructor registers
@@ -100,11 +100,9 @@ export class Project {
     const outerPath = (process.env['PATH'] ?? '')
       .split(delimiter)
       .filter((folder) => !folder.startsWith(CHECKOUT));
-    const PATH = [
-      this.path('node_modules/.bin'),
-      ...nodeDirectories(this.#node),
-      ...outerPath,
-    ].join(delimiter);
+    const PATH = [this.path('node_modules/.bin'), dirname(this.#node), ...outerPath].join(
+      delimiter,
+    );
     return {
       ...Object.fromEntries(inherited),
       PATH,

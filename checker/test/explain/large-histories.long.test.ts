@@ -1,3 +1,4 @@
+// @module-tag search
 /**
  * Tests explanations of histories with so many writes that spreading them into a function call
  * would overflow the stack.

@@ -1,3 +1,4 @@
+// @module-tag search
 /**
  * Verifies the explanations of 10,000 random histories per data type, and prints how often each
  * anomaly occurred.

@@ -1,3 +1,4 @@
+// @module-tag search
 /** Compares the key-value monitors with the brute-force oracle on additional random histories. */
 
 import { describe, expect, it } from 'vitest';

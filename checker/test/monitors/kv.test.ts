@@ -245,7 +245,7 @@ describe('the key-value monitor on random histories', { tags: 'slow' }, () => {
     expect(tally.violation).toBeGreaterThan(runs(700));
     expect(tally.pending).toBeGreaterThan(runs(3_000));
     expect(tally.openLinearizable + tally.openViolation).toBeLessThan(250);
-    // A reduced sample (`RUNS_SHARE`) may not exercise every rule.
+    // A reduced sample (`TEST_SCALE`) may not exercise every rule.
     const rules = ['never-written', 'torn', 'stage', 'initial', 'block', 'refused'];
     for (const rule of runs(2) < 2 ? [] : rules) {
       expect(tally.rules[rule]).toBeGreaterThan(0);

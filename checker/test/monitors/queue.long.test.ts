@@ -1,3 +1,4 @@
+// @module-tag search
 /** Tests the queue monitor on more and longer random histories than the unit tests. */
 
 import { expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag search
 /** Tests the stack monitor on more and longer random histories than the unit tests. */
 
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag search
 /**
  * Compares every model with the brute-force oracle on more and longer histories than the unit
  * tests.

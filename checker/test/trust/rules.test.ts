@@ -245,7 +245,7 @@ describe('soundness of proof rules', () => {
       console.log(
         `${name}: ${[...acceptedCounts].map(([rule, count]) => `${rule} ${count}`).join(', ')}`,
       );
-      // A reduced sample (`RUNS_SHARE`) may not exercise every rule.
+      // A reduced sample (`TEST_SCALE`) may not exercise every rule.
       for (const rule of runs(2) < 2 ? [] : expected)
         expect(acceptedCounts.get(rule) ?? 0, rule).toBeGreaterThan(0);
     },

@@ -1,3 +1,4 @@
+// @module-tag search
 // Explores the configurations that take several seconds each.
 
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 // Fuzzes the sockets of running replicas with malformed frames. Every frame must be rejected
-// without side effects. `RUNS_SHARE=5` sends a million frames.
+// without side effects. `TEST_SCALE=5` sends a million frames.
 
 // @module-tag sampled
 

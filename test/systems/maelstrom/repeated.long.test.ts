@@ -1,3 +1,5 @@
+// @module-tag search
+
 import { expect, it, onTestFinished } from 'vitest';
 import { runs } from '../../support/runs.ts';
 import { compileKvpaxos } from './compiled-store.ts';

@@ -41,7 +41,7 @@ it.each([
   expect(code, stdout).toBe(0);
 });
 
-/** These failures need long runs, so only the deep tier shrinks them. */
+/** These failures need long runs, so only the search tier shrinks them. */
 const LONG_FAILURES = [
   ['ids-wrap', '-w unique-ids --node-count 1', 1, /Issued the same ID twice/],
   [

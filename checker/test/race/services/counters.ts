@@ -45,7 +45,7 @@ export function raceCounter(
   });
 }
 
-/** Only the deep tier searches for each rewrite. The others replay two calls that overlap. */
+/** Only the search tier searches for each rewrite. The others replay two calls that overlap. */
 export const [MODE = { replay: '[["add"]] [["add"]] @ A1 B1' }] = deepOnly<Options>({});
 
 export async function expectVerdicts(counter: Counter, options: Options = MODE) {

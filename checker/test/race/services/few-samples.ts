@@ -4,7 +4,7 @@ import { beforeEach, vi } from 'vitest';
 import { Runner, SAMPLES } from '../../../src/race/runner.ts';
 import { runs } from '../../../../test/support/runs.ts';
 
-/** Outside the deep tier, the later rounds of a confirmation reuse the samples of the fourth. */
+/** Outside the search tier, the later rounds of a confirmation reuse the samples of the fourth. */
 export function useFewSamples(): void {
   beforeEach(() => {
     const recheck = Reflect.get(Runner.prototype, 'recheck');

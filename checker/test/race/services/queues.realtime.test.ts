@@ -43,7 +43,7 @@ function poll(step: () => Promise<unknown>, ms = 20) {
   return () => void (timer = void clearTimeout(timer));
 }
 
-// Most of the time goes to idle polling at the raised limit, so only the deep tier keeps all 200 steps.
+// Most of the time goes to idle polling at the raised limit, so only the search tier keeps all 200 steps.
 beforeEach(() => {
   const raise = Reflect.get(Limits.prototype, 'raise');
   const spy = vi.spyOn(Limits.prototype, 'raise').mockImplementation(function (

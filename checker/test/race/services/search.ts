@@ -15,7 +15,7 @@ export const SEARCH = {
 /** Small cases for a search that should fail. They shrink well within the time limit on a slow machine. */
 export const SMALL = { clients: 2, calls: { op: [fc.constant('a')] } } as const;
 
-/** Replays one case. The deep tier searches with the options `deep` instead. */
+/** Replays one case. The search tier searches with the options `deep` instead. */
 export const directed = (replay: string, deep: object = {}): object =>
   deepOnly(deep)[0] ?? { replay };
 
