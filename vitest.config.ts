@@ -4,7 +4,6 @@
 import type { TestProjectInlineConfiguration } from 'vitest/config';
 import { defineConfig } from 'vitest/config';
 import type { InlineConfig } from 'vitest/node';
-import { JsonReporter } from 'vitest/node';
 import { LAZY_GC_FLAGS, LAZY_JIT_FLAGS } from './test/setup/own-program.ts';
 import { SummaryReporter } from './test/setup/reporter.ts';
 import { compiledSourcesPlugin, STAND_INS } from './test/setup/sources.ts';
@@ -105,6 +104,11 @@ const projects = [
     ),
   ),
   project(
+    'conformance',
+    'conformance && !search',
+    gate.filter(({ has }) => has('conformance')),
+  ),
+  project(
     'search',
     'search || sampled',
     TEST_FILES.filter(({ has }) => has('search') || has('sampled')),
@@ -118,15 +122,13 @@ const projects = [
   ),
 ];
 
-const outputFile = process.env['LINLAB_TEST_RESULTS'];
-
 export const config = defineConfig({
   ...sourceResolution,
   test: {
     maxWorkers: '100%',
     globalSetup: setupFile('programs'),
     silent: 'passed-only',
-    reporters: [new SummaryReporter(), ...(outputFile ? [new JsonReporter({ outputFile })] : [])],
+    reporters: [new SummaryReporter()],
     projects,
   },
 });

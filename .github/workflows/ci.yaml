@@ -3,12 +3,9 @@ name: CI
 on:
   push: { branches: [main] }
   pull_request:
-  # Runs the whole deep tier every week, with new seeds.
+  # Runs the searches every week, with a fresh seed.
   schedule: [{ cron: '17 3 * * 0' }]
   workflow_dispatch:
-    inputs:
-      deep-share:
-        description: Share of the deep tier, such as 3/48
 permissions:
   contents: read
 concurrency:
@@ -19,9 +16,9 @@ defaults:
 
 jobs:
   linux:
-    name: ${{ matrix.job }} ${{ matrix.share }}
+    name: ${{ matrix.job }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     container:
       image: node:20.20.2-bookworm
       # Fault injection needs namespaces and /dev/fuse, and killed servers must be reaped.
@@ -29,8 +26,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: ${{ fromJSON(github.event.schedule && '["deep"]' || '["unit", "check", "integration", "newest-node", "deep"]') }}
-        share: ${{ fromJSON(github.event.schedule && '["1/8", "2/8", "3/8", "4/8", "5/8", "6/8", "7/8", "8/8"]' || '[""]') }}
+        job: ${{ fromJSON(contains('schedule workflow_dispatch', github.event_name) && '["search"]' || '["unit", "check", "scenarios", "real", "product", "nodes"]') }}
     steps:
       - uses: actions/checkout@v4
         with: { persist-credentials: false }
@@ -43,9 +39,6 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - run: npm install --global npm@11.19.1
       - run: bash .ci/run ${{ matrix.job }}
-        env:
-          DEEP_SHARE: ${{ matrix.share || inputs.deep-share }}
-          TEST_ROUND: ${{ github.event.schedule && github.run_number || '' }}
 
   smoke:
     name: smoke on ${{ matrix.os }} (untested)

@@ -44,7 +44,7 @@ export async function setup(project?: TestProject): Promise<() => void> {
   // Loading extra CA certificates slows every process start, and tests connect only to this
   // machine.
   delete process.env['NODE_EXTRA_CA_CERTS'];
-  // A nested vitest must not overwrite the results of this run.
+  // A nested vitest must not add to the results of this run.
   delete process.env['LINLAB_TEST_RESULTS'];
   // A nested vitest reuses the programs of the outer run.
   if (process.env[PROGRAMS_ENV] !== undefined) return () => undefined;

@@ -1,8 +1,19 @@
-import type { TestModule } from 'vitest/node';
+import { appendFileSync } from 'node:fs';
+import { createTagsFilter } from '@vitest/runner/utils';
+import type { TestCase, TestModule } from 'vitest/node';
 import { DefaultReporter } from 'vitest/node';
 import { missingInThisRun } from '../support/prerequisites.ts';
 
 const PROGRESS_INTERVAL_MS = 30_000;
+
+/** `programs.ts` removes this variable later, so that a nested Vitest adds no results. */
+const RESULTS_FILE = process.env['LINLAB_TEST_RESULTS'];
+
+/** Vitest reports a test as skipped if the tags of its project leave it to another tier. */
+function isOfThisTier({ project, tags }: TestCase): boolean {
+  const { tagsFilter = [], tags: known = [] } = project.config;
+  return createTagsFilter(tagsFilter, known)(tags);
+}
 
 /** Prints progress, failures, totals and missing prerequisites, but no line for a file that passed. */
 export class SummaryReporter extends DefaultReporter {
@@ -25,8 +36,14 @@ export class SummaryReporter extends DefaultReporter {
   override onTestRunEnd(...args: Parameters<DefaultReporter['onTestRunEnd']>): void {
     super.onTestRunEnd(...args);
     if (this.#finishedFiles === 0) return;
-    if (process.env['LINLAB_TEST_CPU']) this.#printCpuTimes(args[0]);
+    const [modules] = args;
+    const all = modules.flatMap((module) => [...module.children.allTests()]);
+    const tests = all.filter(isOfThisTier);
+    if (process.env['LINLAB_TEST_CPU']) this.#printCpuTimes(modules);
+    if (tests.length < all.length)
+      this.log(` ${all.length - tests.length} skipped tests belong to other tiers.`);
     for (const name of missingInThisRun()) this.log(` Skipped the tests that need ${name}.`);
+    if (RESULTS_FILE) appendFileSync(RESULTS_FILE, tests.map(resultLine).join(''));
   }
 
   #printCpuTimes(modules: readonly TestModule[]): void {
@@ -44,4 +61,10 @@ export class SummaryReporter extends DefaultReporter {
     for (const { name, ms } of rows)
       this.log(`${(ms / 1000).toFixed(2).padStart(8)} CPU s  ${name}`);
   }
+}
+
+function resultLine(test: TestCase): string {
+  const name = test.fullName.replaceAll(/\s+/g, ' ');
+  const ms = Math.round(test.diagnostic()?.duration ?? 0);
+  return `${test.result().state}\t${ms} ms\t${test.module.relativeModuleId}: ${name}\n`;
 }

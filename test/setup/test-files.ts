@@ -7,6 +7,7 @@ export const TAGS = [
   { name: 'slow', description: 'Is in a unit test file, but uses large inputs or real time.' },
   { name: 'search', description: 'Runs only in the search tier, with a fresh seed.' },
   { name: 'sampled', description: 'Runs again in the search tier, with larger samples.' },
+  { name: 'conformance', description: 'Runs again on the other versions of Node.js.' },
   { name: 'own-process', description: 'Inspects or replaces the state of its process.' },
 ] as const;
 

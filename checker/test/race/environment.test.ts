@@ -1,4 +1,5 @@
 /** Tests the simulated environment: copied arguments, seeded randomness and duplicated requests. */
+// @module-tag conformance
 
 import crypto from 'node:crypto';
 import { expect, it } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag conformance
+
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, posix, win32 } from 'node:path';

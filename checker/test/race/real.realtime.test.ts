@@ -1,4 +1,5 @@
 /** Tests dependencies wrapped with `{ real: true }`, which use real timers. */
+// @module-tag conformance
 
 import { Mutex } from 'async-mutex';
 import { describe, expect, it } from 'vitest';

@@ -1,6 +1,7 @@
 /** Tests that code with a single client behaves the same with and without `slow()`. */
 
 // @module-tag sampled
+// @module-tag conformance
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Readable, Writable } from 'node:stream';

@@ -1,4 +1,5 @@
 // Tests that the memory settings for replica processes have the intended effect on V8 and glibc.
+// @module-tag conformance
 
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';

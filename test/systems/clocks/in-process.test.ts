@@ -1,5 +1,6 @@
 // Checks that timers and clocks behave as in real Node.js under the virtual time of `race()` and of
 // in-process objects.
+// @module-tag conformance
 
 import { race } from 'linlab/porcupine/race';
 import { inVirtualTime } from 'linlab/porcupine/internal/race';

@@ -1,5 +1,6 @@
 // Checks that timers and clocks in Node.js and Python behave the same in real time and under the
 // virtual clock of a Maelstrom node.
+// @module-tag conformance
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag conformance
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,5 @@
+// @module-tag conformance
+
 import { expect, it } from 'vitest';
 import { OutsideFiles } from '../../../src/systems/server/outside-files.ts';
 

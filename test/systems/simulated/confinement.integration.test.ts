@@ -1,6 +1,7 @@
 // A simulated test changes nothing outside its own directories, also while real processes confirm a finding.
 
 // @module-tag own-process
+// @module-tag conformance
 
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // Runs the same probes of Node's APIs in a real process and in the simulator, and compares the results.
+// @module-tag conformance
 
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';

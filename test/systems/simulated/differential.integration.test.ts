@@ -1,6 +1,7 @@
 // Makes the same calls in a real process and in the simulator, and compares every outcome.
 
 // @module-tag sampled
+// @module-tag conformance
 
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // Tests the parser, the connection pool and the timeouts of the simulated `fetch`.
+// @module-tag conformance
 
 import { describe, expect, it } from 'vitest';
 import { bothHosts } from './both-hosts.ts';

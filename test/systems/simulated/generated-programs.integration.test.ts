@@ -1,6 +1,7 @@
 // Runs generated programs as real processes, and looks for a seed that gives each real outcome in the simulator.
 
 // @module-tag sampled
+// @module-tag conformance
 
 import { join } from 'node:path';
 import fc from 'fast-check';

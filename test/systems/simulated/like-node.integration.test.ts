@@ -1,4 +1,5 @@
 // Tests the thread pool, sockets, modules and globals of a simulated process with small programs.
+// @module-tag conformance
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

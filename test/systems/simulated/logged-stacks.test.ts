@@ -1,4 +1,5 @@
 // The stacks in a node's output name the lines of its TypeScript source.
+// @module-tag conformance
 
 import { expect, it } from 'vitest';
 import { withSystem } from '../../../src/lab/replay/execute.ts';

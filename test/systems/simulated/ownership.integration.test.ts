@@ -1,4 +1,5 @@
 // Code runs in the process that it belongs to, and a violation never gives a verdict.
+// @module-tag conformance
 
 import assert from 'node:assert';
 import { AsyncResource } from 'node:async_hooks';

@@ -1,4 +1,5 @@
 // Pretends that Node.js has gained some globals. They have to exist before the first simulation.
+// @module-tag conformance
 
 import crypto from 'node:crypto';
 import { chmodSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // Tests undici, both as a package and as the global WebSocket of Node.js.
+// @module-tag conformance
 
 import { it } from 'vitest';
 import { expectPass } from './stacks.ts';

@@ -1,4 +1,5 @@
 /** Tests ownership, implicit commits, older subscribers, and clients with special needs. */
+// @module-tag conformance
 
 import { execFile, execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
