@@ -1,7 +1,7 @@
-// Measures the CPU time of each test file, including its imports and hooks.
+// Measures the CPU time of each test, and of each file with its imports and hooks.
 
 import { existsSync, readFileSync } from 'node:fs';
-import { afterAll } from 'vitest';
+import { afterAll, beforeEach } from 'vitest';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -22,9 +22,14 @@ function cpuMs(): number {
   return ownMs + (Number(cutime) + Number(cstime)) * CLOCK_TICK_MS;
 }
 
-const startMs = cpuMs();
+const fileStartMs = cpuMs();
+
+beforeEach(({ task }) => {
+  const startMs = cpuMs();
+  return () => void (task.meta.cpuMs = cpuMs() - startMs);
+});
 
 // Vitest requires a pattern as the first parameter.
 afterAll(({}, file) => {
-  file.meta.cpuMs = cpuMs() - startMs;
+  file.meta.cpuMs = cpuMs() - fileStartMs;
 });

@@ -65,6 +65,6 @@ export class SummaryReporter extends DefaultReporter {
 
 function resultLine(test: TestCase): string {
   const name = test.fullName.replaceAll(/\s+/g, ' ');
-  const ms = Math.round(test.diagnostic()?.duration ?? 0);
-  return `${test.result().state}\t${ms} ms\t${test.module.relativeModuleId}: ${name}\n`;
+  const cost = `${Math.round(test.meta().cpuMs ?? 0)} CPU ms, ${Math.round(test.diagnostic()?.duration ?? 0)} ms`;
+  return `${test.result().state}\t${cost}\t${test.module.relativeModuleId}: ${name}\n`;
 }
