@@ -25,17 +25,24 @@ new_project() {
   echo '{ "type": "module" }' >package.json
   transcript=$PWD/transcript.jsonl
 }
+# hide_paths DIRECTORY: replaces the paths of this machine in its text files.
+hide_paths() {
+  # Stack traces and the commands of servers have absolute paths.
+  local node=$(node -p process.execPath) repository=$(cd "$here/../../.." && pwd)
+  { grep -rlIF -e "$work" -e "$checkout" -e "$repository" -e "$node" "$1" || true; } | xargs -r sed -i \
+    "s|$work||g; s|$checkout|/project/node_modules/linlab|g; s|$repository|/project|g; s|$node|/usr/bin/node|g"
+  # The commands of real processes name their temporary directories.
+  local temporary=$(node -p 'os.tmpdir()')/linlab-
+  { grep -rlIF "$temporary" "$1" || true; } | xargs -r sed -i "s|$temporary|/scratch/linlab-|g"
+  # Crash points name the files of packages by relative paths.
+  local relative=$(realpath --relative-to "$work" "$checkout")
+  { grep -rlIF -e dev-dependencies -e "$relative" "$1" || true; } | xargs -r sed -i -E \
+    "s|[./[:alnum:]_-]*/dev-dependencies/subjects/||g; s|$relative/|node_modules/linlab/|g"
+}
 # pack: stores everything that the script has created in OUT.
 pack() {
   cd "$work"
   find . -name '*.html' -delete # Reports are 400 kB each and can be regenerated.
-  # Stack traces and the commands of servers have absolute paths.
-  local node=$(node -p process.execPath) repository=$(cd "$here/../../.." && pwd)
-  { grep -rlIF -e "$work" -e "$checkout" -e "$repository" -e "$node" . || true; } | xargs -r sed -i \
-    "s|$work||g; s|$checkout|/project/node_modules/linlab|g; s|$repository|/project|g; s|$node|/usr/bin/node|g"
-  # Crash points name the files of packages by relative paths.
-  local relative=$(realpath --relative-to "$work" "$checkout")
-  { grep -rlIF -e dev-dependencies -e "$relative" . || true; } | xargs -r sed -i -E \
-    "s|[./[:alnum:]_-]*/dev-dependencies/subjects/||g; s|$relative/|node_modules/linlab/|g"
+  hide_paths .
   node "$here/pack.mjs" "$work" "$out"
 }

@@ -18,7 +18,8 @@ small="--system kvpaxos:minority-quorum --host sim --seed 1"
 
 # Create a finished campaign, a killed campaign and two shards of a third.
 found linlab run $small --cases 10 --out campaign --json >/dev/null
-kill_campaign killed cases --host sim --seed 3 --cases 40
+# The first checkpoint has no case yet, and so no coverage marks.
+kill_campaign killed '"marks":{"' --host sim --seed 3 --cases 40
 for part in 1 2; do
   found linlab run $small --cases 20 --shard $part/2 --out part-$part --json >/dev/null ||
     echo "shard $part found nothing"
@@ -27,13 +28,15 @@ done
 linlab run --cases 2 --seed 1 --workers 1 --out default >/dev/null
 kill_campaign killed-default '"deployed":[{' --cases 2 --seed 1
 
-# Create a corpus with its status, a shrunk scenario, mutation benchmark results and a history.
+# Create a corpus with its status, a shrunk scenario, mutation benchmark results with their tables,
+# and a history.
 mkdir corpus
 cp "$checkout"/scenarios/mutants/{local-reads,no-dedup}.json corpus
 linlab run --host sim --cases 2 --seed 1 --corpus corpus --record-status --out with-corpus >/dev/null || [ $? -eq 2 ]
 rm -r with-corpus
 found linlab shrink corpus/no-dedup.json --out shrunk.json --budget 50 >/dev/null
 linlab mutants --mutants minority-quorum --trials 1 --cases 100 --out zoo.json >/dev/null
+linlab tables zoo.json --out tables >/dev/null
 cp "$checkout/examples/register-violation.json" history.json
 
 source "$here/project.sh"

@@ -26,6 +26,12 @@ journals='compact exception lease lock-exit lock-throw locked zeros'
 for kind in object http cluster crash-point notes $journals; do
   found linlab run --system ./$kind-system.ts --seed 1 --cases 200 --findings 1 --workers 1 --out $kind >/dev/null
 done
+export STORED_TOKEN=only-for-this-test-4711
+found linlab run --system ./secret-system.ts --seed 1 --cases 20 --findings 1 --workers 1 --out secret >/dev/null
+found linlab run --system ./stall-system.ts --seed 1 --cases 20 --findings 1 --workers 1 --no-shrink --out stall >/dev/null
+# The second of these run records has the events that its faults have waited for.
+found linlab run --system ./watched-system.ts --seed 1 --cases 40 --findings 2 --workers 1 --no-shrink --out watched >/dev/null
+linlab run --system ./outside-system.ts --seed 1 --cases 3 --workers 1 --out outside >/dev/null || [ $? -eq 2 ]
 linlab run --host sim --cases 2 --seed 1 --workers 1 --out passed >/dev/null
 found linlab maelstrom -w lin-kv --bin ./node.mjs --node-count 1 --seed 1 --cases 3 --workers 1 --out maelstrom >/dev/null
 found "$checkout/node_modules/.bin/tsx" -e \
@@ -49,6 +55,7 @@ eager='quiet slow-disk'
 for name in $eager; do
   linlab replay $name.yaml --system ./eager-system.ts --exact --update >/dev/null || [ $? -eq 1 ]
 done
+found linlab replay triggers.yaml --system ./watched-system.ts --exact --update >/dev/null
 "$checkout/node_modules/.bin/tsx" "$here/services.ts"
 cp "$checkout"/scenarios/{crafted/commits.yaml,mutants/commit-in-parts.json,found/{restart-with-other-settings,disputed-replica-leads}.json} .
 
@@ -58,7 +65,7 @@ for kind in object http cluster crash-point notes maelstrom; do
   [ $kind = notes ] || record linlab recheck $kind/runs/*.run.json --json
   record linlab report $kind $system
 done
-for kind in cluster $journals; do
+for kind in cluster secret $journals; do
   record linlab replay $kind/findings/*.json --system ./$kind-system.ts --exact --expected --json
 done
 for name in $mirrors; do
@@ -67,8 +74,14 @@ done
 for name in $eager; do
   record linlab replay $name.yaml --system ./eager-system.ts --exact --expected --json
 done
-for kind in lease lock-exit; do
+record linlab replay triggers.yaml --system ./watched-system.ts --exact --expected --json
+for kind in lease lock-exit stall; do
   record linlab recheck $kind/runs/*.run.json --json
+done
+record linlab replay watched/findings/02-*.json --system ./watched-system.ts --exact --expected --json
+record linlab recheck watched/runs/02-*.run.json --json
+for kind in outside stall watched; do
+  record linlab report $kind --system ./$kind-system.ts
 done
 record linlab report passed
 record linlab report exception --system ./exception-system.ts
