@@ -1,13 +1,13 @@
 // Checks that linlab reads the campaigns, run records, scenarios, histories and benchmark results
 // of past releases.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { parseRun } from '../../src/builtin/formats.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
-import { releasePath, RELEASES, unpack } from './releases.ts';
+import { releasePath, RELEASES, releasesWith, unpack } from './releases.ts';
 
 const FINDING = 'invariant:chosen-once';
 
@@ -145,6 +145,46 @@ describe.each(RELEASES)('files written by release %s', (release) => {
     const tables = readdirSync(join(cli.folder, 'zoo'));
     const texts = tables.map((name) => readFileSync(join(cli.folder, 'zoo', name), 'utf8'));
     expect(texts.join('\n')).toContain('minority-quorum');
+  });
+});
+
+// Since 0.9.0, linlab replaces an output only if a checksum shows that nobody has edited it.
+describe.each(releasesWith('tables'))('the unedited output of release %s', (release) => {
+  const cli = createCliHarness();
+  afterAll(cli.clear);
+
+  it('is replaced by new tables', async () => {
+    const out = unpack(release, 'tables', cli.folder);
+    // An older benchmark gives other tables, so only the stored checksums identify the files.
+    const { code, stderr } = await cli.run(
+      'tables',
+      releasePath('0.3.0', 'files/zoo.json'),
+      '--out',
+      out,
+    );
+    expect(code, stderr).toBe(0);
+  });
+
+  it('is replaced by a new shrunk scenario', async () => {
+    const source = join(unpack(release, 'corpus', cli.folder), 'no-dedup.json');
+    copyFileSync(releasePath(release, 'files/shrunk.json'), join(cli.folder, 'shrunk.json'));
+    const { code, stderr } = await cli.run(
+      'shrink',
+      source,
+      '--out',
+      'shrunk.json',
+      '--budget',
+      '1',
+    );
+    expect(code, stderr).toBe(1);
+  });
+
+  it('is replaced by a new emitted test', async () => {
+    const source = join(unpack(release, 'project', cli.folder), 'commit-in-parts.json');
+    const out = join(unpack(release, 'emitted', cli.folder), 'passing.test.ts');
+    const flags = ['--system', 'kvpaxos', '--host', 'sim', '--exact', '--emit-test', out];
+    const { code, stderr } = await cli.run('replay', source, ...flags);
+    expect(code, stderr).toBe(0);
   });
 });
 

@@ -11,9 +11,28 @@ export function storedEntries(release: string): Record<string, string> {
   return { ...Object.fromEntries(numbered), greeting: 'hello, wörld', ...expiring };
 }
 
+interface ExportLine {
+  readonly key: string;
+  readonly value: string;
+  readonly expiresAt?: string;
+}
+
+const linesOf = (text: string): ExportLine[] =>
+  text
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line) as ExportLine);
+
 /** Parses the output of `kvpaxos export`. */
 export function parseExport(text: string): Record<string, string> {
-  const lines = text.split('\n').filter(Boolean);
-  const entries = lines.map((line) => JSON.parse(line) as { key: string; value: string });
-  return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
+  return Object.fromEntries(linesOf(text).map(({ key, value }) => [key, value]));
+}
+
+/** Returns the time in milliseconds at which each expiring key of an export ends. */
+export function parseExpiries(text: string): Map<string, number> {
+  return new Map(
+    linesOf(text).flatMap(({ key, expiresAt }) =>
+      expiresAt ? [[key, Date.parse(expiresAt)]] : [],
+    ),
+  );
 }

@@ -10,17 +10,20 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { runInProcess } from '../support/checker-cli.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { ROOT } from '../cli/child-processes.ts';
 import { raceCache } from './programs/race.ts';
 import { raceShop } from './programs/workflow.ts';
-import { releasesWith, unpack } from './releases.ts';
+import { releasesWith, replayStringIn, unpack } from './releases.ts';
 import type { RecordedCommand } from './transcript.ts';
 import { expectSameResult, readTranscript } from './transcript.ts';
 
 const PROGRAMS = join(import.meta.dirname, 'programs');
+
+// freeze/project.sh gave the findings of secret-system.ts this value.
+vi.stubEnv('STORED_TOKEN', 'only-for-this-test-4711');
 
 const PROJECTS = ['project', 'leveldb'].flatMap((name) =>
   releasesWith(name).map((release) => [name, release] as const),
@@ -111,7 +114,29 @@ describe.each(PROJECTS)('%s.zip of %s', (archive, release) => {
   }
 
   if (existsSync(join(cwd, 'killed-plan'))) {
-    it('finishes the plan of a killed campaign', async () => {
+    it('resumes a killed plan with its results', async () => {
+      const interrupt = new AbortController();
+      let stderr = '';
+      const sink = cli.sink((text) => {
+        stderr += text;
+        if (text.includes('resuming after')) setTimeout(() => interrupt.abort(), 200);
+      });
+      const io = {
+        cwd,
+        env: process.env,
+        stderr: sink,
+        listenForInterrupt: () => interrupt.signal,
+      };
+      const command = 'run --resume killed-plan --workers 1';
+      await cli.runWith(io, ...command.split(' '));
+      const savedCases = Number(/resuming after (\d+)/.exec(stderr)?.[1]);
+      expect(savedCases, stderr).toBeGreaterThan(0);
+      const result = readJson('killed-plan/campaign.json') as { cases: number };
+      expect(result, stderr).toMatchObject({ seed: 1, verdicts: { violation: 0 } });
+      expect(result.cases).toBeGreaterThanOrEqual(savedCases);
+    });
+
+    it('finishes the plan of a killed campaign', { tags: 'search' }, async () => {
       const command = 'run --resume killed-plan --workers 1';
       const { code, stdout, stderr } = await linlab(command.split(' '));
       expect(code, stderr).toBe(0);
@@ -133,7 +158,7 @@ describe.each(PROJECTS)('%s.zip of %s', (archive, release) => {
   for (const [name, raceWith] of Object.entries({ cache: raceCache, shop: raceShop })) {
     if (!existsSync(join(cwd, `race-failures/${name}.json`))) continue;
     it(`reproduces the stored race failure of the ${name} without a search`, async () => {
-      const { again: replay } = readJson(`race-failures/${name}.json`) as { again: string };
+      const replay = replayStringIn(join(cwd, `race-failures/${name}.json`));
       const failure = { name: 'RaceError', message: expect.stringContaining('not linearizable') };
       for (const options of [
         { replay, keep: false } as const,

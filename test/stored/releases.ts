@@ -73,6 +73,12 @@ export async function reassignPorts(files: readonly string[]): Promise<void> {
   files.forEach((file, index) => writeFileSync(file, replacePorts(texts[index] ?? '')));
 }
 
+/** Returns the string that a user would copy from a saved failure of `race`, in either format. */
+export function replayStringIn(file: string): string {
+  const saved = JSON.parse(readFileSync(file, 'utf8')) as { replay: string } | { again: string };
+  return 'replay' in saved ? saved.replay : saved.again;
+}
+
 /** Creates a temporary directory that is removed after the enclosing suite. */
 export function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'linlab-stored-'));

@@ -1,11 +1,11 @@
 // Checks that the race failures that past releases saved for real services still reproduce.
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { missing } from '../support/prerequisites.ts';
 import { raceCounter } from './programs/services.ts';
-import { newFolder, releasesWith, unpack } from './releases.ts';
+import { newFolder, releasesWith, replayStringIn, unpack } from './releases.ts';
 import { SERVICES } from './services.ts';
 
 const folders = releasesWith('project')
@@ -21,8 +21,7 @@ for (const { name, start } of SERVICES) {
       const server = await start();
       onTestFinished(() => server.stop());
       for (const keep of folders) {
-        const saved = readFileSync(join(keep, `${name}.json`), 'utf8');
-        const { again: replay } = JSON.parse(saved) as { again: string };
+        const replay = replayStringIn(join(keep, `${name}.json`));
         for (const options of [{ replay, keep: false } as const, { keep, runs: 0 }]) {
           await expect(raceCounter(name, server.url, options)).rejects.toMatchObject(failure);
         }

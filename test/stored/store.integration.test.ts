@@ -1,11 +1,11 @@
 // Checks that kvpaxos serves the data directories of each release after a full restart, and imports
 // its export.
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createStoreCli, startDevCluster } from '../cli/store/cli-harness.ts';
-import { parseExport, storedEntries } from './keys.ts';
+import { parseExpiries, parseExport, storedEntries } from './keys.ts';
 import { releasePath, RELEASES, unpackStore } from './releases.ts';
 
 describe.each(RELEASES)('kvpaxos data written by release %s', (release) => {
@@ -48,6 +48,15 @@ describe.each(RELEASES)('kvpaxos data written by release %s', (release) => {
     if (!existsSync(exported)) return;
     for (const key of Object.keys(written)) await kvpaxos('delete', key);
     await kvpaxos('import', exported);
-    expect(parseExport(await kvpaxos('export'))).toStrictEqual(entries);
+    const imported = await kvpaxos('export');
+    expect(parseExport(imported)).toStrictEqual(entries);
+    // Exports have expiry times since 0.9.0. An import sends each as a TTL, so its delay adds to it.
+    const [before, after] = [
+      parseExpiries(readFileSync(exported, 'utf8')),
+      parseExpiries(imported),
+    ];
+    expect([...after.keys()]).toStrictEqual([...before.keys()]);
+    for (const [key, atMs] of before)
+      expect(Math.abs((after.get(key) ?? 0) - atMs), key).toBeLessThan(120_000);
   });
 });

@@ -1,5 +1,5 @@
-// Tests a rolling upgrade from the oldest release that can share a cluster with this version, and
-// the way back, while clients of both versions write.
+// Tests a rolling upgrade from each release that can share a cluster with this version, and the
+// way back, while clients of both versions write.
 
 import { execFileSync } from 'node:child_process';
 import { symlinkSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { findCluster } from '../../src/kvpaxos/runtime/client/cluster.ts';
 import type { ProcessHandle } from '../cli/child-processes.ts';
 import { ROOT, spawnProgram, until } from '../cli/child-processes.ts';
 import { LAZY_JIT_FLAGS } from '../setup/own-program.ts';
-import { newFolder, unpack } from './releases.ts';
+import { newFolder, releasesWith, unpack } from './releases.ts';
 import { claimPorts } from '../../src/platform/ports.ts';
 
 /** This test runs in real time and takes much longer on a busy machine. */
@@ -24,12 +24,9 @@ const timeoutMs = 60_000;
 /** Each status query costs CPU time on every replica. */
 const POLLING = { timeout: 180_000, interval: 200 };
 
-const RELEASE = '0.8.0';
 const folder = newFolder();
 // The released program loads ZeroMQ through this link.
 symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-const released = unpack(RELEASE, 'kvpaxos', folder);
-const releasedProgram = [...LAZY_JIT_FLAGS, join(released, 'dist/cli/kvpaxos.js')];
 const { flags, file } = ownProgram('kvpaxos');
 const currentProgram = [...flags, file];
 
@@ -41,17 +38,20 @@ function serve(program: readonly string[], config: string): ProcessHandle {
 }
 
 /** Writes the configurations of a new cluster, which compacts its log often. */
-async function createCluster(): Promise<{ configs: string[]; endpoints: string[] }> {
+async function createCluster(
+  parent: string,
+  program: readonly string[],
+): Promise<{ configs: string[]; endpoints: string[] }> {
   const { ports } = await claimPorts(6);
   const endpoint = (index: number): string => `tcp://127.0.0.1:${String(ports[index])}`;
   const voters = [0, 1, 2];
   const replicas = voters.map((id) => ({ id, peer: endpoint(id), client: endpoint(3 + id) }));
   const settings = { snapshotEverySlots: 20, keepSlots: 5 };
   const configs = voters.map((replica) => {
-    const dir = join(folder, `r${String(replica)}`);
+    const dir = join(parent, `r${String(replica)}`);
     const config = { cluster: '00000000000000ab', replica, dir, voters, replicas, settings };
     writeFileSync(`${dir}.yaml`, formatConfig(config));
-    execFileSync(process.execPath, [...releasedProgram, 'init', '--config', `${dir}.yaml`]);
+    execFileSync(process.execPath, [...program, 'init', '--config', `${dir}.yaml`]);
     return `${dir}.yaml`;
   });
   return { configs, endpoints: replicas.map(({ client }) => client) };
@@ -87,57 +87,62 @@ function startWriter(client: KvClient, key: string) {
   return Object.assign(writer, { client, key, ended });
 }
 
-it(`a rolling upgrade from ${RELEASE} and a rollback lose no acknowledged write`, async () => {
-  const { configs, endpoints } = await createCluster();
-  const processes = configs.map((config) => serve(releasedProgram, config));
-  const library = pathToFileURL(join(released, 'dist/kvpaxos/runtime/client/connect.js')).href;
-  const old = (await import(library)) as { connect: typeof connect };
-  const cluster = await findCluster(endpoints, timeoutMs);
-  const writers = [
-    startWriter(await old.connect({ endpoints, timeoutMs }), 'log/released'),
-    startWriter(await connect({ endpoints, timeoutMs }), 'log/current'),
-  ];
-  onTestFinished(async () => {
-    cluster.close();
-    for (const { client } of writers) await client.close();
-  });
-  const untilWritten = (): Promise<unknown> =>
-    Promise.all(
-      writers.map((writer) => {
-        const target = writer.count + 15;
-        return Promise.race([writer.ended, until(() => writer.count > target)]);
-      }),
-    );
+it.for(releasesWith('kvpaxos'))(
+  'a rolling upgrade from %s and a rollback lose no acknowledged write',
+  async (release) => {
+    const released = unpack(release, 'kvpaxos', join(folder, release));
+    const releasedProgram = [...LAZY_JIT_FLAGS, join(released, 'dist/cli/kvpaxos.js')];
+    const { configs, endpoints } = await createCluster(join(folder, release), releasedProgram);
+    const processes = configs.map((config) => serve(releasedProgram, config));
+    const library = pathToFileURL(join(released, 'dist/kvpaxos/runtime/client/connect.js')).href;
+    const old = (await import(library)) as { connect: typeof connect };
+    const cluster = await findCluster(endpoints, timeoutMs);
+    const writers = [
+      startWriter(await old.connect({ endpoints, timeoutMs }), 'log/released'),
+      startWriter(await connect({ endpoints, timeoutMs }), 'log/current'),
+    ];
+    onTestFinished(async () => {
+      cluster.close();
+      for (const { client } of writers) await client.close();
+    });
+    const untilWritten = (): Promise<unknown> =>
+      Promise.all(
+        writers.map((writer) => {
+          const target = writer.count + 15;
+          return Promise.race([writer.ended, until(() => writer.count > target)]);
+        }),
+      );
 
-  for (const program of [currentProgram, releasedProgram]) {
-    for (const [id, config] of configs.entries()) {
-      processes[id]?.kill('SIGTERM');
-      expect(await processes[id]?.ended).toBe(0);
-      // The others compact their logs meanwhile, so the restarted replica needs a snapshot.
-      await untilWritten();
-      const statuses = [...(await cluster.statuses(500)).values()];
-      const slot = Math.max(...statuses.map((status) => status?.appliedUpTo ?? 0));
-      processes[id] = serve(program, config);
-      const status = async () => (await cluster.statuses(1000)).get(id);
-      await expect
-        .poll(async () => (await status())?.appliedUpTo ?? 0, POLLING)
-        .toBeGreaterThan(slot);
-      expect((await status())?.counters.badFrames ?? 0).toBe(0);
+    for (const program of [currentProgram, releasedProgram]) {
+      for (const [id, config] of configs.entries()) {
+        processes[id]?.kill('SIGTERM');
+        expect(await processes[id]?.ended).toBe(0);
+        // The others compact their logs meanwhile, so the restarted replica needs a snapshot.
+        await untilWritten();
+        const statuses = [...(await cluster.statuses(500)).values()];
+        const slot = Math.max(...statuses.map((status) => status?.appliedUpTo ?? 0));
+        processes[id] = serve(program, config);
+        const status = async () => (await cluster.statuses(1000)).get(id);
+        await expect
+          .poll(async () => (await status())?.appliedUpTo ?? 0, POLLING)
+          .toBeGreaterThan(slot);
+        expect((await status())?.counters.badFrames ?? 0).toBe(0);
+      }
+      // A client of either version connects to, lists and watches a cluster of one version.
+      for (const { connect: connectAgain } of [old, { connect }]) {
+        const client = await connectAgain({ endpoints, timeoutMs });
+        const keys = writers.map(({ key }) => key).sort();
+        const listed: string[] = [];
+        for await (const [key] of client.entries()) listed.push(key);
+        expect(listed).toEqual(keys);
+        const watch = client.watch('log/');
+        expect((await watch.next()).value?.kind).toBe('state');
+        expect((await watch.next()).value?.kind).toBe('change');
+        await client.close();
+      }
     }
-    // A client of either version connects to, lists and watches a cluster of one version.
-    for (const { connect: connectAgain } of [old, { connect }]) {
-      const client = await connectAgain({ endpoints, timeoutMs });
-      const keys = writers.map(({ key }) => key).sort();
-      const listed: string[] = [];
-      for await (const [key] of client.entries()) listed.push(key);
-      expect(listed).toEqual(keys);
-      const watch = client.watch('log/');
-      expect((await watch.next()).value?.kind).toBe('state');
-      expect((await watch.next()).value?.kind).toBe('change');
-      await client.close();
-    }
-  }
-  for (const writer of writers) await writer.stop();
-  for (const { client, key, acknowledged } of writers)
-    expect(await client.get(key)).toBe(acknowledged);
-});
+    for (const writer of writers) await writer.stop();
+    for (const { client, key, acknowledged } of writers)
+      expect(await client.get(key)).toBe(acknowledged);
+  },
+);
