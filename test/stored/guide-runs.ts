@@ -1,7 +1,9 @@
-// Lists how guides.integration.test.ts runs the programs of the 0.8.0 manual, and which of them need an
-// upgrade step.
+// Lists how the tests run the programs of the released manual, and which of them need an upgrade step.
 
 import type { Prerequisite } from '../support/prerequisites.ts';
+
+/** The release whose guides must keep working. */
+export const RELEASE = '0.9.0';
 
 export interface UpgradeStep {
   /** The step in CHANGELOG.md that tells users to make this edit. */
@@ -12,7 +14,7 @@ export interface UpgradeStep {
   readonly to: string;
 }
 
-/** The test applies these edits before it reads the manual. */
+/** The tests apply these edits before they read the manual. */
 export const UPGRADE_STEPS: readonly UpgradeStep[] = [];
 
 export interface Run {
@@ -24,18 +26,9 @@ export interface Run {
   readonly needs?: readonly Prerequisite[];
 }
 
-const LIMITS = '--seed 1 --workers 1 --no-shrink --findings 1';
-
-/** A search that stops at the documented bug. */
-const finds = (system: string, output: string, flags = '--cases 100'): Run => ({
-  command: `linlab run --system ${system} ${LIMITS} ${flags}`,
-  code: 1,
-  output,
-});
-
 /** One case without faults, for a correct system or a bug that takes long to find. */
 const passes = (system: string, ...needs: Prerequisite[]): Run => ({
-  command: `linlab run --system ${system} ${LIMITS} --cases 1 --faults none --allow-inconclusive`,
+  command: `linlab run --system ${system} --seed 1 --workers 1 --cases 1 --faults none --allow-inconclusive`,
   code: 0,
   output: '0 violations, 0 unknown',
   needs,
@@ -45,17 +38,8 @@ const prints = (command: string, code: number, output: string): Run => ({ comman
 
 const on = (page: string, ...runs: Run[]): Run[] => runs.map((run) => ({ ...run, page }));
 
+/** These commands do not search. */
 export const RUNS: readonly Run[] = [
-  finds('cache.ts', 'findings/01-'),
-  finds('cluster.ts', 'non-monotonic-reads'),
-  finds('hasty-store.ts', 'findings/01-'),
-  finds('jobs.ts', '01-lost'),
-  finds('my-system.ts', 'findings/01-', '--cases 1000 --host sim'),
-  finds('orders.ts', 'a canceled order costs nothing', '--cases 100 --seed 2'),
-  finds('sync.ts', 'findings/01-'),
-  // These two tests come from `--emit-test`.
-  prints('vitest run failing.test', 1, 'saw that the key was absent'),
-  prints('vitest run passing.test', 0, '1 passed'),
   passes('http-store.ts'),
   passes('mended-cache.ts'),
   passes('raft.ts'),
@@ -66,20 +50,18 @@ export const RUNS: readonly Run[] = [
   passes('redis-lock.ts', 'redis'),
   passes('redis.ts', 'redis'),
   passes('redlock.ts', 'redis'),
-  {
-    ...finds('postgres-isolation.ts', 'findings/01-', '--faults none --cases 100'),
-    needs: ['postgres'],
-  },
   prints(
     'linlab maelstrom -w lin-kv --bin ./maelstrom-node.mjs --node-count 3 --cases 2 --seed 1 --workers 1 --time-limit 2 --log-net-recv --log-net-send',
     0,
     '0 violations',
   ),
-  prints('DATABASE_URL= node --test-reporter tap seats.test.mjs', 1, '# pass 1\n# fail 1'),
 
-  ...on('README.md', prints('node counter.test.mjs', 1, 'not linearizable')),
-  ...on('checker/README.md', prints('node counter.test.mjs', 1, 'not linearizable')),
-  ...on('checker/RACES.md', prints('node cache.test.mjs', 1, 'not linearizable')),
+  ...on(
+    'checker/docs/formats.md',
+    prints('porcupine-ts check tenants.csv', 2, '--key'),
+    prints('porcupine-ts check tenants.csv --key tenant,key', 1, 'not linearizable'),
+    prints('porcupine-ts check tenants.csv --key key', 0, 'linearizable'),
+  ),
   ...on(
     'checker/docs/histories.md',
     prints('porcupine-ts check outcomes.csv --outcomes E42=missing', 1, 'not linearizable'),
@@ -90,26 +72,12 @@ export const RUNS: readonly Run[] = [
     prints('node isolation.mjs', 0, 'violation lost update'),
   ),
   ...on('checker/docs/library.md', prints('node history.mjs', 0, 'stale-read [ 0, 1, 2 ]')),
-  ...on('checker/docs/race-reference.md', prints('node counter.mjs', 1, 'total() returns 1')),
-  ...on('docs/guides/checks.md', finds('limiter.ts', 'findings/01-', '--cases 200')),
-  ...on('docs/guides/ci.md', prints('vitest run cache.test', 1, 'ViolationError: cache failed')),
-  ...on('docs/guides/exits.md', finds('full.ts', 'findings/01-')),
   ...on('docs/guides/http.md', passes('store.ts')),
-  ...on('docs/guides/liveness.md', finds('locking.ts', 'liveness')),
-  ...on(
-    'docs/guides/objects.md',
-    finds('booking.ts', 'non-linearizable', '--cases 200'),
-    prints('vitest run booking.test', 0, 'passed'),
-  ),
+  ...on('docs/guides/objects.md', prints('vitest run booking.test', 0, 'passed')),
   ...on('docs/guides/plan.md', passes('store.ts')),
   ...on('docs/guides/processes.md', passes('server.ts')),
   ...on('docs/guides/rules.md', passes('example-1.mjs')),
   ...on('docs/kvpaxos/usage.md', prints('node embedded.mjs', 0, 'leader')),
-  ...on(
-    'docs/reference/essentials.md',
-    prints('node vouchers.mjs', 1, 'not linearizable'),
-    prints('node store.mjs', 0, ''),
-  ),
   ...on(
     'docs/reference/scenarios.md',
     prints('linlab replay stale-read.yaml --host sim --system kvpaxos:local-reads', 1, 'stale'),
@@ -118,6 +86,88 @@ export const RUNS: readonly Run[] = [
       needs: ['fuse'],
     },
   ),
+];
+
+export interface FaultySystem {
+  readonly page: string;
+  readonly file: string;
+  /** Matches the name of the documented finding. Default: any finding. */
+  readonly finding?: string;
+  /** The flags of its campaign, other than the seed and the limits. */
+  readonly flags?: string;
+  /** Whether it runs on real processes, where a replay may need several attempts. */
+  readonly isRealTime?: true;
+  readonly needs?: readonly Prerequisite[];
+}
+
+/** The gate replays the finding that the release saved for each of these systems. */
+export const FAULTY_SYSTEMS: readonly FaultySystem[] = [
+  { page: 'examples', file: 'cache.ts' },
+  { page: 'examples', file: 'cluster.ts', finding: 'non-monotonic-reads|stale-read' },
+  { page: 'examples', file: 'hasty-store.ts', isRealTime: true },
+  { page: 'examples', file: 'jobs.ts', finding: 'lost' },
+  { page: 'examples', file: 'my-system.ts', flags: '--host sim' },
+  { page: 'examples', file: 'orders.ts', finding: 'a canceled order costs nothing' },
+  {
+    page: 'examples',
+    file: 'postgres-isolation.ts',
+    flags: '--faults none',
+    isRealTime: true,
+    needs: ['postgres'],
+  },
+  { page: 'examples', file: 'sync.ts' },
+  { page: 'docs/guides/checks.md', file: 'limiter.ts' },
+  { page: 'docs/guides/exits.md', file: 'full.ts' },
+  { page: 'docs/guides/liveness.md', file: 'locking.ts', finding: 'liveness' },
+  { page: 'docs/guides/objects.md', file: 'booking.ts', finding: 'non-linearizable' },
+];
+
+/** Returns the arguments of a campaign that stops at its first finding. */
+export const searchArguments = ({ file, flags = '' }: FaultySystem, seed: number): string =>
+  `run --system ${file} --seed ${String(seed)} --workers 1 --findings 1 --cases 20000 ${flags}`;
+
+export interface SearchingProgram extends Run {
+  readonly page: string;
+  readonly file: string;
+}
+
+const failsRace = (page: string, file: string): SearchingProgram => ({
+  page,
+  file,
+  ...prints(`node ${file}`, 1, 'not linearizable'),
+});
+
+/** The first `race` of each program fails. The gate gives it the release's replay string. */
+export const RACE_PROGRAMS: readonly SearchingProgram[] = [
+  failsRace('README.md', 'counter.test.mjs'),
+  failsRace('checker/README.md', 'counter.test.mjs'),
+  failsRace('checker/RACES.md', 'cache.test.mjs'),
+  failsRace('docs/reference/essentials.md', 'vouchers.mjs'),
+  {
+    ...failsRace('examples', 'seats.test.mjs'),
+    command: "DATABASE_URL= node --test-name-pattern '^book ' seats.test.mjs",
+  },
+];
+
+interface CampaignProgram extends SearchingProgram {
+  /** The options that the gate passes in place of `cases`. */
+  readonly gateOptions: string;
+}
+
+/** These programs call `testSystem`. */
+export const CAMPAIGN_PROGRAMS: readonly CampaignProgram[] = [
+  {
+    page: 'docs/guides/ci.md',
+    file: 'cache.test.ts',
+    ...prints('vitest run cache.test', 1, 'ViolationError: cache failed'),
+    gateOptions: "replay: '../../../findings/examples/cache.ts.json'",
+  },
+  {
+    page: 'docs/reference/essentials.md',
+    file: 'store.mjs',
+    ...prints('node store.mjs', 0, ''),
+    gateOptions: 'cases: 1, allowInconclusive: true',
+  },
 ];
 
 /** The servers of these templates take too long to start, so the test only loads their definitions. */

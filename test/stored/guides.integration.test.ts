@@ -1,41 +1,45 @@
-// Checks that the programs and commands in the manual of 0.8.0 work with the current packages.
+// Checks that the programs and commands in the released manual work with the current packages. It
+// replays the findings that the release saved, and leaves the searches to guide-searches.
 
-import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '../support/checker-cli.ts';
 import { TEMPLATES } from '../../src/cli/arguments/templates.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { createStoreCli } from '../cli/store/cli-harness.ts';
-import { installOffline } from '../support/offline-install.ts';
-import { Project } from '../support/project.ts';
 import { CHECKOUT } from '../support/tarballs.ts';
 import { missing } from '../support/prerequisites.ts';
-import { LOADED_SYSTEMS, RACE_EXAMPLES, RUNS, UPGRADE_STEPS } from './guide-runs.ts';
-import { commandsOf, filesOf, flagsOf, optionsOf } from './manual.ts';
-import { newFolder, reassignPorts, unpack } from './releases.ts';
+import { createGuideProject, editProgram, unpackManual } from './guide-project.ts';
+import {
+  CAMPAIGN_PROGRAMS,
+  FAULTY_SYSTEMS,
+  LOADED_SYSTEMS,
+  RACE_EXAMPLES,
+  RACE_PROGRAMS,
+  RELEASE,
+  RUNS,
+} from './guide-runs.ts';
+import { commandsOf, flagsOf, optionsOf, pageFilesOf, readPages } from './manual.ts';
+import { reassignPorts, releasesWith, unpack } from './releases.ts';
 
-const manual = unpack('0.8.0', 'guides', newFolder());
-for (const { step, file, from, to } of UPGRADE_STEPS) {
-  const text = readFileSync(join(manual, file), 'utf8');
-  if (!text.includes(from)) throw new Error(`${step}: ${file} does not contain ${from}`);
-  writeFileSync(join(manual, file), text.split(from).join(to));
-}
-const pages = new Map(
-  readdirSync(manual, { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.md'))
-    .map((path) => [path, readFileSync(join(manual, path), 'utf8')]),
-);
-const pageFiles = [...pages].flatMap(([page, markdown]) =>
-  [...filesOf(markdown)].map(([name, text]) => ({ page, path: join(page, name), text })),
-);
+const manual = unpackManual();
+const pages = readPages(manual);
+const pageFiles = pageFilesOf(pages);
 const UNLISTED_FLAGS = new Set([
   // These belong to Node.js, pnpm, a server or a benchmark.
   '--allow-build',
+  '--data',
+  '--env-file',
   '--hasty',
   '--heap-growing-percent',
+  '--http',
+  '--id',
   '--inspect-brk',
+  '--listen',
   '--max-old-space-size',
+  '--password',
+  '--peers',
   '--rounds',
   // The help hides these, so the run of the Maelstrom template passes them.
   '--log-net-recv',
@@ -45,7 +49,7 @@ const UNLISTED_FLAGS = new Set([
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-describe('the commands in the manual of 0.8.0', () => {
+describe(`the commands in the manual of ${RELEASE}`, () => {
   const store = createStoreCli();
   afterAll(store.cleanUp);
   const commands = [...pages.values()].flatMap(commandsOf);
@@ -75,28 +79,14 @@ describe('the commands in the manual of 0.8.0', () => {
   });
 });
 
-describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
-  const project = new Project('module');
-
-  // Each page gets a directory with its own name, which has the page's files and the examples.
-  beforeAll(async () => {
-    await installOffline(project);
-    for (const name of ['@types', 'node-zookeeper-client', 'vitest']) {
-      const path = join('node_modules', name);
-      if (!existsSync(project.path(path))) symlinkSync(join(CHECKOUT, path), project.path(path));
-    }
-    cpSync(join(manual, 'checker/examples/races'), project.path('races'), { recursive: true });
-    for (const folder of new Set(['examples', ...pageFiles.map(({ page }) => page)])) {
-      cpSync(join(manual, 'examples'), project.path(folder), { recursive: true });
-      symlinkSync(project.path('node_modules'), project.path(join(folder, 'node_modules')));
-    }
-    for (const { path, text } of pageFiles) project.write(path, text);
-    cpSync(unpack('0.8.0', 'emitted', manual), project.path('examples'), { recursive: true });
-    await reassignPorts([project.path('docs/kvpaxos/usage.md/embedded.mjs')]);
-  });
+describe.skipIf(missing('shell'))(`the programs in the manual of ${RELEASE}`, () => {
+  const project = createGuideProject(manual);
+  beforeAll(() => reassignPorts([project.path('docs/kvpaxos/usage.md/embedded.mjs')]));
 
   it('type-check, and so do the names of the options in partial examples', async () => {
     const options = new Set([...pages.values()].flatMap(optionsOf));
+    // The liveness guide shows this method of its reader's object.
+    options.delete('put');
     expect(options.size).toBeGreaterThan(20);
     project.write(
       'options.ts',
@@ -131,6 +121,61 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
     });
   }
 
+  for (const { page, file, isRealTime, needs = [] } of FAULTY_SYSTEMS) {
+    it.skipIf(missing(...needs))(`${page}: the saved finding of ${file} still fails`, async () => {
+      const path = `findings/${page}/${file}.json`;
+      const { expected } = JSON.parse(project.read(path)) as { expected?: { signature: string } };
+      const flags = isRealTime ? '--budget 3m' : '--host sim --exact';
+      const command = `linlab replay '${project.path(path)}' --system ${file} ${flags} --json`;
+      const output = await project.run(`cd ${page} && ${command}`, 1);
+      expect(output).toContain(JSON.stringify(isRealTime ? 'violation' : expected?.signature));
+    });
+  }
+
+  for (const { page, file, command, code, output } of RACE_PROGRAMS) {
+    it(`${page}: the saved race of ${file} still fails`, async () => {
+      const replay = project.read(`findings/${page}/${file}.txt`);
+      editProgram(project, join(page, file), /\brace\(\{/, `race({ replay: ${replay},`);
+      expect(await project.run(`cd ${page} && ${command}`, code)).toContain(output);
+    });
+  }
+
+  for (const { page, file, command, code, output, gateOptions } of CAMPAIGN_PROGRAMS) {
+    it(`${page}: ${file} works with ${gateOptions}`, async () => {
+      editProgram(project, join(page, file), /cases: \d+/g, gateOptions);
+      expect(await project.run(`cd ${page} && ${command}`, code)).toContain(output);
+    });
+  }
+
+  it('give the tests that each release emitted their results', async () => {
+    const releases = releasesWith('emitted');
+    for (const release of releases) {
+      const folder = unpack(release, 'emitted', project.path(release));
+      for (const name of readdirSync(folder))
+        project.write(
+          `examples/emitted-${release}-${name}`,
+          readFileSync(join(folder, name), 'utf8'),
+        );
+    }
+    await project.run(
+      'cd examples && vitest run emitted- --reporter json --outputFile tests.json',
+      1,
+    );
+    const { testResults } = JSON.parse(project.read('examples/tests.json')) as {
+      testResults: { name: string; assertionResults: unknown[] }[];
+    };
+    const resultsOf = (file: string) =>
+      testResults.find(({ name }) => name.endsWith(file))?.assertionResults;
+    for (const release of releases) {
+      expect(resultsOf(`${release}-passing.test.ts`), release).toMatchObject([
+        { status: 'passed' },
+      ]);
+      expect(resultsOf(`${release}-failing.test.ts`), release).toMatchObject([
+        { failureMessages: [expect.stringMatching(/expected 'violation' to be 'linearizable'/)] },
+      ]);
+    }
+  });
+
   it('print the values that their comments show', async () => {
     const examples = pageFiles.filter(
       ({ path, text }) => /example-\d+\.mjs$/.test(path) && text.includes('console.log'),
@@ -144,14 +189,16 @@ describe.skipIf(missing('shell'))('the programs in the manual of 0.8.0', () => {
     expect((await project.run('node print.mjs 2> race.log')).trim().split('\n')).toEqual(shown);
   });
 
-  it('find the race in each faulty class, pass its fix, and load the other templates', async () => {
+  it('fail the saved race of each faulty class, pass it with the fix, and load the other templates', async () => {
     project.write(
       'races.mts',
       `import { rejects } from 'node:assert/strict';
+      import { readFileSync } from 'node:fs';
       for (const [name, [faulty, fixed]] of Object.entries(${JSON.stringify(RACE_EXAMPLES)})) {
         const example = await import('./races/' + name + '.ts');
-        await rejects(example.raceOf(example[faulty], { seed: 1, keep: false }), { name: 'RaceError' }, name);
-        await example.raceOf(example[fixed], { seed: 1, keep: false, runs: 50 });
+        const { replay } = JSON.parse(readFileSync('findings/races/' + name + '.json', 'utf8'));
+        await rejects(example.raceOf(example[faulty], { replay }), /not linearizable/, name);
+        await example.raceOf(example[fixed], { replay });
       }
       for (const file of ${JSON.stringify(LOADED_SYSTEMS)}) await import('./examples/' + file);
       console.log('done');`,

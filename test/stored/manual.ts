@@ -1,5 +1,7 @@
 // Extracts programs, options and flags from the Markdown pages of a stored manual.
 
+import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import ts from 'typescript';
 import { CODE_BLOCK } from '../support/markdown.ts';
 
@@ -33,6 +35,37 @@ export function filesOf(markdown: string): Map<string, string> {
       files.set(`example-${String(++examples)}.${language === 'js' ? 'mjs' : 'ts'}`, text);
   }
   return files;
+}
+
+/** Returns the Markdown of each page by its path. */
+export function readPages(manual: string): Map<string, string> {
+  const paths = readdirSync(manual, { recursive: true, encoding: 'utf8' });
+  const pages = paths.filter((path) => path.endsWith('.md') && !path.startsWith('findings/'));
+  return new Map(pages.map((path) => [path, readFileSync(join(manual, path), 'utf8')]));
+}
+
+export interface PageFile {
+  readonly page: string;
+  /** The page's path followed by the file's name. */
+  readonly path: string;
+  readonly text: string;
+}
+
+export function pageFilesOf(pages: ReadonlyMap<string, string>): PageFile[] {
+  return [...pages].flatMap(([page, markdown]) =>
+    [...filesOf(markdown)].map(([name, text]) => ({ page, path: join(page, name), text })),
+  );
+}
+
+/** Gives each page a directory with its own name, which has the page's files and the examples. */
+export function copyPrograms(manual: string, project: string): void {
+  const files = pageFilesOf(readPages(manual));
+  cpSync(join(manual, 'checker/examples/races'), join(project, 'races'), { recursive: true });
+  for (const folder of new Set(['examples', ...files.map(({ page }) => page)])) {
+    cpSync(join(manual, 'examples'), join(project, folder), { recursive: true });
+    symlinkSync(join(project, 'node_modules'), join(project, folder, 'node_modules'));
+  }
+  for (const { path, text } of files) writeFileSync(join(project, path), text);
 }
 
 /** Returns the option names in the blocks that show only some members of an options object. */
