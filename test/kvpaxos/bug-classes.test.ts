@@ -62,11 +62,11 @@ const SCENARIOS_WITHOUT_MUTANT: Readonly<Record<string, string>> = {
   'promises-released-together': 'kvpaxos was correct, but the simulator reordered its messages.',
   'sole-voter-adds-another': 'kvpaxos was correct, but the simulator healed too few replicas.',
   'restart-with-other-settings': 'No rule can read the local settings of a replica.',
-  'settings-right-after-upgrade': 'No rule controls the status. A source patch restores the bug.',
+  'settings-right-after-upgrade': 'No rule controls the status. planted-bugs.ts restores the bug.',
   'replace-under-load':
     'No rule selects the slot that a member must reach, or makes it catch up after a snapshot.',
-  'lease-taken-back': 'No rule can read the requested lease. A source patch restores the bug.',
-  'disputed-replica-leads': 'No rule controls disputes. A source patch restores the bug.',
+  'lease-taken-back': 'No rule can read the requested lease. planted-bugs.ts restores the bug.',
+  'disputed-replica-leads': 'No rule controls disputes.',
   'abandoned-snapshot-transfer': 'No rule controls when a snapshot transfer is given up.',
 };
 

@@ -1,17 +1,21 @@
 // Checks that divergence cases pass on the store, and fail if it saves unconfirmed snapshots.
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+// @module-tag sampled
+
 import { expect, it } from 'vitest';
-import { parseScenario } from '../../src/builtin/formats.ts';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
+import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import { FAULT_KINDS } from '../../src/kvpaxos/testing/faults.ts';
 import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
-import { KVPAXOS_DIRECTORY } from '../../bench/protocol-mutants/mutant.ts';
-import { searchMutants } from '../../bench/protocol-mutants/searcher.ts';
+import { slotAt } from '../../src/kvpaxos/protocol/ids.ts';
+import { runs } from '../support/runs.ts';
+import { SEED } from '../support/seed.ts';
+import type { Bug } from './planted-bugs.ts';
+import { afterStep, simulateWith } from './planted-bugs.ts';
+import { savedScenario } from './saved-scenario.ts';
 
 function divergenceCase(replicas: number, seed: number, index: number) {
   const faults = [...FAULT_KINDS, 'diverge'] as const;
@@ -20,10 +24,13 @@ function divergenceCase(replicas: number, seed: number, index: number) {
 }
 
 const divergenceCases = (replicas: number, length: number) =>
-  Array.from({ length }, (_, index) => divergenceCase(replicas, 1, index));
+  Array.from({ length }, (_, index) => divergenceCase(replicas, SEED, index));
 
 it('the store passes divergence cases with three and five voters', () => {
-  for (const scenario of [...divergenceCases(3, 60), ...divergenceCases(5, 20)]) {
+  for (const scenario of [
+    ...divergenceCases(3, runs(60, 20)),
+    ...divergenceCases(5, runs(20, 5)),
+  ]) {
     const outcome = simulate(scenario, CORRECT_STORE.code, { hash: false });
     expect([checkRun(outcome).verdict, outcome.failures]).toEqual(['linearizable', []]);
   }
@@ -36,25 +43,24 @@ it.each([
   ['only the wrong replica has the latest commands', 'latest-commands'],
   ['the wrong replica becomes the only voter', 'only-voter'],
 ])('the store passes a case in which %s', (_, name) => {
-  const file = new URL(`fixtures/divergence/${name}.json`, import.meta.url);
-  const scenario = parseScenario(readFileSync(file, 'utf8'), `${name}.json`);
+  const scenario = savedScenario(`fixtures/divergence/${name}.json`);
   expect(simulate(scenario, CORRECT_STORE.code, { hash: false }).failures).toEqual([]);
 });
 
-const mutantOf = (path: string, expression: string, text: string) => {
-  const start = readFileSync(join(KVPAXOS_DIRECTORY, path), 'utf8').indexOf(expression);
-  expect(start, expression).toBeGreaterThan(0);
-  return { name: expression, path, start, end: start + expression.length, text };
-};
+const signatureWith = (bug: Bug) => (scenario: Scenario) =>
+  checkRun(simulateWith(bug, scenario)).signature;
 
-it('a majority needs no recomputation, but every snapshot needs confirmation', async () => {
-  const mutants = [
-    mutantOf('replica/recompute.ts', 'scratch === null', 'true'),
-    mutantOf('replica/compare-states.ts', 'header.slot <= replica.agreedUpTo', 'true'),
-  ];
-  const cases = divergenceCases(3, 40);
-  const signatures = [];
-  for await (const result of searchMutants(mutants, cases.length, cases))
-    signatures.push(result.as);
-  expect(signatures).toEqual([null, 'invariant:same-state']);
+it('a majority needs no recomputation', () => {
+  const neverRecomputes = afterStep(({ recomputation }) => (recomputation.atMs = Infinity));
+  const signatures = divergenceCases(3, runs(40, 10)).map(signatureWith(neverRecomputes));
+  expect(signatures.filter((signature) => signature !== null)).toEqual([]);
+});
+
+it('every snapshot needs confirmation', () => {
+  const confirmsItself = afterStep((replica) => {
+    replica.agreedUpTo = slotAt(Math.max(replica.agreedUpTo, replica.log.nextToApply));
+  });
+  const signatureOf = signatureWith(confirmsItself);
+  const isCaught = (scenario: Scenario) => signatureOf(scenario) === 'invariant:same-state';
+  expect(divergenceCases(3, runs(400)).some(isCaught)).toBe(true);
 });

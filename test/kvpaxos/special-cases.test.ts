@@ -25,6 +25,7 @@ const indices = range(runs(8000));
 test.each<[SpecialCase, RegExp]>([
   ['faults', /"message":"heard"|"event":"answers"/],
   ['backlog', /"batchUnits".*"rounds".*"drop"|"rounds".*"drop".*"batchUnits"/],
+  ['growth', /"append"/],
   ['retries', /"clockOffsetsMs".*"message":"reply"/],
 ])('unmodified kvpaxos passes special cases of kind %s', (kind, expectedPattern) => {
   const cases = indices.filter((index) => selectSpecialCase(index) === kind);

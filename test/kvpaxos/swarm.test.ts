@@ -15,6 +15,8 @@ import { runRecord } from '../../src/lab/run/record.ts';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
+import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import { DEFAULT_SETTINGS } from '../../src/kvpaxos/protocol/settings.ts';
 import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
@@ -72,6 +74,29 @@ test.each([
     );
     expect(narrateRun(record).join('\n')).not.toMatch(/undefined|\[object|c\d{8}/);
   }
+});
+
+const unitsOf = (texts: readonly unknown[]): number[] =>
+  texts.map((text) => (typeof text === 'string' ? text.length : 0));
+
+test('generated operations have keys, values and commits of exactly the largest size', () => {
+  const { keyUnitsMax, valueUnitsMax } = DEFAULT_SETTINGS;
+  const operations = scenarios.flatMap(({ clients }) =>
+    clients.flatMap((client) => client.operations.map(({ operation }) => operation as KvOperation)),
+  );
+  const singleUnits = operations.flatMap((operation) => unitsOf(Object.values(operation)));
+  const commitUnits = operations.flatMap((operation) =>
+    operation.kind === 'commit'
+      ? [unitsOf([...Object.entries(operation.if), ...Object.entries(operation.set)].flat())]
+      : [],
+  );
+  expect({
+    key: singleUnits.includes(keyUnitsMax),
+    value: singleUnits.includes(valueUnitsMax),
+    commit: commitUnits.some(
+      (units) => units.reduce((sum, each) => sum + each, 0) === keyUnitsMax + valueUnitsMax,
+    ),
+  }).toEqual({ key: true, value: true, commit: true });
 });
 
 test.each(['unobserved-writes', 'idle-watch', 'empty-commit'])(

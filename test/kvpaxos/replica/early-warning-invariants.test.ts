@@ -6,6 +6,9 @@
 
 import { describe, expect, test } from 'vitest';
 import { runs } from '../../support/runs.ts';
+import { SEED } from '../../support/seed.ts';
+import { savedScenario } from '../saved-scenario.ts';
+import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { newGenerator } from '../plain-cases.ts';
@@ -276,46 +279,51 @@ describe('early-warning invariants on scripted replica outputs', () => {
   });
 });
 
-/** Runs generated cases with the given rule overrides and returns the violated invariants. */
-function violatedInvariants(rules: Partial<Rules>, cases: number): Set<InvariantId> {
-  const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
-  const violations = new Set<InvariantId>();
-  for (let index = 0; index < cases; index++) {
-    const scenario = generateScenario(generator, 1, index);
-    const code = {
-      ...CORRECT_CODE,
-      rules: { ...CORRECT_CODE.rules, ...rules },
-      checksEarlyWarnings: true,
-    };
-    const { failures } = simulate(scenario, code);
-    for (const failure of failures) if (failure.kind === 'invariant') violations.add(failure.id);
-  }
-  return violations;
+/** Runs a scenario with the given rule overrides and returns the violated invariants. */
+function violatedInvariants(scenario: Scenario, rules: Partial<Rules> = {}): InvariantId[] {
+  const code = {
+    ...CORRECT_CODE,
+    rules: { ...CORRECT_CODE.rules, ...rules },
+    checksEarlyWarnings: true,
+  };
+  const { failures } = simulate(scenario, code, { hash: false });
+  return failures.flatMap((failure) => (failure.kind === 'invariant' ? [failure.id] : []));
 }
 
-describe('early-warning invariants on generated cases', { tags: 'slow' }, () => {
+describe('early-warning invariants in the simulator', () => {
   test.each([
     [
       'detects a leader that decides without a quorum',
       { isPhase2Quorum: () => true },
+      'minority-quorum',
       'chosen-before-decided',
     ],
-    ['detects a promise that is not persisted', { promiseRecords: () => [] }, 'told-is-durable'],
+    [
+      'detects a promise that is not persisted',
+      { promiseRecords: () => [] },
+      'volatile-promise',
+      'told-is-durable',
+    ],
     [
       'detects a session that loses cached results',
       { resultAgain: () => undefined },
+      'no-dedup',
       'result-kept',
     ],
     [
       'detects a snapshot that omits the sessions',
       { snapshotSessions: () => [] },
+      'snapshot-without-sessions',
       'snapshot-whole',
     ],
-  ] as const)('%s', (_, rules, id) => {
-    expect([...violatedInvariants(rules, 60)]).toContain(id);
+  ] as const)('%s', (_, rules, name, id) => {
+    const scenario = savedScenario(`../../scenarios/mutants/${name}.json`);
+    expect(violatedInvariants(scenario, rules)).toContain(id);
   });
 
-  test('the correct rules violate no early-warning invariant', () => {
-    expect([...violatedInvariants({}, runs(1000))]).toEqual([]);
+  test('the correct rules violate none in generated cases', { tags: 'slow' }, () => {
+    const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
+    for (let index = 0; index < runs(1000); index++)
+      expect(violatedInvariants(generateScenario(generator, SEED, index))).toEqual([]);
   });
 });
