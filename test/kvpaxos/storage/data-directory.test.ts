@@ -136,6 +136,17 @@ describe('data directory', () => {
     expect(await readdir(path)).toContain('segment-00000001.doubtful');
   });
 
+  test('a second restart still reports possible data loss', async () => {
+    const path = await makeTemporaryDirectory();
+    await formatFiles(path, INITIAL_CONTENTS, SMALL_SEGMENTS);
+    await rm(join(path, 'manifest'));
+    await (await openFiles(path, ignore, SMALL_SEGMENTS)).close();
+    const { recovery, close } = await openFiles(path, ignore, SMALL_SEGMENTS);
+    await close();
+    expect(recovery.contents.isDoubtful).toBe(true);
+    expect(recovery.findings).toEqual([{ kind: 'in-doubt' }]);
+  });
+
   test('inspectFiles describes the manifest, segments and snapshots', async () => {
     const path = await makeTemporaryDirectory();
     await formatFiles(path, INITIAL_CONTENTS, SMALL_SEGMENTS);

@@ -6,7 +6,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { isPossibleDataLoss } from '../../../src/kvpaxos/storage/finding.ts';
 import { describeImage } from '../../../src/kvpaxos/storage/inspect.ts';
 import type { DiskImage } from '../../../src/kvpaxos/storage/recover.ts';
 import { recoverImage } from '../../../src/kvpaxos/storage/recover.ts';
@@ -29,6 +28,8 @@ const files = fc
   .array(fc.tuple(fc.nat(5), garbage), { maxLength: 3 })
   .map((entries) => new Map(entries));
 
+const RECORDS = 33;
+
 /** Returns the image of an intact disk with several writes and a snapshot. */
 function intactImage(): DiskImage {
   const disk = formattedDisk({ records: [IDENTITY], snapshot: snapshotOf(1) });
@@ -42,14 +43,24 @@ function intactImage(): DiskImage {
   return buildDiskImage(disk.stored);
 }
 
-function expectGracefulRecovery(image: DiskImage): void {
+/** Returns the recovered image, or null if recovery rejects it as the disk of a newer version. */
+function recoverOrReject(image: DiskImage): ReturnType<typeof recoverImage> | null {
   try {
-    const { contents, findings } = recoverImage(image);
-    expect(contents.isDoubtful).toBe(findings.some(isPossibleDataLoss));
-    expect(describeImage(image).length).toBeGreaterThan(0);
+    return recoverImage(image);
   } catch (error) {
     expect(error).toBeInstanceOf(NewerDiskError);
+    return null;
   }
+}
+
+function expectGracefulRecovery(image: DiskImage): void {
+  const recovered = recoverOrReject(image);
+  if (recovered === null) return;
+  const { contents, findings } = recovered;
+  // Only the last write, which has one record, can pass for one that a crash has torn.
+  if (contents.isDoubtful) expect(findings).not.toEqual([]);
+  else expect(contents.records.length).toBeGreaterThanOrEqual(RECORDS - 1);
+  expect(describeImage(image).length).toBeGreaterThan(0);
 }
 
 /** Recomputes the checksums, so that corrupt data reaches the parser. */
@@ -89,7 +100,7 @@ describe('recovery from arbitrary bytes', () => {
         });
         expect(contents.isDoubtful).toBe(target !== 'snapshot');
         expect(contents.snapshot === null).toBe(target === 'snapshot');
-        expect(contents.records.length).toBe(target === 'segment' ? 0 : 33);
+        expect(contents.records.length).toBe(target === 'segment' ? 0 : RECORDS);
       }),
     );
   });
