@@ -9,10 +9,10 @@ import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/gene
 import { newGenerator } from '../plain-cases.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { CORRECT_STORE, findSystem } from '../../../src/kvpaxos/testing/registry.ts';
-import { runs } from '../../support/runs.ts';
+import { deepOnly } from '../../support/runs.ts';
 
-const CASES_UNMODIFIED = runs(160);
-const CASES_MUTANT = runs(40);
+const [CASES_UNMODIFIED = 8] = deepOnly(160);
+const CASES_MUTANT = 40;
 
 /** Faults that kill a replica's process and restart it from its disk. */
 const RESTART_FAULTS: ReadonlySet<string> = new Set(['crash', 'tear', 'damage', 'wipe', 'upgrade']);
@@ -27,7 +27,8 @@ if (mutant === undefined) throw new Error('Unknown mutant volatile-acceptance');
 
 describe.each([
   ['unmodified kvpaxos', CORRECT_STORE, CASES_UNMODIFIED],
-  ['a mutant', mutant, CASES_MUTANT],
+  // In the gate, contract.integration.test.ts compares the hosts on a mutant.
+  ...deepOnly(['a mutant', mutant, CASES_MUTANT]),
 ] as const)('generated scenarios on %s', (_, system, cases) => {
   let zeromq: RunningSystem;
   beforeAll(async () => {

@@ -4,7 +4,7 @@
 // @module-tag sampled
 
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
-import { runs } from '../../support/runs.ts';
+import { deepOnly, runs } from '../../support/runs.ts';
 import { invokeOk, WatchVerifier, Workload, waitUntil, ClusterHarness } from './cluster-harness.ts';
 
 /** These tests run in real time, so they take much longer on a loaded machine. */
@@ -49,7 +49,7 @@ describe('a cluster under load', () => {
     await load.verify(harness.createClient(cluster));
   });
 
-  it.each(['cannot receive', 'cannot send', 'is isolated'])(
+  it.each(['cannot receive', ...deepOnly('cannot send', 'is isolated')])(
     'keeps serving requests while the leader %s',
     async (condition) => {
       const cluster = await harness.startCluster();

@@ -46,23 +46,24 @@ async function waitForCatchUp({ store }: TestCluster): Promise<void> {
   });
 }
 
-it.each([
-  ['the log', {}],
-  ['a snapshot', { snapshotEverySlots: 8, keepSlots: 0 }],
-])(
-  'a replica that missed large values catches up from %s and can then join a quorum',
-  async (_, settings) => {
-    const cluster = await harness.startCluster({ cluster: { settings } });
-    await writeWhileReplicaIsDown(cluster);
-    await waitForCatchUp(cluster);
-    // After the leader is killed, every quorum needs the replica that has just caught up.
-    await cluster.kill(cluster.leader() ?? 0);
-    await waitUntil('another replica is the leader', () => cluster.leader() !== null);
-    const client = harness.createClient(cluster, LAGGING_REPLICA, RETRY_MS);
-    await invokeOk(client, { kind: 'put', key: 'x', value: 'a' });
-    expect(await invokeOk(client, { kind: 'get', key: `k${String(WRITES - 1)}` })).toBe(
-      LARGEST_VALUE,
-    );
-    expect(cluster.unexpectedExits).toStrictEqual([]);
-  },
+async function expectCatchUp(settings: object): Promise<void> {
+  const cluster = await harness.startCluster({ cluster: { settings } });
+  await writeWhileReplicaIsDown(cluster);
+  await waitForCatchUp(cluster);
+  // After the leader is killed, every quorum needs the replica that has just caught up.
+  await cluster.kill(cluster.leader() ?? 0);
+  await waitUntil('another replica is the leader', () => cluster.leader() !== null);
+  const client = harness.createClient(cluster, LAGGING_REPLICA, RETRY_MS);
+  await invokeOk(client, { kind: 'put', key: 'x', value: 'a' });
+  expect(await invokeOk(client, { kind: 'get', key: `k${String(WRITES - 1)}` })).toBe(
+    LARGEST_VALUE,
+  );
+  expect(cluster.unexpectedExits).toStrictEqual([]);
+}
+
+it('a replica that missed large values catches up from a snapshot and can then join a quorum', () =>
+  expectCatchUp({ snapshotEverySlots: 8, keepSlots: 0 }));
+
+it('a replica that missed large values also catches up from the log', { tags: 'search' }, () =>
+  expectCatchUp({}),
 );

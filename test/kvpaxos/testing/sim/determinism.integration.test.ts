@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { runs } from '../../../support/runs.ts';
+import { deepOnly } from '../../../support/runs.ts';
 import { runFolder, SHORT_LIVED_FLAGS } from '../../../setup/own-program.ts';
 import { ROOT } from '../../../setup/sources.ts';
 
 test('generated cases have the same trace hashes in two processes', async () => {
-  const cases = String(runs(2000));
+  const [cases = '80'] = deepOnly('2000');
   // A bundle starts much faster than the sources. The simulator needs neither of the other hosts.
   const outfile = join(runFolder(), 'twice.mjs');
   await build({
