@@ -190,6 +190,7 @@ describe('campaign interrupts and errors', () => {
       '600',
       '--workers',
       '1',
+      '--no-shrink',
     ];
     const running = cli.runWith(
       { listenForInterrupt: () => stop.signal },

@@ -26,6 +26,7 @@ const CAMPAIGN = [
   '1',
   '--system',
   join(import.meta.dirname, 'fixtures/simulated-only.ts'),
+  '--no-shrink',
 ];
 const SIZE = ['--findings', '1', '--cases', '80', '--seed', '11', '--out', 'found'];
 

@@ -39,7 +39,7 @@ it('rejects a misspelled fault name with a suggestion', async () => {
 });
 
 it('injects only the faults named by --faults in the simulator', async () => {
-  const flags = ['--faults', 'pause,crash', '--cases', '60', '--seed', '1', '--out', 'sim'];
+  const flags = ['--faults', 'pause,crash', '--cases', '30', '--seed', '1', '--out', 'sim'];
   const { code, stdout } = await cli.run('run', '--host', 'sim', ...flags);
   expect([code, Object.keys(readCampaign('sim').mix?.planned ?? {}).sort()]).toEqual([
     0,

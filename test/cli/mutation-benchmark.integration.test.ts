@@ -28,6 +28,7 @@ const cli = createCliHarness();
 afterAll(cli.clear);
 
 const MUTANT = resolve(import.meta.dirname, 'fixtures/simulated-only.ts');
+const SAVED_FAILURE = resolve(import.meta.dirname, 'fixtures/stable-no-dedup.ts');
 
 function trial(cases: number, parts: number | null): Trial {
   const rest = { signature: 'stale-read', overrides: 0, shrinkRuns: 9, shrinkMs: 9 };
@@ -81,7 +82,7 @@ describe('mutation benchmark command', () => {
     const argv = [
       'mutants',
       '--mutants',
-      `minority-quorum,${MUTANT}`,
+      `minority-quorum,${SAVED_FAILURE}`,
       '--trials',
       '2',
       '--cases',
@@ -95,7 +96,7 @@ describe('mutation benchmark command', () => {
     expect(benchmark.rows.map(({ trials }) => trials)).toEqual([2, 2]);
     expect(benchmark.rows[0]).toMatchObject({ failOnSound: 0, censored: 0 });
     const baselineResult = await cli.run(
-      ...argv.with(2, MUTANT),
+      ...argv.with(2, 'minority-quorum'),
       '--baseline',
       'zoo.json',
       '--json',
@@ -104,7 +105,7 @@ describe('mutation benchmark command', () => {
     const counts = parseMutationBenchmark(baselineResult.stdout, 'stdout').rows.map(
       ({ cases }) => cases,
     );
-    expect(counts).toEqual([benchmark.rows[1]?.cases]);
+    expect(counts).toEqual([benchmark.rows[0]?.cases]);
   });
 
   it('reports a missed mutant as a regression only if enough cases were run', async () => {

@@ -19,7 +19,7 @@ describe('run --no-shrink', () => {
   it.each([
     ['deterministic', 'fails-in-several-ways', '1'],
     ['worker', 'fails-in-several-ways', '2'],
-    ['nondeterministic', 'nondeterministic-store', '1'],
+    ['nondeterministic', 'stable-nondeterministic', '1'],
     ['live', 'flaky-system', '1'],
   ])('saves a %s failure that replays, and says how to shrink it', async (out, name, workers) => {
     const system = ['--system', fixture(name)];

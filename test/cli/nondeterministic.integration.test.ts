@@ -14,15 +14,16 @@ import { ROOT } from './child-processes.ts';
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-const SYSTEM = ['--system', resolve(import.meta.dirname, 'fixtures/nondeterministic-store.ts')];
+const flagsOf = (name: string) => ['--system', resolve(import.meta.dirname, `fixtures/${name}.ts`)];
+const SYSTEM = flagsOf('stable-nondeterministic');
 const DIVERGENCE_MESSAGE =
   /r\d handles the same input differently in two runs of the scenario \(step \d+, \d+ ms\)/;
 
-describe('a campaign on a nondeterministic system', () => {
+function testCampaign(system: string[]): void {
   let result: CliResult;
   let finding: FindingOutput | undefined;
   beforeAll(async () => {
-    const argv = ['run', ...SYSTEM, '--host', 'sim', '--workers', '1', '--seed', '1'];
+    const argv = ['run', ...system, '--host', 'sim', '--workers', '1', '--seed', '1'];
     result = await cli.run(...argv, '--cases', '2000', '--findings', '1', '--out', 'coin');
     finding = parseCampaign(cli.read('coin/campaign.json'), 'coin').findings[0];
   });
@@ -47,7 +48,13 @@ describe('a campaign on a nondeterministic system', () => {
     const run = path.replace('findings', 'runs').replace(/json$/, 'run.json');
     expect(parseRun(cli.read(run), run).judgement.signature).toBe('stale-read');
   });
-});
+}
+
+describe('a campaign on a nondeterministic system', () => testCampaign(SYSTEM));
+
+describe('a search of a nondeterministic system', { tags: 'search' }, () =>
+  testCampaign(flagsOf('nondeterministic-store')),
+);
 
 describe('shrinking', () => {
   beforeAll(() => {

@@ -103,9 +103,9 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
     return () => (stop.abort(), worker.then(redis.stop));
   });
 
-  const MODES: Record<string, (name: string, out: string) => ReturnType<typeof linlab>> = {
+  type Mode = (name: string, out: string) => ReturnType<typeof linlab>;
+  const MODES: Record<string, Mode> = {
     local: (name, out) => linlab(...shrinkingFlagsOf(name, out)),
-    workers: (name, out) => linlab(...flagsOf(name, out), '--workers', '2'),
     redis: (name, out) => linlab(...flagsOf(name, out), '--backend', url),
     async sharded(name, out) {
       for (const shard of [1, 2])
@@ -125,7 +125,7 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
   };
 
   describe.each(OUTCOMES)('%s', (name, sign, exitCode) => {
-    it.each(Object.entries(MODES))('%s', async (mode, run) => {
+    async function expectAgreement(mode: string, run: Mode) {
       forgetFailure();
       const out = `${name}-${mode}`;
       const { code, stdout, stderr } = await run(name, out);
@@ -133,7 +133,14 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
       await expectSign(out, stdout, sign);
       for (const file of ['summary.md', 'junit.xml'])
         expect(/[ :]-7\b/.test(cli.read(`${out}/${file}`)), file).toBe(sign === '✗');
-    });
+    }
+
+    it.each(Object.entries(MODES))('%s', expectAgreement);
+
+    // The Redis worker sends every outcome through the same worker processes.
+    it('workers', name === 'violation' ? {} : { tags: 'search' }, () =>
+      expectAgreement('workers', (_, out) => linlab(...flagsOf(name, out), '--workers', '2')),
+    );
 
     it('library', async () => {
       const system = await loadSystem({ cwd: cli.folder }, `${name}.ts`);

@@ -24,8 +24,7 @@ clients:
       - { afterMs: 10, operation: { kind: get, key: '=cmd|x' } }
 `;
 
-/** A mutant that fails in the first case. */
-const MUTANT = resolve(import.meta.dirname, 'fixtures/simulated-only.ts');
+const MUTANT = resolve(import.meta.dirname, 'fixtures/stable-no-dedup.ts');
 const ROOT = resolve(import.meta.dirname, '../..');
 const SHRUNK_SCENARIO = join(ROOT, 'scenarios/mutants/no-dedup.json');
 
@@ -35,8 +34,7 @@ let githubResult: CliResult;
 beforeAll(async () => {
   const argv = ['run', '--host', 'sim', '--workers', '1'];
   await cli.run(...argv, '--seed', '1', '--cases', '4', '--out', 'sound');
-  // The first case of this seed fails.
-  const mutant = ['--system', 'kvpaxos:no-dedup', '--seed', '44', '--cases', '1', '--no-shrink'];
+  const mutant = ['--system', MUTANT, '--cases', '4', '--no-shrink'];
   const onGithub = { env: { GITHUB_ACTIONS: 'true' } };
   githubResult = await cli.runWith(onGithub, ...argv, ...mutant, '--out', 'mutant');
   cli.write('risky.yaml', FORMULA_SCENARIO);
@@ -47,7 +45,7 @@ describe('linlab compare', () => {
   it('lists the findings unique to each campaign and exits with code 1 only for new ones in the second', async () => {
     const result = await cli.run('compare', 'sound', 'mutant', '--out', 'compare.html');
     expect(result.code).toBe(1);
-    expect(result.stdout).toContain('only the second has 1 finding: non-linearizable');
+    expect(result.stdout).toContain('only the second has 1 finding: duplicated-append');
     expect(result.stdout).toMatch(/^Cases +4 +\d+ /m);
     expect(result.stdout).toMatch(/^no fault +\d/m);
     expect(cli.read('compare.html')).toContain('1 new finding');
@@ -57,7 +55,7 @@ describe('linlab compare', () => {
     );
     const reversedResult = await cli.run('compare', 'mutant', 'sound');
     expect(reversedResult.code).toBe(0);
-    expect(reversedResult.stdout).toContain('only the first has 1 finding: non-linearizable');
+    expect(reversedResult.stdout).toContain('only the first has 1 finding: duplicated-append');
   });
 
   it('prints the shared coverage and the comparison tables with --json', async () => {
@@ -201,10 +199,10 @@ describe('linlab tables', () => {
     'renders mutation benchmark results as a table and a chart, but linlab report rejects them',
     { tags: 'slow' },
     async () => {
-      const argv = ['--mutants', 'local-reads', '--trials', '1', '--cases', '200'];
+      const argv = ['--mutants', MUTANT, '--trials', '1', '--cases', '200'];
       await cli.run('mutants', ...argv, '--out', 'zoo.json', '--html', 'zoo.html');
       const { stdout } = await cli.run('tables', 'zoo.json', '--table', 'zoo');
-      expect(stdout).toMatch(/^local-reads,\w+,1,1,\d+/m);
+      expect(stdout).toMatch(/^no-dedup,\w+,1,1,\d+/m);
       expect(cli.read('zoo.html')).toContain('number of cases needed to detect each');
       const result = await cli.run('report', 'zoo.json');
       expect(result.code).toBe(254);
@@ -220,14 +218,22 @@ describe('GitHub Actions annotations', () => {
     const lines = githubResult.stdout.split('\n').filter((line) => /^::(error|warning)/.test(line));
     const errors = lines.filter((line) => line.startsWith('::error'));
     expect(errors.length).toBe(findings.length);
-    expect(errors[0]).toMatch(/^::error title=kvpaxos%3Ano-dedup%3A non-linearizable::/);
+    expect(errors[0]).toMatch(/^::error title=kvpaxos%3Ano-dedup%3A duplicated-append::/);
     expect(errors[0]).toMatch(/%0Areplay: npx linlab replay mutant\/findings\/\S+$/);
     expect(githubResult.stdout.trimEnd().split('\n').slice(-lines.length)).toEqual(lines);
   });
 
   it('prints no annotations outside GitHub Actions', { tags: 'slow' }, async () => {
     const mutantFlags = ['--host', 'sim', '--system', MUTANT, '--seed', '1'];
-    const result = await cli.run('run', ...mutantFlags, '--cases', '1', '--out', 'plain');
+    const result = await cli.run(
+      'run',
+      ...mutantFlags,
+      '--cases',
+      '4',
+      '--no-shrink',
+      '--out',
+      'plain',
+    );
     expect(result.code).toBe(1);
     expect(result.stdout).not.toMatch(/^::/m);
   });

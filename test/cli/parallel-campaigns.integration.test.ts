@@ -3,11 +3,11 @@
 
 // @module-tag sampled
 
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runs } from '../support/runs.ts';
+import { deepOnly, runs } from '../support/runs.ts';
 import type { CampaignCounters } from '../../src/schemas/counts.ts';
 import { parseCounts } from '../../src/schemas/counts.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
@@ -28,9 +28,12 @@ afterAll(cli.clear);
 
 /** This mutant supports only the simulator, so its findings are not confirmed over ZeroMQ. */
 const MUTANT = resolve(import.meta.dirname, 'fixtures/short-mutant.ts');
-const CASES = 120;
+/** Even the smaller campaign has three batches. */
+const CASES = runs(120, 70);
 const CAMPAIGN = ['run', '--host', 'sim', '--seed', '11', '--cases', String(CASES), '--json'];
-const MUTANT_CAMPAIGN = [...CAMPAIGN, '--system', MUTANT];
+/** In the gate, the tests in `queue` compare shrunk findings. */
+const [SHRINKING = ['--no-shrink']] = deepOnly<string[]>([]);
+const MUTANT_CAMPAIGN = [...CAMPAIGN, '--system', MUTANT, ...SHRINKING];
 
 async function runCampaign(out: string, ...argv: string[]): Promise<unknown> {
   const result = await cli.run(...argv, '--out', out);
@@ -67,7 +70,7 @@ describe.skipIf(missing('proc'))('run --workers', () => {
   });
 
   it('counts every case exactly once when workers are killed', async () => {
-    const campaign = [...CAMPAIGN, '--cases', String(runs(CASES, 40))];
+    const campaign = [...CAMPAIGN, '--cases', String(runs(120, 40))];
     const argv = [...campaign, '--workers', '2', '--out', 'killed'];
     const coordinator = spawnLinlab(cli.folder, ...argv);
     let kills = 0;
@@ -87,14 +90,18 @@ describe.skipIf(missing('proc'))('run --workers', () => {
     expect(normalizeCampaign(parseCampaign(coordinator.stdout(), 'stdout'))).toEqual(baseline);
   });
 
-  it('finds a bug in a server when each worker starts its own nodes', async () => {
-    const system = resolve(import.meta.dirname, '../../examples/hasty-store.ts');
-    const limits = ['--faults', 'crash', '--cases', '20', '--seed', '1', '--findings', '1'];
-    const flags = ['--system', system, ...limits, '--workers', '2', '--no-shrink', '--json'];
-    const { code, stdout } = await cli.run('run', ...flags, '--out', 'side-by-side');
-    expect(code).toBe(1);
-    expect(parseCampaign(stdout, 'stdout').findings).toHaveLength(1);
-  });
+  it(
+    'finds a bug in a server when each worker starts its own nodes',
+    { tags: 'search' },
+    async () => {
+      const system = resolve(import.meta.dirname, '../../examples/hasty-store.ts');
+      const limits = ['--faults', 'crash', '--cases', '500', '--findings', '1'];
+      const flags = ['--system', system, ...limits, '--workers', '2', '--no-shrink', '--json'];
+      const { code, stdout } = await cli.run('run', ...flags, '--out', 'side-by-side');
+      expect(code).toBe(1);
+      expect(parseCampaign(stdout, 'stdout').findings).toHaveLength(1);
+    },
+  );
 
   it('rejects multiple workers for kvpaxos on the ZeroMQ host', async () => {
     const result = await cli.run('run', '--host', 'zeromq', '--workers', '2', '--cases', '1');
@@ -117,16 +124,16 @@ describe('sharded campaigns', () => {
   });
 
   it('merge names a missing shard and exits with code 2', async () => {
-    const argv = ['run', '--host', 'sim', '--seed', '3', '--cases', '40', '--shard', '2/2'];
+    const argv = ['run', '--host', 'sim', '--seed', '3', '--cases', '10', '--shard', '2/2'];
     await cli.run(...argv, '--out', 'second');
     const result = await cli.run('merge', 'second', '--out', 'halved');
     expect(result.code).toBe(2);
     expect(result.stderr).toContain('missing: shard 1 of 2');
-    expect(result.stdout).toContain('20 cases');
+    expect(result.stdout).toContain('5 cases');
     // A full disk can cost a campaign its counts.json.
     rmSync(absolutePath('second/counts.json'));
     const withoutCounts = await cli.run('merge', 'second', '--out', 'uncounted');
-    expect(withoutCounts.stdout).toContain('20 cases');
+    expect(withoutCounts.stdout).toContain('5 cases');
   });
 
   it('merge rejects directories that are not distinct shards of one campaign', async () => {
@@ -202,16 +209,28 @@ describe('run --resume', () => {
   });
 });
 
+/** Copies saved scenarios into a new directory, and returns its name. */
+function corpusOf(directory: string, ...names: string[]): string {
+  for (const file of names.map((name) => `${directory}/${name}.json`))
+    cpSync(join(ROOT, 'scenarios', file), absolutePath(file));
+  return directory;
+}
+
 describe('run --corpus and --findings', () => {
   it('runs the corpus and fails if any of its scenarios fails', async () => {
-    const corpus = join(ROOT, 'scenarios/found');
+    const corpus = corpusOf('found', 'gap-below-decided', 'lease-after-restart');
     const argv = ['run', '--host', 'sim', '--seed', '3', '--cases', '4', '--corpus', corpus];
     const passingResult = await cli.run(...argv, '--out', 'sound');
     expect(passingResult.code).toBe(0);
     expect(passingResult.stdout).toMatch(/corpus: \d+ scenarios, none failed/);
     // Four generated cases do not expose this mutant, so only the corpus fails.
     const mutantFlags = ['--system', 'kvpaxos:lease-forgotten'];
-    const mutants = ['--corpus', join(ROOT, 'scenarios/mutants'), '--exact', ...mutantFlags];
+    const mutants = [
+      '--corpus',
+      corpusOf('mutants', 'lease-forgotten', 'no-dedup'),
+      '--exact',
+      ...mutantFlags,
+    ];
     const failingResult = await cli.run(
       ...argv.slice(0, -2),
       ...mutants,

@@ -57,7 +57,17 @@ describe.skipIf(missing('bash'))('the linlab process', () => {
   });
 
   it('saves its findings and exits with code 130 on the first Ctrl-C', async () => {
-    const argv = ['--host', 'sim', '--system', MUTANT, '--seed', '3', '--time', '300'];
+    const argv = [
+      '--host',
+      'sim',
+      '--system',
+      MUTANT,
+      '--seed',
+      '3',
+      '--time',
+      '300',
+      '--no-shrink',
+    ];
     const child = start(linlabArgv('run', ...argv, '--out', 'stopped', '--json'));
     const exit = waitForExit(child);
     const findings = join(folder, 'stopped/findings');

@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kvpaxos } from '../../src/kvpaxos/testing/system.ts';
 import { createCliHarness, parseJsonOutput } from './cli-harness.ts';
+import { withSavedFailure } from './fixtures/saved-failure.ts';
 import { missing } from '../support/prerequisites.ts';
 
 const cli = createCliHarness();
@@ -24,7 +25,9 @@ const { code: _code, ...mutant } = kvpaxos({
   expected: 'violation',
   rules: { mayAnswerLocally: () => true },
 });
-Object.assign(globalThis, { ofMyOwn: { ...mutant, hosts: ['sim'] } });
+Object.assign(globalThis, {
+  ofMyOwn: { ...withSavedFailure(mutant, 'local-reads'), hosts: ['sim'] },
+});
 
 beforeAll(() => {
   mkdirSync(join(cli.folder, QUOTED_DIRECTORY));

@@ -45,7 +45,7 @@ describe('--until', () => {
 
   it('stops at a limit on findings', async () => {
     const argv = ['--system', MUTANT, '--until', '1finding', '--cases', '5000', '--workers', '1'];
-    const output = await runCampaign('findings', ...argv);
+    const output = await runCampaign('findings', ...argv, '--no-shrink');
     expect(output.findings.length).toBe(1);
     expect(output.cases).toBeLessThan(5000);
     expect(output.ended).toEqual({ kind: 'findings' });
@@ -64,6 +64,7 @@ describe('--until', () => {
 
 describe('--until plateau', () => {
   const PLATEAU = ['--system', SHORT_CASES, '--until', 'plateau:25'];
+  const PERCENTAGE = ['--system', SHORT_CASES, '--until', 'plateau:8%,5000cases'];
 
   it('stops at the same case with two workers as with one', async () => {
     const baseline = await runCampaign('alone', ...PLATEAU, '--workers', '1');
@@ -87,18 +88,20 @@ describe('--until plateau', () => {
   });
 
   it('stops when the probability of new coverage falls below the given percentage', async () => {
-    const argv = ['--system', SHORT_CASES, '--until', 'plateau:8%,5000cases'];
-    const baseline = await runCampaign('flat', ...argv, '--workers', '1');
-    const { ended, cases, discovery } = baseline;
+    const { ended, cases, discovery } = await runCampaign('flat', ...PERCENTAGE, '--workers', '1');
     if (ended?.kind !== 'plateau') expect.fail('expected the campaign to stop at a plateau');
     expect(ended.chance).toBeLessThan(0.08);
     expect(cases % 256).toBe(0);
     expect(discovery?.states?.chance).toBeLessThan(0.08);
-    const parallelOutput = await runCampaign('flat-shared', ...argv, '--workers', '2');
-    expect(normalizeCampaign(parallelOutput)).toEqual(normalizeCampaign(baseline));
     expect(cli.read('flat/report.html')).toMatch(
       /the probability of new coverage in the next case fell to [\d.]+ %/,
     );
+  });
+
+  it('reaches a percentage at the same case with two workers', { tags: 'search' }, async () => {
+    const baseline = await runCampaign('flat-alone', ...PERCENTAGE, '--workers', '1');
+    const parallelOutput = await runCampaign('flat-shared', ...PERCENTAGE, '--workers', '2');
+    expect(normalizeCampaign(parallelOutput)).toEqual(normalizeCampaign(baseline));
   });
 
   it('continues while there are too few cases to show that the probability of new coverage is below 1%', async () => {

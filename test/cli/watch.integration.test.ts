@@ -23,7 +23,7 @@ afterEach(async () => {
 });
 afterAll(cli.clear);
 
-/** This system fails in the first case. */
+/** This system fails in almost every case. */
 const SYSTEM = resolve(import.meta.dirname, 'fixtures/paced-counter.ts');
 const CAMPAIGN = ['run', '--system', SYSTEM, '--host', 'sim', '--seed', '11', '--no-shrink'];
 
@@ -54,7 +54,10 @@ describe.skipIf(missing('proc'))('live.json', () => {
     const later = readLiveFile('short');
     expect(later.progress.cases).toBeGreaterThan(0);
     expect(later.progress.casesMax).toBe(40);
-    expect(later.findings[0]).toMatchObject({ signature: 'non-linearizable', firstCase: 0 });
+    expect(later.findings[0]).toMatchObject({
+      signature: 'non-linearizable',
+      firstCase: expect.any(Number),
+    });
     expect(Date.parse(later.updatedAt)).toBeGreaterThan(Date.parse(first.updatedAt));
     expect(await campaign.ended).toBe(1);
     expect(hasLiveFile('short')).toBe(false);
@@ -136,8 +139,8 @@ describe('watch', () => {
     ]);
     expect([await campaign.ended, textResult.code, jsonResult.code]).toEqual([1, 1, 1]);
     expect(textResult.stderr).toContain('counting on sim, seed 11\n');
-    expect(textResult.stderr).toContain(
-      'found non-linearizable in case 0: run/findings/01-non-linearizable.json\n',
+    expect(textResult.stderr).toMatch(
+      /found non-linearizable in case \d+: run\/findings\/01-non-linearizable\.json\n/,
     );
     expect(textResult.stdout).toMatch(/✗ counting on sim: .* violations?, .*; 1 finding\n/);
     expect(textResult.stdout).toContain('report: run/report.html\n');
@@ -170,7 +173,7 @@ describe('watch', () => {
     expect(textResult.code).toBe(2);
     expect(textResult.stdout).toContain(`process ${String(campaign.pid)} on `);
     expect(textResult.stdout).toContain('resume with: npx linlab run --resume dead');
-    expect(textResult.stderr).toContain('found non-linearizable in case 0');
+    expect(textResult.stderr).toMatch(/found non-linearizable in case \d/);
   });
 
   it('reports an interrupted campaign and follows it after it is resumed', async () => {

@@ -2,6 +2,11 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/builtin/formats.ts';
+import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
+import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
+import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
+import { generatorSettingsFor } from '../../src/lab/generate/settings.ts';
+import { checkRun } from '../../src/lab/run/check-run.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
 import { parseCampaign, parseReplay } from '../../src/schemas/output.ts';
 import type { CliResult } from './cli-harness.ts';
@@ -10,14 +15,27 @@ import { createCliHarness } from './cli-harness.ts';
 const cli = createCliHarness();
 afterAll(cli.clear);
 
+const MUTANT = 'kvpaxos:no-dedup';
+
+/** Returns a seed whose first case fails. The simulator finds it much faster than ZeroMQ would. */
+async function failingSeed(): Promise<number> {
+  const mutant = findSystem(MUTANT) ?? CORRECT_STORE;
+  const settings = await generatorSettingsFor(mutant, 'zeromq', 3, undefined);
+  const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
+  for (let seed = 1; seed < 1000; seed++) {
+    const outcome = simulate(generateScenario(generator, seed, 0), mutant.code, { hash: false });
+    if (checkRun(outcome).signature === 'duplicated-append') return seed;
+  }
+  throw new Error(`No seed finds the bug of ${MUTANT}`);
+}
+
 describe('a campaign over ZeroMQ', () => {
   let result: CliResult;
   let campaign: CampaignOutput;
   let scenarioPath: string;
 
   beforeAll(async () => {
-    // The first case of this seed fails. The other cases allow for changes to the generator.
-    const flags = '--system kvpaxos:no-dedup --seed 44 --cases 3 --findings 1 --workers 1';
+    const flags = `--system ${MUTANT} --seed ${await failingSeed()} --cases 1 --findings 1 --workers 1`;
     result = await cli.run('run', ...flags.split(' '), '--out', 'bug', '--json');
     campaign = parseCampaign(result.stdout, 'stdout');
     scenarioPath = campaign.findings[0]?.scenario ?? 'no finding';

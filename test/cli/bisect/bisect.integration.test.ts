@@ -86,7 +86,7 @@ describe.skipIf(missing('git'))("bisect in a user's repository", () => {
   });
 
   it('prints each tested commit and the number of remaining revisions', async () => {
-    const range = ['--good', 'main~8', '--bad', commits['right'] ?? ''];
+    const range = ['--good', commits['left'] ?? '', '--bad', commits['right'] ?? ''];
     const result = await bisect(SCENARIO, ...SYSTEM, ...range);
     expect(result.stderr).toMatch(/the bad commit: [0-9a-f]{10} right\n {2}fails: /);
     expect(result.stderr).toMatch(/\d+ revisions? left: [0-9a-f]{10} /);

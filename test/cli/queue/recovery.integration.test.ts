@@ -40,7 +40,7 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
     const child = spawnLinlab(cli.folder, ...argv);
     const progress = join(cli.folder, 'cut/progress.json');
     // Otherwise the second batch would end while the first one's failure is shrunk.
-    await until(() => child.stderr().includes('case 0 failed') || !child.isRunning());
+    await until(() => /case \d+ failed/.test(child.stderr()) || !child.isRunning());
     worker.kill('SIGSTOP');
     await until(() => existsSync(progress) || !child.isRunning());
     child.kill('SIGKILL');
@@ -52,7 +52,7 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
   });
 
   it('gives the same result for a shard as a local run', async () => {
-    const shardArgs = [...MUTANT_CAMPAIGN, '--shard', '2/3'];
+    const shardArgs = [...MUTANT_CAMPAIGN, '--shard', '2/3', '--no-shrink'];
     startWorker();
     const redisResult = await cli.run(
       ...shardArgs,

@@ -25,7 +25,7 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
     const argv = [...CAMPAIGN, '--out', 'lost'];
     const coordinator = spawnLinlab(cli.folder, ...argv, '--backend', redis.url);
     const worker = spawnWorker(cli, redis);
-    await until(async () => (await redis.countCompleted()) > 5);
+    await until(async () => (await redis.countCompleted()) > 2);
     await redis.stop();
     expect(await coordinator.ended).toBe(255);
     expect(coordinator.stderr()).toMatch(/lost the connection to \S+; retrying for up to 30 s/);

@@ -182,10 +182,25 @@ async function waitForSelector(page: Page, selector: string): Promise<void> {
   }
 }
 
-const VIEWPORTS = [
-  ['on a phone', { width: 360, height: 740 }],
-  ['on a desktop', { width: 1280, height: 900 }],
-] as const;
+const PHONE = { width: 360, height: 740 };
+const DESKTOP = { width: 1280, height: 900 };
+
+function testStates(viewport: typeof PHONE): void {
+  it.each(Object.entries(STATES))(
+    'the page for %s has no accessibility violations, overflow or console errors',
+    async (_state, { address, selector, prepare }) => {
+      const page = await newPage(viewport);
+      const pageErrors = collectPageErrors(page);
+      await page.goto(await address());
+      await waitForSelector(page, selector);
+      await prepare?.(page);
+      expect(await findAxeViolationsInBothThemes(page)).toEqual([]);
+      expect(await findOverflowingElements(page)).toEqual([]);
+      expect(pageErrors).toEqual([]);
+      await page.close();
+    },
+  );
+}
 
 describe.skipIf(isChromiumMissing)("accessibility of the server's pages", () => {
   beforeAll(async () => {
@@ -201,20 +216,6 @@ describe.skipIf(isChromiumMissing)("accessibility of the server's pages", () => 
     cli.clear();
   });
 
-  describe.each(VIEWPORTS)('%s', (_name, viewport) => {
-    it.each(Object.entries(STATES))(
-      'the page for %s has no accessibility violations, overflow or console errors',
-      async (_state, { address, selector, prepare }) => {
-        const page = await newPage(viewport);
-        const pageErrors = collectPageErrors(page);
-        await page.goto(await address());
-        await waitForSelector(page, selector);
-        await prepare?.(page);
-        expect(await findAxeViolationsInBothThemes(page)).toEqual([]);
-        expect(await findOverflowingElements(page)).toEqual([]);
-        expect(pageErrors).toEqual([]);
-        await page.close();
-      },
-    );
-  });
+  describe('on a phone', () => testStates(PHONE));
+  describe('on a desktop', { tags: 'search' }, () => testStates(DESKTOP));
 });

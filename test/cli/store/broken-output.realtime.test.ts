@@ -69,7 +69,10 @@ describe.each(BREAKAGES)('with output to %s', (breakage) => {
     }
   });
 
-  it('dev restarts a replica that was killed', async () => {
+  // Both commands write their logs in the same way.
+  const repetition = breakage === 'a full disk' ? { tags: 'search' } : {};
+
+  it('dev restarts a replica that was killed', repetition, async () => {
     const deployment = await Deployment.create(3);
     for (const id of deployment.ids) deployment.writeConfig(id);
     const dev = startBroken(deployment, breakage, 'dev', '--dir', '.', '--log-level', 'info');
