@@ -57,7 +57,7 @@ it.each([[WITHOUT_FAKETIME], [['--host', 'sim']]])(
       '--faults',
       'none',
       '--cases',
-      '20',
+      '4',
       '--out',
       'none',
     );

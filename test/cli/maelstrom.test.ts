@@ -15,7 +15,7 @@ const NODE = fileURLToPath(new URL('../../examples/maelstrom-node.mjs', import.m
 
 async function runCampaign(workers: number) {
   const out = `with-${String(workers)}`;
-  const flags = ['-w', 'lin-kv', '--bin', NODE, '--nemesis', 'partition', '--cases', '6'];
+  const flags = ['-w', 'lin-kv', '--bin', NODE, '--nemesis', 'partition', '--cases', '12'];
   const workerFlags = ['--workers', String(workers), '--out', out];
   const { code, stdout, stderr } = await cli.run(
     'maelstrom',
@@ -34,7 +34,7 @@ it.skipIf(missing('proc'))(
   { tags: 'slow' },
   async () => {
     const baseline = await runCampaign(1);
-    expect(baseline).toMatchObject({ code: 0, verdicts: { linearizable: 6 } });
+    expect(baseline).toMatchObject({ code: 0, verdicts: { linearizable: 12 } });
     expect(await runCampaign(2)).toEqual(baseline);
   },
 );

@@ -145,7 +145,12 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
     it('library', async () => {
       const system = await loadSystem({ cwd: cli.folder }, `${name}.ts`);
       forgetFailure();
-      const tested = testSystem(system, { seed: 1, runs: CASES, out: join(cli.folder, name) });
+      const tested = testSystem(system, {
+        seed: 1,
+        runs: CASES,
+        out: join(cli.folder, name),
+        shrink: name !== 'violation',
+      });
       expect(await tested.catch((error) => error.name)).toBe(
         [undefined, 'ViolationError', 'InconclusiveError'][exitCode],
       );

@@ -1,12 +1,8 @@
 // Follows one bug from a campaign on the default host to its shrunk scenario, replay and report.
 
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/builtin/formats.ts';
-import { CORRECT_STORE, findSystem } from '../../src/kvpaxos/testing/registry.ts';
-import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
-import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
-import { generatorSettingsFor } from '../../src/lab/generate/settings.ts';
-import { checkRun } from '../../src/lab/run/check-run.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
 import { parseCampaign, parseReplay } from '../../src/schemas/output.ts';
 import type { CliResult } from './cli-harness.ts';
@@ -15,28 +11,15 @@ import { createCliHarness } from './cli-harness.ts';
 const cli = createCliHarness();
 afterAll(cli.clear);
 
-const MUTANT = 'kvpaxos:no-dedup';
-
-/** Returns a seed whose first case fails. The simulator finds it much faster than ZeroMQ would. */
-async function failingSeed(): Promise<number> {
-  const mutant = findSystem(MUTANT) ?? CORRECT_STORE;
-  const settings = await generatorSettingsFor(mutant, 'zeromq', 3, undefined);
-  const generator = newGenerator({ ...DEFAULT_LIMITS, ...settings });
-  for (let seed = 1; seed < 1000; seed++) {
-    const outcome = simulate(generateScenario(generator, seed, 0), mutant.code, { hash: false });
-    if (checkRun(outcome).signature === 'duplicated-append') return seed;
-  }
-  throw new Error(`No seed finds the bug of ${MUTANT}`);
-}
-
 describe('a campaign over ZeroMQ', () => {
   let result: CliResult;
   let campaign: CampaignOutput;
   let scenarioPath: string;
 
   beforeAll(async () => {
-    const flags = `--system ${MUTANT} --seed ${await failingSeed()} --cases 1 --findings 1 --workers 1`;
-    result = await cli.run('run', ...flags.split(' '), '--out', 'bug', '--json');
+    const system = join(import.meta.dirname, 'fixtures/stable-no-dedup.ts');
+    const flags = '--cases 4 --findings 1 --workers 1 --out bug --json';
+    result = await cli.run('run', '--system', system, ...flags.split(' '));
     campaign = parseCampaign(result.stdout, 'stdout');
     scenarioPath = campaign.findings[0]?.scenario ?? 'no finding';
   });

@@ -15,6 +15,7 @@ import { runRecord } from '../../src/lab/run/record.ts';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
+import { commitUnits } from '../../src/kvpaxos/kv/commit.ts';
 import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
 import { DEFAULT_SETTINGS } from '../../src/kvpaxos/protocol/settings.ts';
 import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
@@ -76,27 +77,20 @@ test.each([
   }
 });
 
-const unitsOf = (texts: readonly unknown[]): number[] =>
-  texts.map((text) => (typeof text === 'string' ? text.length : 0));
-
 test('generated operations have keys, values and commits of exactly the largest size', () => {
-  const { keyUnitsMax, valueUnitsMax } = DEFAULT_SETTINGS;
-  const operations = scenarios.flatMap(({ clients }) =>
-    clients.flatMap((client) => client.operations.map(({ operation }) => operation as KvOperation)),
-  );
-  const singleUnits = operations.flatMap((operation) => unitsOf(Object.values(operation)));
-  const commitUnits = operations.flatMap((operation) =>
-    operation.kind === 'commit'
-      ? [unitsOf([...Object.entries(operation.if), ...Object.entries(operation.set)].flat())]
-      : [],
-  );
-  expect({
-    key: singleUnits.includes(keyUnitsMax),
-    value: singleUnits.includes(valueUnitsMax),
-    commit: commitUnits.some(
-      (units) => units.reduce((sum, each) => sum + each, 0) === keyUnitsMax + valueUnitsMax,
-    ),
-  }).toEqual({ key: true, value: true, commit: true });
+  const reached = new Set<string>();
+  for (const { clients, cluster } of scenarios) {
+    const { keyUnitsMax, valueUnitsMax } = { ...DEFAULT_SETTINGS, ...cluster?.settings };
+    for (const planned of clients.flatMap(({ operations }) => operations)) {
+      const operation = planned.operation as KvOperation;
+      if (operation.kind === 'commit' && commitUnits(operation) === keyUnitsMax + valueUnitsMax)
+        reached.add('commit');
+      if (operation.kind !== 'put') continue;
+      if (operation.key.length === keyUnitsMax) reached.add('key');
+      if (operation.value.length === valueUnitsMax) reached.add('value');
+    }
+  }
+  expect(reached).toEqual(new Set(['key', 'value', 'commit']));
 });
 
 test.each(['unobserved-writes', 'idle-watch', 'empty-commit'])(

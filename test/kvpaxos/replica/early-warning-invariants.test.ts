@@ -7,8 +7,6 @@
 import { describe, expect, test } from 'vitest';
 import { runs } from '../../support/runs.ts';
 import { SEED } from '../../support/seed.ts';
-import { savedScenario } from '../saved-scenario.ts';
-import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { newGenerator } from '../plain-cases.ts';
@@ -279,51 +277,43 @@ describe('early-warning invariants on scripted replica outputs', () => {
   });
 });
 
-/** Runs a scenario with the given rule overrides and returns the violated invariants. */
-function violatedInvariants(scenario: Scenario, rules: Partial<Rules> = {}): InvariantId[] {
+const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
+
+/** Runs a generated case with the given rule overrides and returns the violated invariants. */
+function violatedInvariants(index: number, rules: Partial<Rules> = {}): InvariantId[] {
   const code = {
     ...CORRECT_CODE,
     rules: { ...CORRECT_CODE.rules, ...rules },
     checksEarlyWarnings: true,
   };
-  const { failures } = simulate(scenario, code, { hash: false });
+  const { failures } = simulate(generateScenario(generator, SEED, index), code, { hash: false });
   return failures.flatMap((failure) => (failure.kind === 'invariant' ? [failure.id] : []));
 }
 
-describe('early-warning invariants in the simulator', () => {
+describe('early-warning invariants on generated cases', { tags: 'slow' }, () => {
   test.each([
     [
       'detects a leader that decides without a quorum',
       { isPhase2Quorum: () => true },
-      'minority-quorum',
       'chosen-before-decided',
     ],
-    [
-      'detects a promise that is not persisted',
-      { promiseRecords: () => [] },
-      'volatile-promise',
-      'told-is-durable',
-    ],
+    ['detects a promise that is not persisted', { promiseRecords: () => [] }, 'told-is-durable'],
     [
       'detects a session that loses cached results',
       { resultAgain: () => undefined },
-      'no-dedup',
       'result-kept',
     ],
     [
       'detects a snapshot that omits the sessions',
       { snapshotSessions: () => [] },
-      'snapshot-without-sessions',
       'snapshot-whole',
     ],
-  ] as const)('%s', (_, rules, name, id) => {
-    const scenario = savedScenario(`../../scenarios/mutants/${name}.json`);
-    expect(violatedInvariants(scenario, rules)).toContain(id);
+  ] as const)('%s', (_, rules, id) => {
+    const indices = Array.from({ length: 1000 }, (_, index) => index);
+    expect(indices.some((index) => violatedInvariants(index, rules).includes(id))).toBe(true);
   });
 
-  test('the correct rules violate none in generated cases', { tags: 'slow' }, () => {
-    const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
-    for (let index = 0; index < runs(1000); index++)
-      expect(violatedInvariants(generateScenario(generator, SEED, index))).toEqual([]);
+  test('the correct rules violate no early-warning invariant', () => {
+    for (let index = 0; index < runs(1000); index++) expect(violatedInvariants(index)).toEqual([]);
   });
 });

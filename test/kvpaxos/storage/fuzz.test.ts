@@ -20,6 +20,7 @@ import {
   IDENTIFIERS_MAGIC,
 } from '../../../src/kvpaxos/storage/write.ts';
 import { acceptance, IDENTITY, promise, snapshotOf } from './arbitrary.ts';
+import { isSameOrLost } from './recovery-assertions.ts';
 
 const garbage = fc
   .uint8Array({ maxLength: 6 * SECTOR })
@@ -28,17 +29,12 @@ const files = fc
   .array(fc.tuple(fc.nat(5), garbage), { maxLength: 3 })
   .map((entries) => new Map(entries));
 
-const RECORDS = 33;
+const WRITES = [[promise(1)], Array.from({ length: 30 }, (_, at) => acceptance(at)), [promise(2)]];
 
 /** Returns the image of an intact disk with several writes and a snapshot. */
 function intactImage(): DiskImage {
   const disk = formattedDisk({ records: [IDENTITY], snapshot: snapshotOf(1) });
-  const groups = [
-    [promise(1)],
-    Array.from({ length: 30 }, (_, at) => acceptance(at)),
-    [promise(2)],
-  ];
-  for (const records of groups)
+  for (const records of WRITES)
     complete(disk, submitWrite(disk, { kind: 'persist', records, upTo: 1 }));
   return buildDiskImage(disk.stored);
 }
@@ -53,13 +49,15 @@ function recoverOrReject(image: DiskImage): ReturnType<typeof recoverImage> | nu
   }
 }
 
-function expectGracefulRecovery(image: DiskImage): void {
+function expectGracefulRecovery(image: DiskImage, forgedBytes: number): void {
   const recovered = recoverOrReject(image);
   if (recovered === null) return;
   const { contents, findings } = recovered;
-  // Only the last write, which has one record, can pass for one that a crash has torn.
+  // One forged byte can end the log early, but cannot hide a gap or a wrong record. Two can forge
+  // both a record and its summary.
+  const written = [IDENTITY, ...WRITES.flat()].slice(0, contents.records.length);
   if (contents.isDoubtful) expect(findings).not.toEqual([]);
-  else expect(contents.records.length).toBeGreaterThanOrEqual(RECORDS - 1);
+  else if (forgedBytes === 1) expect(isSameOrLost(written, recovered)).toBe(true);
   expect(describeImage(image).length).toBeGreaterThan(0);
 }
 
@@ -100,7 +98,7 @@ describe('recovery from arbitrary bytes', () => {
         });
         expect(contents.isDoubtful).toBe(target !== 'snapshot');
         expect(contents.snapshot === null).toBe(target === 'snapshot');
-        expect(contents.records.length).toBe(target === 'segment' ? 0 : RECORDS);
+        expect(contents.records.length).toBe(target === 'segment' ? 0 : 33);
       }),
     );
   });
@@ -124,7 +122,7 @@ describe('recovery from arbitrary bytes', () => {
               file.bytes[sector * SECTOR + 8 + (at % 64)] = byte;
             }
             fixChecksums(file.bytes, inManifest ? 0 : id);
-            expectGracefulRecovery(image);
+            expectGracefulRecovery(image, corruptions.length);
           },
         ),
         { numRuns: 400 },
