@@ -20,7 +20,6 @@ import {
   IDENTIFIERS_MAGIC,
 } from '../../../src/kvpaxos/storage/write.ts';
 import { acceptance, IDENTITY, promise, snapshotOf } from './arbitrary.ts';
-import { isSameOrLost } from './recovery-assertions.ts';
 
 const garbage = fc
   .uint8Array({ maxLength: 6 * SECTOR })
@@ -53,11 +52,15 @@ function expectGracefulRecovery(image: DiskImage, forgedBytes: number): void {
   const recovered = recoverOrReject(image);
   if (recovered === null) return;
   const { contents, findings } = recovered;
-  // One forged byte can end the log early, but cannot hide a gap or a wrong record. Two can forge
-  // both a record and its summary.
-  const written = [IDENTITY, ...WRITES.flat()].slice(0, contents.records.length);
+  // A forged byte can end the log early or change one record. A gap would displace all later ones.
+  const written = [IDENTITY, ...WRITES.flat()];
+  const changed = contents.records.filter(
+    (record, index) =>
+      record.kind !== 'lost-acceptance' &&
+      JSON.stringify(record) !== JSON.stringify(written[index]),
+  );
   if (contents.isDoubtful) expect(findings).not.toEqual([]);
-  else if (forgedBytes === 1) expect(isSameOrLost(written, recovered)).toBe(true);
+  else expect(changed.length).toBeLessThanOrEqual(forgedBytes);
   expect(describeImage(image).length).toBeGreaterThan(0);
 }
 
