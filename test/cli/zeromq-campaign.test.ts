@@ -1,5 +1,6 @@
 // Follows one bug from a campaign on the default host to its shrunk scenario, replay and report.
 
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/builtin/formats.ts';
 import type { CampaignOutput } from '../../src/schemas/output.ts';
@@ -16,9 +17,9 @@ describe('a campaign over ZeroMQ', () => {
   let scenarioPath: string;
 
   beforeAll(async () => {
-    // The first case of this seed fails. The other cases allow for changes to the generator.
-    const flags = '--system kvpaxos:no-dedup --seed 44 --cases 3 --findings 1 --workers 1';
-    result = await cli.run('run', ...flags.split(' '), '--out', 'bug', '--json');
+    const system = join(import.meta.dirname, 'fixtures/stable-no-dedup.ts');
+    const flags = '--cases 4 --findings 1 --workers 1 --out bug --json';
+    result = await cli.run('run', '--system', system, ...flags.split(' '));
     campaign = parseCampaign(result.stdout, 'stdout');
     scenarioPath = campaign.findings[0]?.scenario ?? 'no finding';
   });

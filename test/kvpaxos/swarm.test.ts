@@ -15,6 +15,9 @@ import { runRecord } from '../../src/lab/run/record.ts';
 import { DEFAULT_LIMITS, generateScenario, newGenerator } from '../../src/lab/generate/generate.ts';
 import { checkRun } from '../../src/lab/run/check-run.ts';
 import { formatScenario, parseScenario } from '../../src/builtin/formats.ts';
+import { commitUnits } from '../../src/kvpaxos/kv/commit.ts';
+import type { KvOperation } from '../../src/kvpaxos/kv/operation.ts';
+import { DEFAULT_SETTINGS } from '../../src/kvpaxos/protocol/settings.ts';
 import { STORE_CASES } from '../../src/kvpaxos/testing/generate/generator.ts';
 import { simulate } from '../../src/kvpaxos/testing/sim/simulate.ts';
 import { CORRECT_STORE } from '../../src/kvpaxos/testing/registry.ts';
@@ -72,6 +75,22 @@ test.each([
     );
     expect(narrateRun(record).join('\n')).not.toMatch(/undefined|\[object|c\d{8}/);
   }
+});
+
+test('generated operations have keys, values and commits of exactly the largest size', () => {
+  const reached = new Set<string>();
+  for (const { clients, cluster } of scenarios) {
+    const { keyUnitsMax, valueUnitsMax } = { ...DEFAULT_SETTINGS, ...cluster?.settings };
+    for (const planned of clients.flatMap(({ operations }) => operations)) {
+      const operation = planned.operation as KvOperation;
+      if (operation.kind === 'commit' && commitUnits(operation) === keyUnitsMax + valueUnitsMax)
+        reached.add('commit');
+      if (operation.kind !== 'put') continue;
+      if (operation.key.length === keyUnitsMax) reached.add('key');
+      if (operation.value.length === valueUnitsMax) reached.add('value');
+    }
+  }
+  expect(reached).toEqual(new Set(['key', 'value', 'commit']));
 });
 
 test.each(['unobserved-writes', 'idle-watch', 'empty-commit'])(

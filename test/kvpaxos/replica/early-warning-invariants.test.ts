@@ -6,6 +6,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { runs } from '../../support/runs.ts';
+import { SEED } from '../../support/seed.ts';
 import { DEFAULT_LIMITS, generateScenario } from '../../../src/lab/generate/generate.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { newGenerator } from '../plain-cases.ts';
@@ -276,21 +277,17 @@ describe('early-warning invariants on scripted replica outputs', () => {
   });
 });
 
-/** Runs generated cases with the given rule overrides and returns the violated invariants. */
-function violatedInvariants(rules: Partial<Rules>, cases: number): Set<InvariantId> {
-  const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
-  const violations = new Set<InvariantId>();
-  for (let index = 0; index < cases; index++) {
-    const scenario = generateScenario(generator, 1, index);
-    const code = {
-      ...CORRECT_CODE,
-      rules: { ...CORRECT_CODE.rules, ...rules },
-      checksEarlyWarnings: true,
-    };
-    const { failures } = simulate(scenario, code);
-    for (const failure of failures) if (failure.kind === 'invariant') violations.add(failure.id);
-  }
-  return violations;
+const generator = newGenerator({ ...DEFAULT_LIMITS, replicas: 3, faults: FAULT_KINDS });
+
+/** Runs a generated case with the given rule overrides and returns the violated invariants. */
+function violatedInvariants(index: number, rules: Partial<Rules> = {}): InvariantId[] {
+  const code = {
+    ...CORRECT_CODE,
+    rules: { ...CORRECT_CODE.rules, ...rules },
+    checksEarlyWarnings: true,
+  };
+  const { failures } = simulate(generateScenario(generator, SEED, index), code, { hash: false });
+  return failures.flatMap((failure) => (failure.kind === 'invariant' ? [failure.id] : []));
 }
 
 describe('early-warning invariants on generated cases', { tags: 'slow' }, () => {
@@ -312,10 +309,11 @@ describe('early-warning invariants on generated cases', { tags: 'slow' }, () => 
       'snapshot-whole',
     ],
   ] as const)('%s', (_, rules, id) => {
-    expect([...violatedInvariants(rules, 60)]).toContain(id);
+    const indices = Array.from({ length: 1000 }, (_, index) => index);
+    expect(indices.some((index) => violatedInvariants(index, rules).includes(id))).toBe(true);
   });
 
   test('the correct rules violate no early-warning invariant', () => {
-    expect([...violatedInvariants({}, runs(1000))]).toEqual([]);
+    for (let index = 0; index < runs(1000); index++) expect(violatedInvariants(index)).toEqual([]);
   });
 });

@@ -6,7 +6,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { isPossibleDataLoss } from '../../../src/kvpaxos/storage/finding.ts';
 import { describeImage } from '../../../src/kvpaxos/storage/inspect.ts';
 import type { DiskImage } from '../../../src/kvpaxos/storage/recover.ts';
 import { recoverImage } from '../../../src/kvpaxos/storage/recover.ts';
@@ -29,27 +28,40 @@ const files = fc
   .array(fc.tuple(fc.nat(5), garbage), { maxLength: 3 })
   .map((entries) => new Map(entries));
 
+const WRITES = [[promise(1)], Array.from({ length: 30 }, (_, at) => acceptance(at)), [promise(2)]];
+
 /** Returns the image of an intact disk with several writes and a snapshot. */
 function intactImage(): DiskImage {
   const disk = formattedDisk({ records: [IDENTITY], snapshot: snapshotOf(1) });
-  const groups = [
-    [promise(1)],
-    Array.from({ length: 30 }, (_, at) => acceptance(at)),
-    [promise(2)],
-  ];
-  for (const records of groups)
+  for (const records of WRITES)
     complete(disk, submitWrite(disk, { kind: 'persist', records, upTo: 1 }));
   return buildDiskImage(disk.stored);
 }
 
-function expectGracefulRecovery(image: DiskImage): void {
+/** Returns the recovered image, or null if recovery rejects it as the disk of a newer version. */
+function recoverOrReject(image: DiskImage): ReturnType<typeof recoverImage> | null {
   try {
-    const { contents, findings } = recoverImage(image);
-    expect(contents.isDoubtful).toBe(findings.some(isPossibleDataLoss));
-    expect(describeImage(image).length).toBeGreaterThan(0);
+    return recoverImage(image);
   } catch (error) {
     expect(error).toBeInstanceOf(NewerDiskError);
+    return null;
   }
+}
+
+function expectGracefulRecovery(image: DiskImage, forgedBytes: number): void {
+  const recovered = recoverOrReject(image);
+  if (recovered === null) return;
+  const { contents, findings } = recovered;
+  // A forged byte can end the log early or change one record. A gap would displace all later ones.
+  const written = [IDENTITY, ...WRITES.flat()];
+  const changed = contents.records.filter(
+    (record, index) =>
+      record.kind !== 'lost-acceptance' &&
+      JSON.stringify(record) !== JSON.stringify(written[index]),
+  );
+  if (contents.isDoubtful) expect(findings).not.toEqual([]);
+  else expect(changed.length).toBeLessThanOrEqual(forgedBytes);
+  expect(describeImage(image).length).toBeGreaterThan(0);
 }
 
 /** Recomputes the checksums, so that corrupt data reaches the parser. */
@@ -113,7 +125,7 @@ describe('recovery from arbitrary bytes', () => {
               file.bytes[sector * SECTOR + 8 + (at % 64)] = byte;
             }
             fixChecksums(file.bytes, inManifest ? 0 : id);
-            expectGracefulRecovery(image);
+            expectGracefulRecovery(image, corruptions.length);
           },
         ),
         { numRuns: 400 },
