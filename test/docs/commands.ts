@@ -14,6 +14,9 @@
 // The manual shows limits that are useful to a reader. A comment before an `sh` block gives smaller ones:
 //   <!-- test: --until plan => --cases 12; --time 5m => --cases 3 -->
 //
+// The gate follows the README, the tutorial and the pages that start no campaign. The search tier follows
+// the other pages, with their documented seeds.
+//
 // To test one page: npx vitest run test/docs -t docs/tutorial.md
 
 import { spawn } from 'node:child_process';
@@ -28,30 +31,36 @@ import { withSmallLimits } from './limits.ts';
 import { CODE_BLOCK, MANUAL, readPage } from '../support/markdown.ts';
 
 /** Each group is one test file. Pages that use the same ports must be in the same group. */
-type Group = 'lab' | 'simulator' | 'kvpaxos' | 'etcd' | 'redis' | 'servers';
+type Group = GateGroup | 'campaigns' | 'simulator' | 'etcd' | 'redis' | 'servers';
+type GateGroup = 'tutorial' | 'lab' | 'kvpaxos';
+
+const STARTS_CAMPAIGN = /\blinlab (run|maelstrom|mutants)\b/;
 
 /**
- * Pages that are not listed belong to the group `lab` and need only a shell. A section that is
- * listed as `PAGE#Heading` runs apart from its page, in its own project.
+ * A page that is not listed needs only a shell. Its group is `campaigns` if it starts one, and otherwise
+ * `lab`. A section that is listed as `PAGE#Heading` runs apart from its page, in its own project.
  */
 const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
-  'docs/guides/campaigns.md': ['lab', 'redis'],
+  'README.md and docs/tutorial.md': ['tutorial'],
+  'docs/guides/campaigns.md': ['campaigns', 'redis'],
   'docs/guides/cluster.md': ['simulator', 'postgres', 'redis', 'faketime'],
   'docs/guides/consensus.md': ['simulator'],
   'docs/guides/eventual.md': ['simulator'],
   'docs/guides/exits.md': ['simulator'],
   'docs/guides/liveness.md': ['simulator'],
   'docs/guides/plan.md': ['simulator'],
+  'docs/guides/reports.md#Inspect a run': ['lab'],
   'docs/guides/rules.md': ['simulator'],
   'docs/guides/examples.md#etcd': ['etcd', 'etcd', 'nftables', 'fuse'],
   'docs/guides/examples.md#PostgreSQL': ['servers', 'postgres'],
   'docs/guides/examples.md#Redis': ['redis', 'redis'],
   'docs/guides/http.md': ['servers', 'fuse'],
   'docs/kvpaxos/usage.md': ['kvpaxos'],
+  'docs/kvpaxos/usage.md#Test kvpaxos with linlab': ['servers'],
   'docs/guides/isolation.md': ['servers', 'postgres'],
   'docs/guides/processes.md': ['servers'],
   'README.md#Run the store': ['kvpaxos'],
-  'docs/reference/scenarios.md#Scenarios for your own system': ['servers', 'fuse'],
+  'docs/reference/scenarios.md#Scenarios for your own system': ['lab', 'fuse'],
   'docs/kvpaxos/runbook.md': ['kvpaxos', 'systemd'],
 };
 
@@ -191,7 +200,8 @@ function testSteps(project: Project, steps: readonly Step[]): void {
 
 export function testDocumentedCommands(group: Group): void {
   for (const [page, steps] of readSessions()) {
-    const [pageGroup, ...prerequisites] = PAGES[page] ?? ['lab'];
+    const searches = steps.some(({ line }) => STARTS_CAMPAIGN.test(line));
+    const [pageGroup, ...prerequisites] = PAGES[page] ?? [searches ? 'campaigns' : 'lab'];
     if (pageGroup !== group || steps.length === 0) continue;
     describe.skipIf(missing('bash', ...prerequisites))(page, () => {
       const project = new Project('module');

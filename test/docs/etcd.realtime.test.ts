@@ -1,3 +1,5 @@
+// @module-tag search
+
 import { testDocumentedCommands } from './commands.ts';
 
 testDocumentedCommands('etcd');

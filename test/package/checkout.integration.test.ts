@@ -1,5 +1,7 @@
 // Tests a copy of the working tree after `npm ci`, where a reader first types the README's commands.
 
+// @module-tag search
+
 import { existsSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { VERSION } from '../../src/runner/version.ts';

@@ -1,6 +1,8 @@
 // Tests both packages in a CommonJS project that uses ts-jest with the NestJS configuration and no
 // extra Node flags.
 
+// @module-tag search
+
 import { beforeAll, expect, it } from 'vitest';
 import { missing } from '../support/prerequisites.ts';
 import {

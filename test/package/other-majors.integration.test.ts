@@ -1,6 +1,8 @@
 // Installs both tarballs, without any flag that relaxes npm's checks, in applications that depend on
 // other major versions of the peer dependencies.
 
+// @module-tag search
+
 import { beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../cli/queue/redis.ts';
 import { CHECKER, expectMatcherToWork, LINLAB, Project } from '../support/project.ts';

@@ -1,6 +1,8 @@
 // Tests the linlab and porcupine-ts tarballs with the oldest and the newest peer dependencies that
 // all of their features support.
 
+// @module-tag search
+
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { heapFlags } from '../../src/cli/store/heap-flags.ts';
 import { startRedis } from '../cli/queue/redis.ts';

@@ -1,5 +1,7 @@
 // pnpm hides the dependencies of linlab from the project, and links linlab from another folder.
 
+// @module-tag search
+
 import { existsSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../support/prerequisites.ts';

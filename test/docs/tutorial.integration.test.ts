@@ -1,0 +1,3 @@
+import { testDocumentedCommands } from './commands.ts';
+
+testDocumentedCommands('tutorial');
