@@ -1,5 +1,7 @@
 // Tests how run reports render and respond to input in Chromium.
 
+// @module-tag sampled
+
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
@@ -20,6 +22,7 @@ import {
   createUndecidedRun,
 } from './records.ts';
 import { missing } from '../support/prerequisites.ts';
+import { deepOnly } from '../support/runs.ts';
 import { NO_STATISTICS } from './statistics.ts';
 
 const isChromiumMissing = missing('chromium');
@@ -75,7 +78,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     ['passing', () => simulateRecord(mixedFaultScenario(3, 5), null)],
     ['violation', () => simulateRecord(STALE_READ, 'local-reads')],
     ['invariant violation', () => simulateRecord(LOST_WRITE, 'volatile-acceptance')],
-    ['unknown', createUndecidedRun],
+    ...deepOnly(['unknown', createUndecidedRun]),
     ['no trace', () => simulateRecord(mixedFaultScenario(2, 4), null, false)],
   ])('draws every operation without console errors (%s)', async (_name, createRun) => {
     pages.errors.length = 0;
@@ -205,7 +208,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await page.close();
   });
 
-  it.each(['light', 'dark'] as const)(
+  it.each(['light', ...deepOnly('dark')] as const)(
     'marks delayed and duplicated messages in the diagram, legend and table (%s mode)',
     async (colorScheme) => {
       // Without a liveness check, the run ends at the last response while messages are still in
@@ -291,7 +294,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
 
   it.each([
     ['a violation', () => simulateRecord(STALE_READ, 'local-reads')],
-    ['a larger run', () => simulateRecord(mixedFaultScenario(4, 10), null)],
+    ...deepOnly(['a larger run', () => simulateRecord(mixedFaultScenario(4, 10), null)]),
   ])('displays %s on a phone without horizontal overflow', async (_name, createRun) => {
     const page = await openReport(createRun(), '', 380);
     const width = await page.evaluate<number>('document.documentElement.scrollWidth');
@@ -299,7 +302,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     await page.close();
   });
 
-  it.each(['<img src=x>', '</script><img src=x onerror="document.title=1">'])(
+  it.each([...deepOnly('<img src=x>'), '</script><img src=x onerror="document.title=1">'])(
     'displays the key %s as text instead of parsing it as HTML',
     async (text) => {
       pages.errors.length = 0;

@@ -1,5 +1,7 @@
 // Tests how the timeline presents the failures of mutants in Chromium.
 
+// @module-tag sampled
+
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -11,6 +13,7 @@ import { memoize } from './memoize.ts';
 import { simulateRecord } from './records.ts';
 import { createReportOptions } from './observed-runs.ts';
 import { missing } from '../support/prerequisites.ts';
+import { deepOnly } from '../support/runs.ts';
 
 const isChromiumMissing = missing('chromium');
 
@@ -45,7 +48,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
 
   it.each([
     ['local-reads', 'x is absent', 'r0 does not confirm that it is still the leader'],
-    ['no-dedup', 'x is "aa"', 'a retried request is executed again'],
+    ...deepOnly(['no-dedup', 'x is "aa"', 'a retried request is executed again']),
   ])(
     'tells the incorrect response in the top 900 px, and draws it with the violated rule (%s)',
     async (mutant, response, cause) => {

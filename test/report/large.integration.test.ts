@@ -15,7 +15,7 @@ import { openDrawer } from './drawers.ts';
 import { compareWithReference, SCREENSHOT_OPTIONS } from './screenshots.ts';
 import { simulateRecord, STALE_READ, mixedFaultScenario, createUndecidedRun } from './records.ts';
 import { missing } from '../support/prerequisites.ts';
-import { runs } from '../support/runs.ts';
+import { deepOnly, runs } from '../support/runs.ts';
 
 const REPORT_OPTIONS = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const isChromiumMissing = missing('chromium');
@@ -211,7 +211,7 @@ describe.skipIf(isChromiumMissing)(
       await page.close();
     });
 
-    it('finds and selects an operation by its ID', async () => {
+    it('finds and selects an operation by its ID', { tags: 'search' }, async () => {
       const page = await pages.open(html);
       await openDrawer(page, 'Find operations');
       const search = page.getByRole('searchbox', { name: 'Find operations' });
@@ -258,7 +258,7 @@ describe.skipIf(isChromiumMissing)(
       await page.close();
     });
 
-    it('restores the sender and slot filters from the URL', async () => {
+    it('restores the sender and slot filters from the URL', { tags: 'search' }, async () => {
       const { matchCount } = counts;
       const page = await pages.open(html, `#from=r0&slot=${String(SLOT)}`);
       await expect
@@ -315,18 +315,22 @@ describe.skipIf(isChromiumMissing)(
       await page.close();
     });
 
-    it('has no accessibility violations or horizontal overflow on a phone in dark mode', async () => {
-      pages.errors.length = 0;
-      const page = await pages.open(html, `#${LAST_OPERATION}`, {
-        width: 360,
-        colorScheme: 'dark',
-      });
-      expect(await findAxeViolations(page)).toEqual([]);
-      const width = await page.evaluate<number>('document.documentElement.scrollWidth');
-      expect(width).toBeLessThanOrEqual(360);
-      expect(pages.errors).toEqual([]);
-      await page.close();
-    });
+    it(
+      'has no accessibility violations or horizontal overflow on a phone in dark mode',
+      { tags: 'search' },
+      async () => {
+        pages.errors.length = 0;
+        const page = await pages.open(html, `#${LAST_OPERATION}`, {
+          width: 360,
+          colorScheme: 'dark',
+        });
+        expect(await findAxeViolations(page)).toEqual([]);
+        const width = await page.evaluate<number>('document.documentElement.scrollWidth');
+        expect(width).toBeLessThanOrEqual(360);
+        expect(pages.errors).toEqual([]);
+        await page.close();
+      },
+    );
 
     it('reports a corrupt message block and still shows the operations', async () => {
       const offset = html.lastIndexOf('class="run-block"') + 600;
@@ -352,7 +356,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
 
   it.each([
     ['linearizable', () => simulateRecord(mixedFaultScenario(4, runs(10, 3)), null)],
-    ['violation', () => simulateRecord(STALE_READ, 'local-reads')],
+    ...deepOnly(['violation', () => simulateRecord(STALE_READ, 'local-reads')]),
     ['unknown', () => createUndecidedRun(mixedFaultScenario(4, runs(10, 3)), 1)],
   ])(
     'shows the verdict "%s" and an SVG diagram without accessibility violations',
@@ -370,8 +374,10 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
 
   it.each([
     ['altered', (html: string) => html.replace('"callMs":', '"callMs":1')],
-    ['partly removed', (html: string) => html.replace(/"lanes":\[[^\]]*\],/, '')],
-    ['empty', (html: string) => html.replace(/(class="run-data"[^>]*>)[^<]*/, '$1')],
+    ...deepOnly(
+      ['partly removed', (html: string) => html.replace(/"lanes":\[[^\]]*\],/, '')],
+      ['empty', (html: string) => html.replace(/(class="run-data"[^>]*>)[^<]*/, '$1')],
+    ),
   ])(
     'reports corruption and keeps the static content when the run data is %s',
     async (_name, damage) => {

@@ -49,7 +49,6 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
   const view = buildRunView(crowdedRun);
   const minorEvent = view.events.find(({ kind, atMs }) => kind === 'decide' && atMs > 300);
   const staleReadRun = simulateRecord(STALE_READ, 'local-reads');
-  const longRun: RunRecord = largeRun(2000, 20);
 
   const open = async (
     fragment: string,
@@ -88,7 +87,9 @@ describe.skipIf(isChromiumMissing)('report deep links', () => {
 
   it.each(['event', 'msg'] as const)(
     'draws a linked %s when a long run is fully zoomed out',
+    { tags: 'search' },
     async (kind) => {
+      const longRun = largeRun(2000, 20);
       const { events, messages } = buildRunView(longRun);
       const id =
         kind === 'event'

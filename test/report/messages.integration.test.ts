@@ -1,6 +1,8 @@
 // Tests the message filters of a run report (endpoints, slot and type) in Chromium. Expected
 // results are computed from the run's trace.
 
+// @module-tag sampled
+
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
@@ -15,6 +17,7 @@ import { memoize } from './memoize.ts';
 import { openDrawer } from './drawers.ts';
 import { simulateRecord, mixedFaultScenario } from './records.ts';
 import { missing } from '../support/prerequisites.ts';
+import { deepOnly } from '../support/runs.ts';
 
 const REPORT_OPTIONS = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const renderCached = memoize((run: RunRecord) => renderRunReport(run, REPORT_OPTIONS));
@@ -117,8 +120,10 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
 
   it.each([
     ['r0', 'r2', ({ from, to }: MessageView) => from === 'r0' && to === 'r2', '#from=r0&to=r2'],
-    ['c1', '', ({ from }: MessageView) => from === 'c1', '#from=c1'],
-    ['', 'r1', ({ to }: MessageView) => to === 'r1', '#to=r1'],
+    ...deepOnly(
+      ['c1', '', ({ from }: MessageView) => from === 'c1', '#from=c1'],
+      ['', 'r1', ({ to }: MessageView) => to === 'r1', '#to=r1'],
+    ),
     [
       'clients',
       'replicas',
@@ -148,20 +153,18 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     await page.close();
   });
 
-  it.each([
-    ['3', 3, 3],
-    ['#3', 3, 3],
-    ['3-7', 3, 7],
-    ['10-', 10, Infinity],
-  ])('shows only the messages that match the slot filter %s', async (text, first, last) => {
-    const page = await open();
-    await openTable(page);
-    await page.keyboard.press('#');
-    await page.keyboard.type(text);
-    await expectVisibleMessages(page, findIdsBySlot(first, last));
-    expect(await readFilterError(page)).toBe('');
-    await page.close();
-  });
+  it.each([...deepOnly(['3', 3, 3]), ['#3', 3, 3], ['3-7', 3, 7], ['10-', 10, Infinity]])(
+    'shows only the messages that match the slot filter %s',
+    async (text, first, last) => {
+      const page = await open();
+      await openTable(page);
+      await page.keyboard.press('#');
+      await page.keyboard.type(text);
+      await expectVisibleMessages(page, findIdsBySlot(first, last));
+      expect(await readFilterError(page)).toBe('');
+      await page.close();
+    },
+  );
 
   it('combines endpoint, slot and type filters and restores them from the URL', async () => {
     const page = await open('#op=3&from=r2&to=replicas&slot=5-30');
@@ -251,10 +254,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     },
   );
 
-  it.each([
-    ['light', 1280, '#slot=3-4'],
-    ['dark', 360, '#from=r9&slot=abc'],
-  ] as const)(
+  it.each([...deepOnly(['light', 1280, '#slot=3-4']), ['dark', 360, '#from=r9&slot=abc']] as const)(
     'has no accessibility violations or horizontal overflow in %s mode at %d px',
     async (colorScheme, width, hash) => {
       pages.errors.length = 0;

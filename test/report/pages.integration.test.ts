@@ -8,7 +8,7 @@ import { checkable, readHistory } from 'linlab/porcupine/formats';
 import { renderPage } from 'linlab/porcupine/page';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runs } from '../support/runs.ts';
+import { deepOnly, runs } from '../support/runs.ts';
 import type { CampaignSummary } from '../../src/report/report.ts';
 import {
   campaignTables,
@@ -135,18 +135,22 @@ const PAGES = [
   ['checked history', memoize(renderCheckerPage)],
 ] as const;
 
+/** The gate has one page of each kind. The other files of this directory check the reports of runs. */
+const GATE_PAGES = /markup|benchmark|comparison|history/;
+const SAMPLED_PAGES = PAGES.flatMap((page) => (GATE_PAGES.test(page[0]) ? [page] : deepOnly(page)));
+
 describe.skipIf(isChromiumMissing)('report pages in a browser', () => {
   beforeAll(async () => {
     pages = await createPageOpener();
-    firstCampaign = await getPassingCampaign(60, 1);
-    secondCampaign = await getPassingCampaign(40, 2);
+    firstCampaign = await getPassingCampaign(40, 1);
+    secondCampaign = await getPassingCampaign(runs(40, 10), 2);
   }, 120_000);
 
   afterAll(async () => {
     await (pages as PageOpener | undefined)?.close();
   });
 
-  it.each(PAGES)(
+  it.each(SAMPLED_PAGES)(
     'the report of a %s escapes markup, prints to PDF and is accessible in light and dark mode',
     async (_, create) => {
       pages.errors.length = 0;
@@ -307,7 +311,10 @@ describe.skipIf(isChromiumMissing)('SVG export of a run', () => {
 
   it.each([
     ['a stale read', () => simulateRecord(STALE_READ, 'local-reads')],
-    ['an invariant violation', () => simulateRecord(LOST_WRITE, 'volatile-acceptance')],
+    ...deepOnly([
+      'an invariant violation',
+      () => simulateRecord(LOST_WRITE, 'volatile-acceptance'),
+    ]),
     ['a key full of markup', () => simulateRecord(scenarioWithMarkup, 'local-reads')],
     ['a run without a trace', () => simulateRecord(STALE_READ, 'local-reads', false)],
   ])('renders %s as a valid, script-free SVG that is 800 px wide', async (_, create) => {

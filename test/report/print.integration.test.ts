@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runs } from '../support/runs.ts';
+import { deepOnly, runs } from '../support/runs.ts';
 import { renderMutationReport } from '../../src/report/report.ts';
 import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { parseMutationBenchmark } from '../../src/schemas/mutation-benchmark.ts';
@@ -91,14 +91,18 @@ const PAGES = [
   ],
   [
     'a campaign with two findings',
-    memoize(async () => renderCampaignWithFindings(await getPassingCampaign(20, 1))),
+    memoize(async () => renderCampaignWithFindings(await getPassingCampaign(40, 1))),
   ],
   [
     'a campaign',
-    memoize(async () => renderCampaignReport(await getPassingCampaign(20, 1), [], REPORT_OPTIONS)),
+    memoize(async () => renderCampaignReport(await getPassingCampaign(40, 1), [], REPORT_OPTIONS)),
   ],
   ['a mutation benchmark', memoize(renderBenchmarkPage)],
 ] as const;
+
+/** The gate prints one run and one campaign. */
+const GATE_PAGES = /^a (mutant run .*|campaign)$/;
+const SAMPLED_PAGES = PAGES.flatMap((page) => (GATE_PAGES.test(page[0]) ? [page] : deepOnly(page)));
 
 let pages: PageOpener;
 
@@ -128,7 +132,7 @@ describe.skipIf(isChromiumMissing)('printed reports', () => {
   });
 
   // Dark mode verifies that print colors override the screen theme. It does not affect the layout.
-  it.each(PAGES)(
+  it.each(SAMPLED_PAGES)(
     'prints %s on white, fully expanded, without controls or clipped content',
     async (_, render) => {
       const page = await openForPrint(await render(), { colorScheme: 'dark' });

@@ -1,5 +1,7 @@
 // Tests the operation search of a run report in Chromium, including its shortcuts and deep links.
 
+// @module-tag sampled
+
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';
@@ -13,6 +15,7 @@ import { memoize } from './memoize.ts';
 import { openDrawer } from './drawers.ts';
 import { simulateRecord, STALE_READ, mixedFaultScenario } from './records.ts';
 import { missing } from '../support/prerequisites.ts';
+import { deepOnly } from '../support/runs.ts';
 
 const REPORT_OPTIONS = { command: 'npx linlab replay x.json', version: '0.1.0' };
 const renderCached = memoize((run: RunRecord) => renderRunReport(run, REPORT_OPTIONS));
@@ -149,10 +152,7 @@ describe.skipIf(isChromiumMissing)('operation search in a browser', () => {
     await page.close();
   });
 
-  it.each([
-    ['light', 1280],
-    ['dark', 360],
-  ] as const)(
+  it.each([...deepOnly(['light', 1280]), ['dark', 360]] as const)(
     'has no accessibility violations or horizontal overflow in %s mode at %d px',
     async (colorScheme, width) => {
       pages.errors.length = 0;

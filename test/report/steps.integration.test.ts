@@ -1,6 +1,8 @@
 // Tests the stepper, the report panel that shows a run step by step, in Chromium. Covers
 // navigation, playback, accessibility and comparison with unmodified kvpaxos (the baseline).
 
+// @module-tag sampled
+
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -13,6 +15,7 @@ import type { PageOptions, PageOpener } from '../support/chromium.ts';
 import { createPageOpener } from '../support/chromium.ts';
 import { memoize } from './memoize.ts';
 import { missing } from '../support/prerequisites.ts';
+import { deepOnly } from '../support/runs.ts';
 
 const isChromiumMissing = missing('chromium');
 
@@ -231,7 +234,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
       await page.close();
     });
 
-    it.each(['k', ' '])(
+    it.each([...deepOnly('k'), ' '])(
       'toggles playback with the "%s" key and pauses on manual navigation',
       async (key) => {
         const page = await openPaused('#step=5');
@@ -340,19 +343,20 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await page.close();
   });
 
-  it.each(['<img src=x>', '</script><img src=x onerror="document.title=1">', '__proto__'])(
-    'displays the key %s as plain text in replica states',
-    async (text) => {
-      pages.errors.length = 0;
-      const scenario = JSON.parse(
-        JSON.stringify(STALE_READ, (key, value: unknown) => (key === 'key' ? text : value)),
-      ) as Scenario;
-      const page = await open(scenario, 'local-reads', '#step=999999');
-      expect(await page.locator('#run-0 .cards').textContent()).toContain(text);
-      expect(await page.locator('img').count()).toBe(0);
-      expect(await page.title()).toBe('violation: kvpaxos:local-reads');
-      expect(pages.errors).toEqual([]);
-      await page.close();
-    },
-  );
+  it.each([
+    ...deepOnly('<img src=x>'),
+    '</script><img src=x onerror="document.title=1">',
+    '__proto__',
+  ])('displays the key %s as plain text in replica states', async (text) => {
+    pages.errors.length = 0;
+    const scenario = JSON.parse(
+      JSON.stringify(STALE_READ, (key, value: unknown) => (key === 'key' ? text : value)),
+    ) as Scenario;
+    const page = await open(scenario, 'local-reads', '#step=999999');
+    expect(await page.locator('#run-0 .cards').textContent()).toContain(text);
+    expect(await page.locator('img').count()).toBe(0);
+    expect(await page.title()).toBe('violation: kvpaxos:local-reads');
+    expect(pages.errors).toEqual([]);
+    await page.close();
+  });
 });

@@ -1,6 +1,8 @@
 // Tests common tasks in a run report: sorting tables, finding slow operations and lost messages,
 // hiding lanes, and sharing the view.
 
+// @module-tag sampled
+
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { PNG } from 'pngjs';
@@ -16,6 +18,7 @@ import { memoize } from './memoize.ts';
 import { simulateRecord, mixedFaultScenario } from './records.ts';
 import { findOverflowingElements } from './overflow.ts';
 import { missing } from '../support/prerequisites.ts';
+import { deepOnly } from '../support/runs.ts';
 
 const isChromiumMissing = missing('chromium');
 const mixedFaultRun = simulateRecord(mixedFaultScenario(3, 5), null);
@@ -210,7 +213,7 @@ describe.skipIf(isChromiumMissing)('run report tables and view options', () => {
     await page.close();
   });
 
-  it.each([1280, 360])(
+  it.each([...deepOnly(1280), 360])(
     'has no accessibility violations or horizontal overflow at %d px',
     async (width) => {
       pages.errors.length = 0;
