@@ -14,6 +14,7 @@ import {
   Project,
   specifiersOf,
 } from '../support/project.ts';
+import { SEED } from '../support/seed.ts';
 import { CHECKOUT, tarballs } from '../support/tarballs.ts';
 
 const INSTALLED = 'node_modules/linlab';
@@ -212,10 +213,8 @@ describe('the programs', () => {
 
   it('linlab finds the race condition in the `linlab init` template, using two workers', async () => {
     await project.run('linlab init object');
-    await project.run(
-      'linlab run --system ./cache.ts --cases 200 --findings 1 --seed 1 --workers 2 --no-shrink',
-      1,
-    );
+    const flags = `--cases 5000 --findings 1 --seed ${SEED} --workers 2 --no-shrink`;
+    await project.run(`linlab run --system ./cache.ts ${flags}`, 1);
   });
 
   it('linlab runs a Maelstrom node with the clock script that the package ships', async () => {

@@ -6,6 +6,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../cli/queue/redis.ts';
 import { CHECKER, expectMatcherToWork, LINLAB, Project } from '../support/project.ts';
+import { SEED } from '../support/seed.ts';
 import { tarballs } from '../support/tarballs.ts';
 
 const PEERS = Object.keys({ ...CHECKER.peerDependencies, ...LINLAB.peerDependencies });
@@ -45,7 +46,7 @@ describe('an application with older major versions', () => {
   it('can use the matcher', () => expectMatcherToWork(project));
 
   it('can pass its arbitraries to linlab', async () => {
-    const flags = '--cases 50 --findings 1 --seed 1 --workers 1';
+    const flags = `--cases 5000 --findings 1 --seed ${SEED} --workers 1`;
     expect(await project.run(`linlab run --system own-fast-check.js ${flags}`, 1)).toMatch(
       /add\W7\b/,
     );

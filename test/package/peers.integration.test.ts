@@ -14,6 +14,7 @@ import {
   NEWEST_NODE,
   Project,
 } from '../support/project.ts';
+import { SEED } from '../support/seed.ts';
 import { tarballs } from '../support/tarballs.ts';
 
 describe('the oldest supported peer dependencies on the current Node version', () => {
@@ -90,7 +91,7 @@ function testLab(project: Project, fastCheckVersion: RegExp): void {
   });
 
   it("defineSystem generates and shrinks arguments with the project's fast-check", async () => {
-    const flags = '--cases 50 --findings 1 --seed 1 --workers 1';
+    const flags = `--cases 5000 --findings 1 --seed ${SEED} --workers 1`;
     expect(await project.run(`linlab run --system own-fast-check.ts ${flags}`, 1)).toMatch(
       /add\W7\b/,
     );

@@ -13,16 +13,19 @@ const FIXTURES = join(import.meta.dirname, 'fixtures/portable');
 export const BIN = 'node_modules/linlab/dist/cli';
 const APPLIED = { faultsBegun: 1, failures: [] };
 
+const installWithNpm = async (project: Project): Promise<void> =>
+  project.install((await tarballs()).linlab);
+
 /** A project whose path has spaces and non-ASCII letters. Create it outside of a test. */
 export class PlatformProject extends Project {
   readonly #runtime: string;
 
   /** `runtime` is the shell command that takes the place of `node`. */
-  constructor(runtime: string) {
+  constructor(runtime: string, install = installWithNpm) {
     super('module', process.execPath, 'linlab café 日本 (1)');
     this.#runtime = runtime;
     beforeAll(async () => {
-      await this.install((await tarballs()).linlab);
+      await install(this);
       for (const folder of ['.', 'another/path'])
         cpSync(FIXTURES, this.path(folder), { recursive: true });
       // As on macOS, the temporary directory is behind a symbolic link.

@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../support/prerequisites.ts';
 import { readmeInstaller } from './installers.ts';
 import { expectTypesToCheck, NEWEST_NODE, Project } from '../support/project.ts';
+import { SEED } from '../support/seed.ts';
 import { tarballs } from '../support/tarballs.ts';
 
 describe.skipIf(missing('newest-node'))("linlab installed with the README's pnpm command", () => {
@@ -23,7 +24,7 @@ describe.skipIf(missing('newest-node'))("linlab installed with the README's pnpm
     await project.run('linlab init object');
     await expectTypesToCheck(project, 'cache.ts');
     await project.run(
-      'linlab run --system ./cache.ts --cases 200 --findings 1 --seed 1 --workers 1',
+      `linlab run --system ./cache.ts --cases 5000 --findings 1 --seed ${SEED} --workers 1`,
       1,
     );
   });

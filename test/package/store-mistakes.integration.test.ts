@@ -1,30 +1,43 @@
-// Makes one-line mistakes in an installed copy of the store, which the default campaign must notice.
+// Breaks an installed copy of the store, which the default campaign must notice.
 
-import { readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';
+import { installOffline } from '../support/offline-install.ts';
 import { Project } from '../support/project.ts';
-import { tarballs } from '../support/tarballs.ts';
 
 const project = new Project('module');
-beforeAll(async () => project.install((await tarballs()).linlab));
+beforeAll(() => installOffline(project));
 
-/** Replaces the text in the one file that has it, until the test ends. */
-function makeMistake(right: string, wrong: string): void {
-  const dist = 'node_modules/linlab/dist';
-  const [file = '', ...others] = readdirSync(project.path(dist), { recursive: true })
-    .map((name) => `${dist}/${String(name)}`)
-    .filter((name) => name.endsWith('.js') && project.read(name).includes(right));
-  expect(others).toEqual([]);
-  const original = project.read(file);
-  project.write(file, original.replace(right, wrong));
-  onTestFinished(() => project.write(file, original));
+const REPLICA = 'node_modules/linlab/dist/builtin/deployed/replica-main.js';
+
+/** Each replica confuses the addresses of its two peers, which drop the frames of another recipient. */
+const SWAP_PEERS = `
+  const config = JSON.parse(process.argv[2]);
+  const [first, second] = config.replicas.filter(({ id }) => id !== config.replica);
+  [first.peer, second.peer] = [second.peer, first.peer];
+  process.argv[2] = JSON.stringify(config);`;
+
+const IGNORE_DSYNC = `
+  import fs from 'node:fs';
+  import { syncBuiltinESMExports } from 'node:module';
+  const { open, constants } = fs;
+  fs.open = (path, flags, ...rest) =>
+    open(path, typeof flags === 'number' ? flags & ~constants.O_DSYNC : flags, ...rest);
+  syncBuiltinESMExports();`;
+
+/** Makes each replica run the code before its own, until the test ends. */
+function makeMistake(code: string): void {
+  const original = project.read(REPLICA);
+  project.write(join(dirname(REPLICA), 'mistake.js'), code);
+  project.write(REPLICA, `import './mistake.js';\n${original}`);
+  onTestFinished(() => project.write(REPLICA, original));
 }
 
 const campaignIn = (out: string) => parseCampaign(project.read(`${out}/campaign.json`), out);
 
 it('a store that drops the frames of its peers gets no pass, but a result and a report', async () => {
-  makeMistake('header.to !== replica', 'header.to === replica');
+  makeMistake(SWAP_PEERS);
   const output = await project.run(
     'linlab run --seed 1 --cases 2 --allow-inconclusive --out mute',
     2,
@@ -39,7 +52,8 @@ it('a store that drops the frames of its peers gets no pass, but a result and a 
 });
 
 it('a store that never syncs its log gets a finding, which survives a merge and fails in a corpus', async () => {
-  makeMistake('O_RDWR | O_DSYNC', 'O_RDWR');
+  makeMistake(IGNORE_DSYNC);
+  // With any seed, the second case of a stage includes a power loss.
   const flags = '--seed 1 --cases 2 --findings 1 --no-shrink --shard 2/2';
   const output = await project.run(`linlab run ${flags} --out unsynced`, 1);
   expect(output).toMatch(/^✗ kvpaxos:deployed on sim failed in 1 of 1 case/m);
@@ -60,5 +74,5 @@ it('a store that never syncs its log gets a finding, which survives a merge and 
   );
   expect(corpusRun).toContain('✗ merged/findings/01-lost-write.json: stale-read');
   await project.run('linlab report merged --out again.html');
-  expect(project.read('again.html')).toContain('case 1 of kvpaxos:deployed on sim');
+  expect(project.read('again.html')).toMatch(/case \d+ of kvpaxos:deployed on sim/);
 });
