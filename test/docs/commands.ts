@@ -42,6 +42,7 @@ const STARTS_CAMPAIGN = /\blinlab (run|maelstrom|mutants)\b/;
  */
 const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'README.md and docs/tutorial.md': ['tutorial'],
+  'checker/docs/services.md': ['campaigns'],
   'docs/guides/campaigns.md': ['campaigns', 'redis'],
   'docs/guides/cluster.md': ['simulator', 'postgres', 'redis', 'faketime'],
   'docs/guides/consensus.md': ['simulator'],
@@ -60,6 +61,7 @@ const PAGES: Readonly<Record<string, readonly [Group, ...Prerequisite[]]>> = {
   'docs/guides/isolation.md': ['servers', 'postgres'],
   'docs/guides/processes.md': ['servers'],
   'README.md#Run the store': ['kvpaxos'],
+  'docs/reference/essentials.md#My servers': ['campaigns'],
   'docs/reference/scenarios.md#Scenarios for your own system': ['lab', 'fuse'],
   'docs/kvpaxos/runbook.md': ['kvpaxos', 'systemd'],
 };

@@ -24,7 +24,7 @@ it('the shipped `kvpaxos serve` and its client pass a campaign with faults', asy
   expect(output).toContain(`kvpaxos-serve on sim: ${cases} linearizable, 0 violations, 0 unknown`);
 });
 
-it('the same definition runs `kvpaxos serve` as real processes', async () => {
+it('the same definition runs `kvpaxos serve` as real processes', { tags: 'search' }, async () => {
   const flags = '--host live --faults none --cases 1 --seed 1 --allow-inconclusive';
   expect(await project.run(`linlab run --system ./kvpaxos-system.mjs ${flags}`)).toContain(
     '1 linearizable',

@@ -39,7 +39,7 @@ const campaignIn = (out: string) => parseCampaign(project.read(`${out}/campaign.
 it('a store that drops the frames of its peers gets no pass, but a result and a report', async () => {
   makeMistake(SWAP_PEERS);
   const output = await project.run(
-    'linlab run --seed 1 --cases 2 --allow-inconclusive --out mute',
+    'linlab run --seed 1 --cases 2 --allow-inconclusive --workers 1 --out mute',
     2,
   );
   expect(output).toMatch(
@@ -54,7 +54,7 @@ it('a store that drops the frames of its peers gets no pass, but a result and a 
 it('a store that never syncs its log gets a finding, which survives a merge and fails in a corpus', async () => {
   makeMistake(IGNORE_DSYNC);
   // With any seed, the second case of a stage includes a power loss.
-  const flags = '--seed 1 --cases 2 --findings 1 --no-shrink --shard 2/2';
+  const flags = '--seed 1 --cases 2 --findings 1 --no-shrink --shard 2/2 --workers 1';
   const output = await project.run(`linlab run ${flags} --out unsynced`, 1);
   expect(output).toMatch(/^✗ kvpaxos:deployed on sim failed in 1 of 1 case/m);
   expect(output).toMatch(/^rerun: .* --system kvpaxos:deployed --host sim /m);
@@ -68,8 +68,9 @@ it('a store that never syncs its log gets a finding, which survives a merge and 
       deployed: [{ host: 'sim', verdicts: { violation: 1 } }],
     });
   }
+  // Without faults, only the corpus can fail.
   const corpusRun = await project.run(
-    `linlab run ${flags} --corpus merged/findings --out again`,
+    `linlab run ${flags} --faults none --corpus merged/findings --out again`,
     1,
   );
   expect(corpusRun).toContain('✗ merged/findings/01-lost-write.json: stale-read');
