@@ -80,7 +80,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
     ['invariant violation', () => simulateRecord(LOST_WRITE, 'volatile-acceptance')],
     ...deepOnly(['unknown', createUndecidedRun]),
     ['no trace', () => simulateRecord(mixedFaultScenario(2, 4), null, false)],
-  ])('draws every operation without console errors (%s)', async (_name, createRun) => {
+  ] as const)('draws every operation without console errors (%s)', async (_name, createRun) => {
     pages.errors.length = 0;
     const runRecord = createRun();
     const page = await openReport(runRecord);
@@ -295,7 +295,7 @@ describe.skipIf(isChromiumMissing)('run report in a browser', () => {
   it.each([
     ['a violation', () => simulateRecord(STALE_READ, 'local-reads')],
     ...deepOnly(['a larger run', () => simulateRecord(mixedFaultScenario(4, 10), null)]),
-  ])('displays %s on a phone without horizontal overflow', async (_name, createRun) => {
+  ] as const)('displays %s on a phone without horizontal overflow', async (_name, createRun) => {
     const page = await openReport(createRun(), '', 380);
     const width = await page.evaluate<number>('document.documentElement.scrollWidth');
     expect(width).toBeLessThanOrEqual(380);

@@ -49,7 +49,7 @@ describe.skipIf(isChromiumMissing)('failure timeline', () => {
   it.each([
     ['local-reads', 'x is absent', 'r0 does not confirm that it is still the leader'],
     ...deepOnly(['no-dedup', 'x is "aa"', 'a retried request is executed again']),
-  ])(
+  ] as const)(
     'tells the incorrect response in the top 900 px, and draws it with the violated rule (%s)',
     async (mutant, response, cause) => {
       for (const [width, height] of [

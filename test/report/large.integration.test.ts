@@ -358,7 +358,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
     ['linearizable', () => simulateRecord(mixedFaultScenario(4, runs(10, 3)), null)],
     ...deepOnly(['violation', () => simulateRecord(STALE_READ, 'local-reads')]),
     ['unknown', () => createUndecidedRun(mixedFaultScenario(4, runs(10, 3)), 1)],
-  ])(
+  ] as const)(
     'shows the verdict "%s" and an SVG diagram without accessibility violations',
     async (verdict, createRun) => {
       pages.errors.length = 0;
@@ -378,7 +378,7 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
       ['partly removed', (html: string) => html.replace(/"lanes":\[[^\]]*\],/, '')],
       ['empty', (html: string) => html.replace(/(class="run-data"[^>]*>)[^<]*/, '$1')],
     ),
-  ])(
+  ] as const)(
     'reports corruption and keeps the static content when the run data is %s',
     async (_name, damage) => {
       const html = await renderReport(simulateRecord(STALE_READ, 'local-reads'));

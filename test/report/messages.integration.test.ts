@@ -130,15 +130,18 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
       ({ from, to }: MessageView) => isClient(from) && !isClient(to),
       '#from=clients&to=replicas',
     ],
-  ])('filters messages by sender "%s" and receiver "%s"', async (from, to, predicate, hash) => {
-    const page = await open();
-    await openTable(page);
-    await endpointField(page, 'from').selectOption(from);
-    await endpointField(page, 'to').selectOption(to);
-    await expectVisibleMessages(page, findMessageIds(predicate));
-    expect(hashOf(page)).toBe(hash);
-    await page.close();
-  });
+  ] as const)(
+    'filters messages by sender "%s" and receiver "%s"',
+    async (from, to, predicate, hash) => {
+      const page = await open();
+      await openTable(page);
+      await endpointField(page, 'from').selectOption(from);
+      await endpointField(page, 'to').selectOption(to);
+      await expectVisibleMessages(page, findMessageIds(predicate));
+      expect(hashOf(page)).toBe(hash);
+      await page.close();
+    },
+  );
 
   it('includes messages in the reverse direction when "both ways" is checked', async () => {
     const page = await open('#from=r0&to=r2');
@@ -153,7 +156,7 @@ describe.skipIf(isChromiumMissing)('message filters in a browser', () => {
     await page.close();
   });
 
-  it.each([...deepOnly(['3', 3, 3]), ['#3', 3, 3], ['3-7', 3, 7], ['10-', 10, Infinity]])(
+  it.each([...deepOnly(['3', 3, 3]), ['#3', 3, 3], ['3-7', 3, 7], ['10-', 10, Infinity]] as const)(
     'shows only the messages that match the slot filter %s',
     async (text, first, last) => {
       const page = await open();

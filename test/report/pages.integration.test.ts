@@ -317,7 +317,7 @@ describe.skipIf(isChromiumMissing)('SVG export of a run', () => {
     ]),
     ['a key full of markup', () => simulateRecord(scenarioWithMarkup, 'local-reads')],
     ['a run without a trace', () => simulateRecord(STALE_READ, 'local-reads', false)],
-  ])('renders %s as a valid, script-free SVG that is 800 px wide', async (_, create) => {
+  ] as const)('renders %s as a valid, script-free SVG that is 800 px wide', async (_, create) => {
     pages.errors.length = 0;
     const run = create();
     const { page, close } = await openPage(renderRunSvg(run, ['one line', INJECTION_TEXT]), {
