@@ -1,9 +1,12 @@
 // Installs both tarballs, without any flag that relaxes npm's checks, in applications that depend on
 // other major versions of the peer dependencies.
 
+// @module-tag search
+
 import { beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../cli/queue/redis.ts';
 import { CHECKER, expectMatcherToWork, LINLAB, Project } from '../support/project.ts';
+import { SEED } from '../support/seed.ts';
 import { tarballs } from '../support/tarballs.ts';
 
 const PEERS = Object.keys({ ...CHECKER.peerDependencies, ...LINLAB.peerDependencies });
@@ -43,7 +46,7 @@ describe('an application with older major versions', () => {
   it('can use the matcher', () => expectMatcherToWork(project));
 
   it('can pass its arbitraries to linlab', async () => {
-    const flags = '--cases 50 --findings 1 --seed 1 --workers 1';
+    const flags = `--cases 5000 --findings 1 --seed ${SEED} --workers 1`;
     expect(await project.run(`linlab run --system own-fast-check.js ${flags}`, 1)).toMatch(
       /add\W7\b/,
     );
