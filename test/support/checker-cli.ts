@@ -86,14 +86,17 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
 }
 
 /** Runs a command in the test process, which is faster but cannot be interrupted. */
-export async function runInProcess(args: readonly string[]): Promise<CliResult> {
+export async function runInProcess(
+  args: readonly string[],
+  { input = '' }: Pick<RunOptions, 'input'> = {},
+): Promise<CliResult> {
   const file = pathToFileURL(join(await (bundle ??= buildBundle()), 'main.js')).href;
   const { main } = (await import(file)) as typeof CommandLine;
   const output = { stdout: '', stderr: '' };
   const code = await main(args, {
     stdout: { write: (text) => (output.stdout += text) },
     stderr: { write: (text) => (output.stderr += text) },
-    readStdin: () => [new Uint8Array()],
+    readStdin: () => [Buffer.from(input)],
     env: {},
     onInterrupt: () => () => undefined,
   });

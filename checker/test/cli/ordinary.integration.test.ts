@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { parseJsonOutput, run } from '../../../test/support/checker-cli.ts';
+import { parseJsonOutput, runInProcess } from '../../../test/support/checker-cli.ts';
 
 /** Converts sequential operations, written as `process outcome f value [final]`, to EDN. */
 function toEdn(...operations: readonly string[]): string {
@@ -18,8 +18,8 @@ function toEdn(...operations: readonly string[]): string {
     .join('');
 }
 
-const check = async (flags: string, input: string): ReturnType<typeof run> =>
-  run(['check', '-', ...flags.split(' ')], { input });
+const check = async (flags: string, input: string): ReturnType<typeof runInProcess> =>
+  runInProcess(['check', '-', ...flags.split(' ')], { input });
 
 describe('check --eventual', () => {
   it.each([
@@ -71,7 +71,9 @@ describe('a search that reaches a limit', () => {
     const page = join(directory, 'page.html');
     const failed = '0 fail transfer {:from 0 :to 1 :amount 1}';
     const input = toEdn(...transfers, failed, '1 ok read {0 4 1 7}');
-    const { stdout } = await run(['check', '-', ...flags.split(' '), '--html', page], { input });
+    const { stdout } = await runInProcess(['check', '-', ...flags.split(' '), '--html', page], {
+      input,
+    });
     const html = readFileSync(page, 'utf8');
     for (const note of ['1 failed operation', 'fails: every read of all accounts']) {
       expect(stdout).toContain(note);

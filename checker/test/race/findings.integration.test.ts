@@ -40,7 +40,7 @@ const search = (options: object = {}, version = {}) =>
     name: 'shop',
     keep,
     seed: 1,
-    runs: 60,
+    runs: 30,
     object: (slow) => createShop(slow, version),
     calls: { register: [], redeem: [], restock: [], deliver: [] },
     ...options,

@@ -1,5 +1,7 @@
 /** Tests the race conditions that RACES.md lists for common uses of popular libraries. */
 
+// @module-tag sampled
+
 import { Mutex } from 'async-mutex';
 import { createCache } from 'cache-manager';
 import DataLoader from 'dataloader';
@@ -10,9 +12,10 @@ import pMemoize from 'p-memoize';
 import { describe, expect, it } from 'vitest';
 import { race } from '../../src/race/index.ts';
 import type { Slow } from '../../src/race/index.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { messageOf } from './message-of.ts';
 
-const fixedOptions = { seed: 1, runs: 400, keep: false } as const;
+const fixedOptions = { runs: runs(400, 60), keep: false } as const;
 const key = fc.constantFrom('x', 'y');
 
 class Table {

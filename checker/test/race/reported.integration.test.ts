@@ -15,7 +15,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { race } from '../../src/race/index.ts';
 import type { Calls, ReferenceImplementation, RaceOptions, Slow } from '../../src/race/index.ts';
 import { filesIn, recordedDir } from '../recorded.ts';
-import { runs } from '../../../test/support/runs.ts';
+import { deepOnly, runs } from '../../../test/support/runs.ts';
+import { SEED } from '../../../test/support/seed.ts';
 import { messageOf } from './message-of.ts';
 
 type Subject = Record<string, (...args: unknown[]) => unknown>;
@@ -61,6 +62,8 @@ const INCOMPLETE_FIXES: Readonly<Record<string, string>> = {
     '[["state","a"],["state","a"]] [["launch","a","up"],["state","a"],["launch","a","down"]] @ A1:db.get? B3:db.put=',
 };
 
+const [FIXED_RUNS = 60] = deepOnly(2000);
+
 const directory = mkdtempSync(join(tmpdir(), 'reported-races-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -102,8 +105,8 @@ if (recordedDir === null) {
       const runsToFailure: number[] = [];
       for (let seed = 0; seed < runs(5); seed++) {
         const message = await runRace(name, reproduction, 'wrong', {
-          seed: seed * 1000,
-          runs: 1000,
+          seed: SEED + seed * 1000,
+          runs: runs(1000, 200),
         });
         runsToFailure.push(Number(/Found in run (\d+)/.exec(message)?.[1]));
       }
@@ -112,7 +115,7 @@ if (recordedDir === null) {
         .slice(Math.floor(runsToFailure.length / 2));
       expect(median, runsToFailure.join()).toBeLessThanOrEqual(200);
       const replay = INCOMPLETE_FIXES[name];
-      const options = replay === undefined ? { seed: 1, runs: runs(2000) } : { replay };
+      const options = replay === undefined ? { runs: FIXED_RUNS } : { replay };
       const message = await runRace(name, reproduction, 'right', options);
       if (replay === undefined) expect(message).toBe('nothing was found');
       else expect(message).toContain('state("a") returns "up", which is impossible');

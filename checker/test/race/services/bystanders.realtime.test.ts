@@ -24,13 +24,16 @@ import {
   startRedis,
 } from '../../../../test/support/database-servers.ts';
 
+const ENDINGS = ['passes', 'fails', 'is killed'] as const;
+
+/** The gate tests the listed endings, and the search tier tests all of them. */
 const SERVERS = [
-  ['postgres', startPostgres],
-  ['pgbouncer', startPgbouncer],
-  ['mariadb', startMariadb],
-  ['mongodb', startMongodb],
-  ['redis', startRedis],
-  ['http', startCounters],
+  ['postgres', startPostgres, ['fails']],
+  ['pgbouncer', startPgbouncer, ['passes', 'is killed']],
+  ['mariadb', startMariadb, ['passes']],
+  ['mongodb', startMongodb, ['passes']],
+  ['redis', startRedis, ['fails', 'is killed']],
+  ['http', startCounters, ['passes']],
 ] as const;
 
 /** Each sample is a whole race. `BYSTANDER_SAMPLES` raises their number. */
@@ -45,7 +48,7 @@ const [REST_MS = 50] = deepOnly<number>(0);
 
 useFewSamples();
 
-for (const [name, start] of SERVERS) {
+for (const [name, start, endingsInGate] of SERVERS) {
   describe.skipIf(name !== 'http' && missing(name))(`a bystander on ${name}`, () => {
     const workload = WORKLOADS[name];
     let server: TestServer;
@@ -64,7 +67,8 @@ for (const [name, start] of SERVERS) {
       seed: fc.integer({ min: 1, max: 30 }),
     });
 
-    it.each(['passes', 'fails', 'is killed'])('is unaffected by a race that %s', (ending) =>
+    const [endings = endingsInGate] = deepOnly(ENDINGS);
+    it.each<string>(endings)('is unaffected by a race that %s', (ending) =>
       fc.assert(
         fc.asyncProperty(cases, async ({ tasks, pauseMs, sharesPool, seed }) => {
           const [client, separate] = [workload.connect(server.url), workload.connect(server.url)];

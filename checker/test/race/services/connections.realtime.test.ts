@@ -1,5 +1,4 @@
 /** Tests ownership, implicit commits, older subscribers, and clients with special needs. */
-// @module-tag conformance
 
 import { execFile, execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
@@ -16,6 +15,7 @@ import { benefitsFromOverlap } from '../../../src/wire/postgres-commit.ts';
 import { tappedSockets } from '../../../src/race/services/tap.ts';
 import { messageOf } from '../message-of.ts';
 import { WORKLOADS } from './bystanders.ts';
+import { useFewSamples } from './few-samples.ts';
 import { compileFixture } from './programs.ts';
 import { PASSED, SEARCH, sleep } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
@@ -80,6 +80,8 @@ it.each([
     benefitsFromOverlap(sql, { hasTriggers: false, volatileFunctions: new Set(['claim']) }),
   ).toBe(expected);
 });
+
+useFewSamples();
 
 describe.skipIf(missing('postgres'))('connections to PostgreSQL', () => {
   let pool: pg.Pool;
@@ -156,6 +158,7 @@ describe.skipIf(missing('postgres'))('connections to PostgreSQL', () => {
 
   it.each(['disable', 'no-verify'])(
     'schedules the notifications of an older listener with sslmode=%s',
+    { tags: 'conformance' },
     async (mode) => {
       const copy = { isFresh: false };
       const listener = await connect(`${server.url}?sslmode=${mode}`);
@@ -209,18 +212,22 @@ describe.skipIf(missing('redis'))('connections to Redis', () => {
   beforeAll(async () => void (server = await startRedis()));
   afterAll(() => server.stop());
 
-  it('leaves the reply to an earlier command to its sender, even after the race has ended', async () => {
-    const [client, producer] = [await connect(), await connect()];
-    const earlier = client.blpop('jobs', 0);
-    const options = {
-      services: [{ url: server.url, timeoutMs: 1_000 }],
-      reset: () => client.del('n'),
-    };
-    expect(await replay(() => client.incr('n'), options)).toContain('did not respond');
-    const later = client.echo('later');
-    await producer.rpush('jobs', 'job');
-    expect([await earlier, await later]).toEqual([['jobs', 'job'], 'later']);
-  });
+  it(
+    'leaves the reply to an earlier command to its sender, even after the race has ended',
+    { tags: 'conformance' },
+    async () => {
+      const [client, producer] = [await connect(), await connect()];
+      const earlier = client.blpop('jobs', 0);
+      const options = {
+        services: [{ url: server.url, timeoutMs: 1_000 }],
+        reset: () => client.del('n'),
+      };
+      expect(await replay(() => client.incr('n'), options)).toContain('did not respond');
+      const later = client.echo('later');
+      await producer.rpush('jobs', 'job');
+      expect([await earlier, await later]).toEqual([['jobs', 'job'], 'later']);
+    },
+  );
 
   it('does not expire a key that another process has taken over', async () => {
     const client = await connect();
@@ -241,6 +248,7 @@ describe.skipIf(missing('redis'))('connections to Redis', () => {
 
   it.each(['ref', 'unref'] as const)(
     'schedules the messages of an older subscriber after %s()',
+    { tags: 'conformance' },
     async (method) => {
       const [client, subscriber] = [await connect(), await connect()];
       const copy = { isFresh: false };
@@ -252,12 +260,16 @@ describe.skipIf(missing('redis'))('connections to Redis', () => {
     },
   );
 
-  it('intercepts an older subscriber before its first message, which may be slow to arrive', async () => {
-    const [client, subscriber] = [await connect(), await connect()];
-    await subscriber.subscribe('changes');
-    const op = () => client.get('n').then(() => tappedSockets.has(subscriber.stream));
-    expect(await replay(op, returning(true))).toBe(PASSED);
-  });
+  it(
+    'intercepts an older subscriber before its first message, which may be slow to arrive',
+    { tags: 'conformance' },
+    async () => {
+      const [client, subscriber] = [await connect(), await connect()];
+      await subscriber.subscribe('changes');
+      const op = () => client.get('n').then(() => tappedSockets.has(subscriber.stream));
+      expect(await replay(op, returning(true))).toBe(PASSED);
+    },
+  );
 
   it('schedules the requests of an older loop that a call wakes', async () => {
     const client = await connect();

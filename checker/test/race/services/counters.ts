@@ -39,7 +39,7 @@ export function raceCounter(
     reset,
     object,
     calls: { add: [] },
-    ...(options.replay === undefined && { clients: 2, seed: 1, runs: 20, keep: false }),
+    ...(options.replay === undefined && { clients: 2, runs: 20, keep: false }),
     ...(!finish && { compareData: true }),
     ...options,
   });

@@ -9,12 +9,15 @@ import { missing } from '../../../../test/support/prerequisites.ts';
 import type { RaceError, RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
+import { useFewSamples } from './few-samples.ts';
 import { PASSED, SEARCH, sleep } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startPostgres, startRedis } from '../../../../test/support/database-servers.ts';
 
 type App = { op(): unknown; stop?(): unknown };
 type Options = Partial<RaceOptions<App>>;
+
+useFewSamples();
 
 describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
   let [database, cache]: TestServer[] = [];

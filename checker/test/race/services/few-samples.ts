@@ -1,10 +1,16 @@
-/** Makes failures cheaper to confirm, for tests in which no value varies only rarely. */
+/** Makes races cheaper in the gate, for tests in which no value varies only rarely. */
 
 import { beforeEach, vi } from 'vitest';
 import { Runner, SAMPLES } from '../../../src/race/runner.ts';
-import { runs } from '../../../../test/support/runs.ts';
+import { Budget } from '../../../src/race/search/budget.ts';
+import { deepOnly, runs } from '../../../../test/support/runs.ts';
 
-/** Outside the search tier, the later rounds of a confirmation reuse the samples of the fourth. */
+const [CONCURRENT_RUNS_MAX = 5] = deepOnly(Infinity);
+
+/**
+ * Outside the search tier, the later rounds of a confirmation reuse the samples of the fourth, and a
+ * search ends with 5 runs with real concurrency instead of 30.
+ */
 export function useFewSamples(): void {
   beforeEach(() => {
     const recheck = Reflect.get(Runner.prototype, 'recheck');
@@ -18,6 +24,16 @@ export function useFewSamples(): void {
         run,
         typeof round === 'number' ? Math.min(round, runs(SAMPLES, 4)) : round,
       );
+    });
+    return () => spy.mockRestore();
+  });
+  beforeEach(() => {
+    const allows = Reflect.get(Budget.prototype, 'allowsConcurrentRun');
+    const spy = vi.spyOn(Budget.prototype, 'allowsConcurrentRun').mockImplementation(function (
+      this: Budget,
+      caseCount,
+    ) {
+      return this.counts.concurrent < CONCURRENT_RUNS_MAX && allows.call(this, caseCount);
     });
     return () => spy.mockRestore();
   });

@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { race } from '../../../src/race/index.ts';
 import { messageOf } from '../message-of.ts';
+import { useFewSamples } from './few-samples.ts';
 import { PASSED, SEARCH } from './search.ts';
 
 // Both libraries save the functions of node:fs when they are loaded.
@@ -32,6 +33,8 @@ async function increment(write: (path: string, text: string) => Promise<void> = 
 }
 
 afterAll(() => rmSync(directory, { recursive: true }));
+
+useFewSamples();
 
 describe('race with files', () => {
   it('finds a lost update, and shows the operations with their source lines', async () => {

@@ -101,7 +101,7 @@ describe('race with results that depend on chance', () => {
     );
   });
 
-  it.each([3, ...deepOnly(4, 5, 6, 7), 8])(
+  it.each([...deepOnly(3, 4, 5, 6, 7), 8])(
     'names a field, and reports no race, if the field differs in 1 of %i executions',
     async (period) => {
       for (let phase = 0; phase < runs(period, 3); phase++)

@@ -19,7 +19,7 @@ import { race } from '../../../src/race/index.ts';
 import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { useFewSamples } from './few-samples.ts';
-import { PASSED, SEARCH, SMALL, directed, key } from './search.ts';
+import { PASSED, SEARCH, SMALL, directed, faultAt, key } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startRedis } from '../../../../test/support/database-servers.ts';
 
@@ -126,7 +126,9 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
     expect(await search(post('racy'), { ...options, ...directed(BOTH_CHECK, SMALL) })).toMatch(
       /^not linearizable/,
     );
-    expect(await search(post('fixed'), { ...options, clients: 2 })).toBe(PASSED);
+    expect(
+      await search(post('fixed'), { ...options, ...directed(BOTH_CHECK, { clients: 2 }) }),
+    ).toBe(PASSED);
     expect(
       await search(post('fixed'), {
         ...options,
@@ -141,9 +143,8 @@ describe.skipIf(missing('redis'))('race with a web application', () => {
       .set('env', 'test')
       .post('/:id', async ({ params }, response) => response.json(await redis.incr(params.id)));
     const op = (id: string) => request(app).post(`/${id}`);
-    expect(await search(op, { ...options, services: [{ url: server.url, fails: true }] })).toBe(
-      PASSED,
-    );
+    const services = [{ url: server.url, fails: true }];
+    expect(await search(op, { ...options, services, ...faultAt('redis.incr?/lost') })).toBe(PASSED);
     const reset = () => redis.mset('a', 'text', 'b', 'text');
     expect(await search(op, { ...options, ...SMALL, reset })).toMatch(
       /^race: inconclusive.*op returns HTTP status 500/,
@@ -185,10 +186,9 @@ describe('race with an HTTP service', () => {
     expect(await search((id) => send('POST', id), options)).toContain(
       'should return but never does',
     );
-    expect(await search(post, options)).toBe(PASSED);
-    expect(await search((id) => post(id).catch(() => post(id)), options)).toMatch(
-      /^not linearizable/,
-    );
+    const lost = { ...options, ...faultAt('http.post=/lost') };
+    expect(await search(post, lost)).toBe(PASSED);
+    expect(await search((id) => post(id).catch(() => post(id)), lost)).toMatch(/^not linearizable/);
   });
 
   it('refuses a service that is not listed', async () => {

@@ -7,9 +7,9 @@ import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/support/prerequisites.ts';
 import { useFewSamples } from './few-samples.ts';
-import { PASSED } from './search.ts';
+import { PASSED, directed } from './search.ts';
 import { startMariadb, startPostgres } from '../../../../test/support/database-servers.ts';
-import { WRONG_DATA, search } from './verdicts.ts';
+import { TWO_CALLS, WRONG_DATA, search } from './verdicts.ts';
 
 interface Session {
   query(sql: string): Promise<readonly { n?: number }[]>;
@@ -38,7 +38,9 @@ async function expectVerdicts(
       await query(unlock);
     });
   const reset = () => withSession(({ query }) => query('update tally set n = 0'));
-  const options = { services: [url], reset, compareData: true };
+  const service = url.startsWith('postgres') ? 'pg' : 'mysql';
+  const overlap = directed(`${TWO_CALLS} @ data A1 B1 A1:${service}.select.tally=`);
+  const options = { services: [url], reset, compareData: true, ...overlap };
   expect(await search(increment(true), options)).toMatch(WRONG_DATA);
   expect(await search(increment(false), options)).toBe(PASSED);
 }

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { missing } from '../../../../test/support/prerequisites.ts';
 import { readDocument, stringify } from '../../../src/wire/bson.ts';
 import { Fields } from '../../../src/wire/reader.ts';
+import { useFewSamples } from './few-samples.ts';
 import { PASSED, unwrapped } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startMongodb } from '../../../../test/support/database-servers.ts';
@@ -40,6 +41,8 @@ it('decodes each BSON type that the driver encodes', () => {
     all: cases.map(([, json]) => json),
   });
 });
+
+useFewSamples();
 
 describe.skipIf(missing('mongodb'))('race with MongoDB', () => {
   let server: TestServer;

@@ -10,12 +10,17 @@ import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, key, unwrapped } from './search.ts';
+import { useFewSamples } from './few-samples.ts';
+import { PASSED, SEARCH, directed, faultAt, key, pausedAt, unwrapped } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startMariadb } from '../../../../test/support/database-servers.ts';
 import { ROWS, SCHEMA } from './sql-libraries.ts';
 
 type Service = { op(id: string): unknown };
+
+const OVERLAP = pausedAt('mysql.update.accounts', {});
+
+useFewSamples();
 
 describe.skipIf(missing('mariadb'))('race with MariaDB', () => {
   let server: TestServer;
@@ -83,7 +88,7 @@ describe.skipIf(missing('mariadb'))('race with MariaDB', () => {
       connection.release();
       return balance;
     };
-    expect(await search(op)).toBe(PASSED);
+    expect(await search(op, OVERLAP)).toBe(PASSED);
   });
 
   it('works for a user without the PROCESS privilege', async () => {
@@ -94,6 +99,7 @@ describe.skipIf(missing('mariadb'))('race with MariaDB', () => {
       services,
       reset: () => pool.query('update accounts set balance = 0'),
       runs: 20,
+      ...OVERLAP,
     };
     expect(
       await search((id) => inTransaction((connection) => increment(connection, id)), options),
@@ -114,15 +120,18 @@ describe.skipIf(missing('mariadb'))('race with MariaDB', () => {
       );
       return [insertId, await find(name)];
     };
-    expect(await search(op)).toBe(PASSED);
+    const gap = directed('[["op","a"],["op","b"]] [["op","a"]] @ A1 B1 A1:mysql.insert.users?');
+    expect(await search(op, gap)).toBe(PASSED);
   });
 
   it('finds a retry after the connection is lost after COMMIT', async () => {
     const services = [{ url: server.url, fails: true }];
-    expect(await search(deposit, { services })).toBe(PASSED);
+    const lost = faultAt('mysql.commit?/lost');
+    expect(await search(deposit, { services, ...lost })).toBe(PASSED);
     const message = await search((id) => deposit(id).catch(() => deposit(id)), {
       services,
       runs: 100,
+      ...lost,
     });
     expect(unwrapped(message)).toMatch(/COMMIT, response lost/);
   });

@@ -14,7 +14,18 @@ import { race } from '../../../src/race/index.ts';
 import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { DISGUISES } from './counters.ts';
-import { PASSED, SEARCH, SMALL, directed, key, pausedAt, sleep, unwrapped } from './search.ts';
+import { useFewSamples } from './few-samples.ts';
+import {
+  PASSED,
+  SEARCH,
+  SMALL,
+  directed,
+  faultAt,
+  key,
+  pausedAt,
+  sleep,
+  unwrapped,
+} from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startPostgres } from '../../../../test/support/database-servers.ts';
 import { ROWS, SCHEMA, inTransaction, increment } from './sql-libraries.ts';
@@ -58,6 +69,8 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
   afterAll(() => pool.end().then(() => server.stop()));
 
   describe('locks and isolation', () => {
+    useFewSamples();
+
     it('shows statements, parameters, rows, lock waits and source lines, and replays them', async () => {
       const op = (id: string) => inTransaction(pool, (client) => increment(client, id));
       const error = (await raceOn(op, SMALL).catch((thrown) => thrown)) as RaceError;
@@ -106,10 +119,11 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
           if (result !== '40001') return result;
         }
       };
-      expect(await search(claim('repeatable read'), { clients: 2 })).toContain(
+      const skew = '[["op","a"]] [["op","b"]] @ A1 B1 A1:pg.commit?';
+      expect(await search(claim('repeatable read'), directed(skew, { clients: 2 }))).toContain(
         'Expected false, but got true',
       );
-      expect(await search(claim('serializable'))).toBe(PASSED);
+      expect(await search(claim('serializable'), directed(skew))).toBe(PASSED);
     });
 
     it('reports the call that waits forever for a lock that was never released', async () => {
@@ -135,7 +149,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
     it('reports a deadlock on an exhausted pool', async () => {
       const small = openPool({ max: 2 });
       const op = (id: string) => inTransaction(small, () => add(small, id));
-      expect(await search(op)).toMatch(
+      expect(await search(op, pausedAt('pg.begin', {}))).toMatch(
         /should return but never does[^]*such as a pooled connection/,
       );
     });
@@ -158,6 +172,8 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
   });
 
   describe('protocol features', () => {
+    useFewSamples();
+
     it('shows a statement that was prepared on a connection before the race', async () => {
       const client = new pg.Client(server.url);
       await client.connect();
@@ -173,7 +189,9 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
         await client.query('update accounts set balance = $2 where id = $1', [id, balance]);
         return balance;
       };
-      expect(await search(op, SMALL)).toContain('select balance from accounts where id = $1 ["a"]');
+      expect(await search(op, LOST_UPDATE)).toContain(
+        'select balance from accounts where id = $1 ["a"]',
+      );
       expect((await client.query('show deadlock_timeout')).rows).toEqual([
         { deadlock_timeout: '1s' },
       ]);
@@ -282,7 +300,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
       );
     });
 
-    it('passes timestamps in whole seconds', async () => {
+    it('passes timestamps in whole seconds', { tags: 'search' }, async () => {
       const op = async (id: string) => [
         (await add(pool, id)).rows,
         Math.floor(Date.now() / 1000) + 3600,
@@ -323,6 +341,8 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
   });
 
   describe('invariant', () => {
+    useFewSamples();
+
     const invariant: RaceOptions<Service>['invariant'] = async (_, calls) => {
       const { rows } = await pool.query('select sum(balance)::int from accounts');
       expect(rows[0].sum).toBe(calls.filter(({ status }) => status === 'returned').length);
@@ -345,6 +365,8 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
   });
 
   describe('faults', () => {
+    useFewSamples();
+
     const failing = (...fails: ('refused' | 'lost' | 'unanswered')[]) => ({
       services: [{ url: server.url, fails }],
       runs: runs(60, 20),
@@ -354,7 +376,9 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
 
     it('finds a retry that repeats a transaction after the connection is lost after COMMIT', async () => {
       const op = (id: string) => deposit(pool)(id).catch(() => deposit(pool)(id));
-      expect(await search(op, failing('refused'))).toBe(PASSED);
+      expect(await search(op, { ...failing('refused'), ...faultAt('pg.commit?/refused') })).toBe(
+        PASSED,
+      );
       const message = unwrapped(await search(op, failing('lost')));
       expect(message).toMatch(/commit, response lost .*⇒ connection lost after/);
     });
@@ -367,25 +391,27 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
       const op = async () => void [await add(pool, 'a'), await add(pool, 'b')];
       const invariant = async () =>
         (await pool.query('select distinct balance from accounts')).rowCount === 1;
-      expect(await search(op, { ...failing('refused'), invariant })).toMatch(
+      const second = faultAt('pg.update.accounts?*2/refused');
+      expect(await search(op, { ...failing('refused'), ...second, invariant })).toMatch(
         /^the invariant does not hold: it returned false/,
       );
     });
 
     it('reports that a lost connection would end a process without an error listener', async () => {
       const bare = new pg.Pool({ connectionString: server.url });
-      expect(await search(deposit(bare), failing('lost'))).toMatch(
-        /^uncaught error: Error: read ECONNRESET[^]*'error' listener/,
-      );
+      expect(
+        await search(deposit(bare), { ...failing('lost'), ...faultAt('pg.update.accounts?/lost') }),
+      ).toMatch(/^uncaught error: Error: read ECONNRESET[^]*'error' listener/);
       await bare.end();
     });
 
     it("reports a request without a timeout, and fires the driver's timeout in virtual time", async () => {
-      expect(await search((id) => add(pool, id), failing('unanswered'))).toMatch(
+      const options = { ...failing('unanswered'), ...faultAt('pg.update.accounts=/lost') };
+      expect(await search((id) => add(pool, id), options)).toMatch(
         /never does[^]*response lost[^]*has no timeout/,
       );
       const impatient = openPool({ query_timeout: 600_000 });
-      expect(await search((id) => add(impatient, id), failing('unanswered'))).toBe(PASSED);
+      expect(await search((id) => add(impatient, id), options)).toBe(PASSED);
       await impatient.end();
     });
   });

@@ -1,5 +1,6 @@
 /** Tests the differences that `race` cannot judge: repeated requests, refusals, and changes behind `reset`. */
 
+// @module-tag sampled
 // @module-tag own-process
 
 import { randomUUID } from 'node:crypto';
@@ -11,7 +12,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/support/prerequisites.ts';
 import type { InconclusiveError } from '../../../src/race/index.ts';
 import { useFewSamples } from './few-samples.ts';
-import { PASSED } from './search.ts';
+import { PASSED, directed } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startRedis } from '../../../../test/support/database-servers.ts';
 import type { Options } from './verdicts.ts';
@@ -381,7 +382,8 @@ describe.skipIf(missing('redis'))('open questions', () => {
       ['capped list', forgetful([]), (list, n) => [...list, n].slice(-7)],
       ['number with a random step', forgetful(1), (value) => value + 1 + random(3)],
     ])('finds no lost update among correct updates of a %s', async (_, reset, next) => {
-      expect(await questionsOf(updateInTurn(next), { reset })).not.toContain('unrestored-data');
+      const options = { reset, ...directed('[["op",1]] [["op",2]] @ data A1 B1') };
+      expect(await questionsOf(updateInTurn(next), options)).not.toContain('unrestored-data');
     });
   });
 });

@@ -17,6 +17,7 @@ import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { deepOnly, runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
+import { useFewSamples } from './few-samples.ts';
 import { PASSED, SEARCH } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { PASSWORD, startPostgres, startRedis } from '../../../../test/support/database-servers.ts';
@@ -55,6 +56,8 @@ beforeEach(() => {
   });
   return () => spy.mockRestore();
 });
+
+useFewSamples();
 
 describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
   let [database, cache]: TestServer[] = [];

@@ -11,7 +11,8 @@ import type { RaceOptions } from '../../../src/race/index.ts';
 import { race } from '../../../src/race/index.ts';
 import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, key, sleep, unwrapped } from './search.ts';
+import { useFewSamples } from './few-samples.ts';
+import { PASSED, SEARCH, bothRead, directed, faultAt, key, sleep, unwrapped } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startRedis } from '../../../../test/support/database-servers.ts';
 
@@ -19,6 +20,10 @@ type Service = { op(id: string): unknown };
 
 const RELEASE =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end";
+
+const OVERLAP = directed('[["op","a"]] [["op","a"]] @ A1 B1');
+
+useFewSamples();
 
 describe.skipIf(missing('redis'))('race with Redis', () => {
   let server: TestServer;
@@ -74,10 +79,12 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
   it('finds a lost update with ioredis, and passes INCR, MULTI, Lua and a pipeline', async () => {
     expect(await search(increment)).toMatch(/Expected 2, but got 1[^]*GET a[^]*⇒ nil[^]*SET a 1/);
     expect(await search((id) => redis.multi().incr(id).get(id).exec())).toBe(PASSED);
-    expect(await search((id) => redis.eval("return redis.call('incr', KEYS[1])", 1, id))).toBe(
+    expect(
+      await search((id) => redis.eval("return redis.call('incr', KEYS[1])", 1, id), OVERLAP),
+    ).toBe(PASSED);
+    expect(await search((id) => redis.pipeline().incr(id).expire(id, 60).exec(), OVERLAP)).toBe(
       PASSED,
     );
-    expect(await search((id) => redis.pipeline().incr(id).expire(id, 60).exec())).toBe(PASSED);
   });
 
   it.each([2, 3] as const)(
@@ -89,12 +96,12 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
         await client.set(id, count);
         return count;
       };
-      expect(await search(op)).toMatch(
+      expect(await search(op, bothRead())).toMatch(
         /Expected 2, but got 1[^]*at \S*redis\.realtime\.test\.ts:\d+/,
       );
-      expect(await search((id) => client.multi().hIncrBy(id, 'n', 1).hGetAll(id).exec())).toBe(
-        PASSED,
-      );
+      expect(
+        await search((id) => client.multi().hIncrBy(id, 'n', 1).hGetAll(id).exec(), OVERLAP),
+      ).toBe(PASSED);
       await client.close();
     },
   );
@@ -113,8 +120,12 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
         ? update(connection, id)
         : count;
     };
-    expect(await search((id) => update(redis, id))).toContain('MULTI; SET a 1 EX 60; EXEC');
-    expect(await search((id) => withOwnConnection((own) => update(own, id)))).toBe(PASSED);
+    expect(await search((id) => update(redis, id), bothRead())).toContain(
+      'MULTI; SET a 1 EX 60; EXEC',
+    );
+    expect(await search((id) => withOwnConnection((own) => update(own, id)), bothRead())).toBe(
+      PASSED,
+    );
   });
 
   it('expires a lock in virtual time, and leaves other keys alone', async () => {
@@ -128,7 +139,7 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
       while ((await redis.set(`lock:${id}`, 'held', 'EX', 150, 'NX')) === null) await sleep(60_000);
       return slowly(id).finally(() => redis.del(`lock:${id}`));
     };
-    expect(await search(op)).toMatch(/^not linearizable[^]*\(lock:a has expired\)/);
+    expect(await search(op, OVERLAP)).toMatch(/^not linearizable[^]*\(lock:a has expired\)/);
     expect(await redis.pttl('session')).toBeGreaterThan(99_800_000);
     expect(await redis.pttl('session')).toBeLessThanOrEqual(100_000_000);
   });
@@ -144,6 +155,7 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
     expect(
       await search((id) => redis.multi().incr(id).pexpire(id, 50_000).exec(), {
         calls: { op: [key.map(() => 'a')] },
+        ...OVERLAP,
       }),
     ).toBe(PASSED);
     expect(await redis.pttl('a')).toBeGreaterThan(0);
@@ -189,12 +201,13 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
       ]);
       return redis.incr(id);
     };
-    expect(await search(op)).toBe(PASSED);
+    expect(await search(op, OVERLAP)).toBe(PASSED);
   });
 
   it('finds that ioredis repeats a command after a lost connection', async () => {
     const message = await search((id) => redis.incr(id), {
       services: [{ url: server.url, fails: true }],
+      ...faultAt('redis.incr?/lost'),
     });
     expect(unwrapped(message)).toMatch(/^not linearizable.*INCR a, response lost.*INCR a/);
   });

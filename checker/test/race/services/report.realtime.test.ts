@@ -13,6 +13,7 @@ import { createAbbreviator } from '../../../src/race/report/tokens.ts';
 import { foldStatement } from '../../../src/wire/text.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startPostgres } from '../../../../test/support/database-servers.ts';
+import { useFewSamples } from './few-samples.ts';
 import { inTransaction } from './sql-libraries.ts';
 import type { Options, Service } from './verdicts.ts';
 import { ONE_CALL, TWO_CALLS, search, useService } from './verdicts.ts';
@@ -35,6 +36,8 @@ it('abbreviates tokens, but no names, and never two tokens alike', () => {
     `3f2a…9f0a ${second} 3f2a…9f0a ${names}`,
   );
 });
+
+useFewSamples();
 
 describe.skipIf(missing('postgres'))('the report of a failure', () => {
   let server: TestServer;

@@ -1,5 +1,7 @@
 /** Tests that rewriting a counter changes neither the failure of its lost update nor the pass of its fix. */
 
+// @module-tag sampled
+
 import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';

@@ -21,7 +21,8 @@ import type { ServerSettings } from '../../../src/race/services/options.ts';
 import { parseServices, resolveAddresses } from '../../../src/race/services/options.ts';
 import { runs } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
-import { PASSED, SEARCH, key } from './search.ts';
+import { useFewSamples } from './few-samples.ts';
+import { PASSED, SEARCH, bothRead, key } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { PASSWORD, startRedis } from '../../../../test/support/database-servers.ts';
 
@@ -53,6 +54,8 @@ describe('the services option', () => {
     await expect(resolve('redis://[::1]')).resolves.toEqual(['::1']);
   });
 });
+
+useFewSamples();
 
 describe.skipIf(missing('redis'))('race with services', () => {
   let server: TestServer;
@@ -94,7 +97,7 @@ describe.skipIf(missing('redis'))('race with services', () => {
       ];
     };
     const cutOff = async (id: string) => `${await increment(id)}${'.'.repeat(49)}${PASSWORD}`;
-    expect(await search(cutOff)).toContain('.***…');
+    expect(await search(cutOff, bothRead())).toContain('.***…');
     const message = await search(op, { keep, name: 'secret' });
     const saved = readFileSync(join(keep, 'secret.json'), 'utf8');
     const page = renderRace(parseRaceFile(saved, 'secret.json'));

@@ -12,9 +12,12 @@ import { Examiner } from '../../../src/race/outcome/examiner.ts';
 import { Runner } from '../../../src/race/runner.ts';
 import { Planner } from '../../../src/race/search/directed/planner.ts';
 import { Flows } from '../../../src/race/search/flows/flows.ts';
+import { useFewSamples } from './few-samples.ts';
 import { SEARCH } from './search.ts';
 import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startRedis } from '../../../../test/support/database-servers.ts';
+
+useFewSamples();
 
 describe.skipIf(missing('redis'))('the search with services', () => {
   let server: TestServer;

@@ -7,7 +7,6 @@ export const key = fc.constantFrom('a', 'b');
 
 /** `RACE_RUNS` raises the number of runs, to look for false alarms. */
 export const SEARCH = {
-  seed: 1,
   runs: Number(process.env['RACE_RUNS'] ?? runs(30, 20)),
   keep: false,
 } as const;
@@ -22,6 +21,13 @@ export const directed = (replay: string, deep: object = {}): object =>
 /** Returns the options for two equal calls, one of which pauses before `request`. */
 export const pausedAt = (request: string, deep: object = SMALL): object =>
   directed(`[["op","a"]] [["op","a"]] @ A1 B1 A1:${request}?`, deep);
+
+/** Returns the options for two equal calls that both read from Redis before either writes. */
+export const bothRead = (deep: object = {}): object =>
+  directed('[["op","a"]] [["op","a"]] @ A1 B1 A1:redis.get= B1:redis.get=', deep);
+
+/** Returns the options for one call, whose `request` has a fault, as in `pg.commit?/lost`. */
+export const faultAt = (request: string): object => directed(`[["op","a"]] @ A1:${request}`);
 
 export const PASSED = 'nothing was found';
 

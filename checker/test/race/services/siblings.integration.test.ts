@@ -1,11 +1,13 @@
 /** Tests that the search races two entities that each take several calls to prepare. */
 
+// @module-tag sampled
 // @module-tag own-process
 
 import * as fc from 'fast-check';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { missing } from '../../../../test/support/prerequisites.ts';
+import { runs } from '../../../../test/support/runs.ts';
 import { race, resultOf } from '../../../src/race/index.ts';
 import { Runner } from '../../../src/race/runner.ts';
 import { RESET, SCHEMA, createOrders } from './orders.ts';
@@ -61,21 +63,23 @@ describe.skipIf(missing('postgres'))('two orders that each take five calls to ap
         pay: [id],
         show: [id],
       },
-      runs: RUNS,
-      seed: 1,
+      runs: bug ? runs(1_000, RUNS) : RUNS,
       keep: false,
     });
   }
 
   it.each([
     ['take the same invoice number', 'invoice', 'chosen', 'invoice + invoice'],
-    ['together exceed one budget', 'budget', 'chosen', 'pay + pay'],
     ['together exceed one budget if their IDs are generated', 'budget', 'generated', 'pay + pay'],
   ] as const)('%s without a shared lock', async (_, bug, ids, pair) => {
     await expect(search(bug, ids)).rejects.toThrow(pair);
   });
 
-  it('pass with the locks', async () => {
+  it('together exceed one budget without a shared lock', { tags: 'search' }, async () => {
+    await expect(search('budget')).rejects.toThrow('pay + pay');
+  });
+
+  it('pass with the locks', { tags: 'search' }, async () => {
     await expect(search()).resolves.toBeDefined();
   });
 });

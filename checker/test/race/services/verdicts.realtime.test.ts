@@ -1,5 +1,7 @@
 /** Tests the verdicts that depend on written data, IDs, clocks, background work and real concurrency. */
 
+// @module-tag sampled
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -18,7 +18,7 @@ export const useService = (options: Options) => void (service = options);
 
 export const raceOn = (op: Service['op'], { read, ...options }: Options = {}) =>
   race({
-    ...(options.replay === undefined && { seed: 1, runs: 20, clients: 2, keep: false }),
+    ...(options.replay === undefined && { runs: 20, clients: 2, keep: false }),
     ...service,
     object: () => ({ op, read: () => read?.() }),
     calls: { op: [fc.constantFrom(1, 2)] },
