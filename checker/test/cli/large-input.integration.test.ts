@@ -1,11 +1,14 @@
 /** Tests `check` and `convert` on files that are larger than the heap. */
 
+// @module-tag sampled
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
 import { parseJsonOutput, run } from '../../../test/support/checker-cli.ts';
+import { deepOnly } from '../../../test/support/runs.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'large-input-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -43,7 +46,7 @@ async function expectViolation(
   });
 }
 
-it.each([
+const FORMATS: [name: string, line: number, generate: () => string][] = [
   ['EDN', 3999, edn],
   ['JSON Lines', 3999, () => events(toJson)],
   ['a JSON array on one line', 1, () => `[${events(toJson, ',')}]`],
@@ -67,10 +70,17 @@ it.each([
     () =>
       `{"format":"lin-hist/1","model":"register"}${operations((f, value, time) => `\n[0,"${f}","",${value},${value},${PADDING}${time},${time + 1}]`).join('')}`,
   ],
-])('checks %s, and names the last line if it is cut off', async (_, line, generate) => {
-  const text = generate();
-  writeFileSync(FILE, text);
+];
+
+it.each(FORMATS)('checks %s', async (_, line, generate) => {
+  writeFileSync(FILE, generate());
   await expectViolation(FILE, line);
+});
+
+const [CUT_OFF = FORMATS.slice(0, 2)] = deepOnly(FORMATS);
+
+it.each(CUT_OFF)('names the last line of %s if it is cut off', async (_, _line, generate) => {
+  const text = generate();
   writeFileSync(FILE, text.slice(0, -4));
   expect(await run(['check', FILE], HEAP)).toMatchObject({
     code: 254,

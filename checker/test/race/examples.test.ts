@@ -9,6 +9,8 @@ import type { RaceResult } from '../../src/race/index.ts';
 import { RaceError } from '../../src/race/index.ts';
 import { SUBJECTS } from './subjects.ts';
 
+const FIXED_RUNS = runs(600);
+
 const expectRaceError = async (search: Promise<RaceResult>): Promise<RaceError> => {
   const error: unknown = await search.then(
     () => new Error('nothing was found'),
@@ -20,9 +22,7 @@ const expectRaceError = async (search: Promise<RaceResult>): Promise<RaceError> 
 
 describe.each(Object.entries(SUBJECTS))('%s', (_, [raceBuggy, raceFixed]) => {
   it('finds the race, shrinks it to at most three calls and replays it', async () => {
-    const { replay, message } = await expectRaceError(
-      raceBuggy({ seed: 1, runs: runs(1000, 200), keep: false }),
-    );
+    const { replay, message } = await expectRaceError(raceBuggy({ runs: runs(1000), keep: false }));
     expect(replay).not.toBeNull();
     expect(replay?.split(' @')[0]?.match(/\["/g)?.length).toBeLessThanOrEqual(3);
     const replayed = await expectRaceError(raceBuggy({ replay: replay ?? '', keep: false }));
@@ -31,8 +31,8 @@ describe.each(Object.entries(SUBJECTS))('%s', (_, [raceBuggy, raceFixed]) => {
   });
 
   it('finds no race in the fixed version', async () => {
-    expect(await raceFixed({ seed: 2, runs: 200, keep: false })).toEqual({
-      runs: 200,
+    expect(await raceFixed({ runs: FIXED_RUNS, keep: false })).toEqual({
+      runs: FIXED_RUNS,
       complete: false,
     });
   });

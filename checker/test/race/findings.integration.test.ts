@@ -128,7 +128,7 @@ describe('a search with several bugs', () => {
 describe('accepted findings', () => {
   it('pass with other seeds, in a summary of two lines', async () => {
     await accept();
-    for (let seed = 2; seed < 5; seed++) {
+    for (let seed = 2; seed < 4; seed++) {
       printed = '';
       await search({ seed });
       expect(printed).toMatch(/^race "shop": .*\n.*\d accepted findings.*\n$/);

@@ -3,6 +3,7 @@
  * steps, and is correct if it updates atomically.
  */
 
+// @module-tag sampled
 // @module-tag slow
 
 import * as fc from 'fast-check';
@@ -11,10 +12,11 @@ import { bank, job, lease, semaphore, swapRegister } from '../../src/index.ts';
 import { reentrantMutex } from '../../src/models/reentrant-mutex.ts';
 import { race } from '../../src/race/index.ts';
 import type { Slow } from '../../src/race/index.ts';
+import { runs } from '../../../test/support/runs.ts';
 import { messageOf } from './message-of.ts';
 
 const clientName = fc.constantFrom('a', 'b');
-const searchOptions = { seed: 1, runs: 300, keep: false } as const;
+const searchOptions = { runs: runs(600), keep: false } as const;
 
 /** A stored value that can be updated atomically or with a separate read and write. */
 class Cell<T> {

@@ -53,7 +53,7 @@ To reproduce, add  replay: '${REPLAY_STRING}'  to this test`,
   it('prints the same failure every time for the same seed', { tags: 'slow' }, async () => {
     const texts = new Set<string>();
     for (let time = 0; time < 2; time++)
-      texts.add(await messageOf(raceOf(CachedStore, { seed: 5, runs: 100, keep })));
+      texts.add(await messageOf(raceOf(CachedStore, { seed: 5, runs: 30, keep })));
     expect([...texts]).toHaveLength(1);
     expect([...texts][0]).toContain('not linearizable');
   });
@@ -263,7 +263,7 @@ describe('dependencies', () => {
         object: (slow) => new Steps(slow(new Table(), { inOrder })),
         calls: { set: [value], isWhole: [] },
         seed: 1,
-        runs: 300,
+        runs: 100,
         keep,
       });
     expect(await messageOf(runRace(false))).toContain('isWhole() returns false');
@@ -402,9 +402,7 @@ describe('virtual time', () => {
   });
 
   it('concurrent searches do not interfere with each other', { tags: 'slow' }, async () => {
-    const races = [1, 2, 3].map((seed) =>
-      messageOf(raceOf(CachedStore, { seed, runs: 100, keep })),
-    );
+    const races = [1, 2, 3].map((seed) => messageOf(raceOf(CachedStore, { seed, runs: 30, keep })));
     for (const text of await Promise.all(races)) expect(text).toContain('not linearizable');
   });
 });

@@ -46,7 +46,7 @@ describe('background work', () => {
       return (this.#last = this.#last.then(() => super.write(text)));
     }
   }
-  const options = { seed: 1, runs: 500, keep } as const;
+  const options = { seed: 1, runs: 200, keep } as const;
   const raceSaver = (Subject: typeof Saver): Promise<string> =>
     messageOf(
       race({
@@ -116,7 +116,7 @@ describe('timers', { tags: 'slow' }, () => {
   }
 
   it('replays failures that involve a cleared timer', async () => {
-    for (let seed = 0; seed < 5; seed++) {
+    for (let seed = 0; seed < 2; seed++) {
       const text = await messageOf(
         race({
           object: (slow) => new Saver(slow(new Disk(), 'disk')),

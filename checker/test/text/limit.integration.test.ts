@@ -42,7 +42,7 @@ it('stops reading a stream at the first chunk that exceeds the limit', async () 
 });
 
 it('rejects a small gzip file whose content exceeds the limit', () => {
-  const compressed = Buffer.concat(Array.from({ length: TOO_MANY }, () => gzipSync(CHUNK)));
+  const compressed = Buffer.concat(Array<Buffer>(TOO_MANY).fill(gzipSync(CHUNK)));
   expect(compressed.length).toBeLessThan(TEXT_MAX / 500);
   expect(() => decodeText(compressed)).toThrow(`after decompression, the input is ${TOO_LARGE}`);
 });

@@ -30,6 +30,7 @@ const search = (deliver: Deliver, isRacy: boolean, options = {}) =>
   messageOf(
     race({
       ...SHORT_SEARCH,
+      runs: 10,
       allowInconclusive: true,
       object: (slow) => {
         const store = slow(new Counter());

@@ -189,9 +189,7 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
         await client.query('update accounts set balance = $2 where id = $1', [id, balance]);
         return balance;
       };
-      expect(await search(op, LOST_UPDATE)).toContain(
-        'select balance from accounts where id = $1 ["a"]',
-      );
+      expect(await search(op, SMALL)).toContain('select balance from accounts where id = $1 ["a"]');
       expect((await client.query('show deadlock_timeout')).rows).toEqual([
         { deadlock_timeout: '1s' },
       ]);

@@ -120,9 +120,7 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
         ? update(connection, id)
         : count;
     };
-    expect(await search((id) => update(redis, id), bothRead())).toContain(
-      'MULTI; SET a 1 EX 60; EXEC',
-    );
+    expect(await search((id) => update(redis, id))).toContain('MULTI; SET a 1 EX 60; EXEC');
     expect(await search((id) => withOwnConnection((own) => update(own, id)), bothRead())).toBe(
       PASSED,
     );
@@ -146,7 +144,7 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
 
   it('lets a long lock expire only if `lateMs` allows long delays', async () => {
     expect(await search(incrementWithLock(10_000))).toBe(PASSED);
-    expect(await search(incrementWithLock(250), { lateMs: 3_000, runs: 300 })).toContain(
+    expect(await search(incrementWithLock(250), { lateMs: 3_000, seed: 1, runs: 300 })).toContain(
       'has expired',
     );
   });

@@ -26,8 +26,9 @@ export const pausedAt = (request: string, deep: object = SMALL): object =>
 export const bothRead = (deep: object = {}): object =>
   directed('[["op","a"]] [["op","a"]] @ A1 B1 A1:redis.get= B1:redis.get=', deep);
 
-/** Returns the options for one call, whose `request` has a fault, as in `pg.commit?/lost`. */
-export const faultAt = (request: string): object => directed(`[["op","a"]] @ A1:${request}`);
+/** Returns the options for two calls in turn, the first with a fault such as `pg.commit?/lost`. */
+export const faultAt = (request: string): object =>
+  directed(`[["op","a"],["op","a"]] @ A1:${request}`);
 
 export const PASSED = 'nothing was found';
 
