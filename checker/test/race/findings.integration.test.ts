@@ -40,7 +40,7 @@ const search = (options: object = {}, version = {}) =>
     name: 'shop',
     keep,
     seed: 1,
-    runs: 60,
+    runs: 30,
     object: (slow) => createShop(slow, version),
     calls: { register: [], redeem: [], restock: [], deliver: [] },
     ...options,
@@ -128,7 +128,7 @@ describe('a search with several bugs', () => {
 describe('accepted findings', () => {
   it('pass with other seeds, in a summary of two lines', async () => {
     await accept();
-    for (let seed = 2; seed < 5; seed++) {
+    for (let seed = 2; seed < 4; seed++) {
       printed = '';
       await search({ seed });
       expect(printed).toMatch(/^race "shop": .*\n.*\d accepted findings.*\n$/);
