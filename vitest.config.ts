@@ -26,19 +26,12 @@ const sourceResolution = {
 };
 
 /** Simulated servers patch Node.js permanently, so their tests share processes only with each other. */
-const SIMULATOR = /^test\/(lab\/(cause|replay)|systems\/(eventual|rules|simulated))\//;
-
-/** The integration tests in these directories leave their process as they found it. */
-const TIDY = [
-  /^checker\/test\/(cli|formats|page|race\/services|transactions)\//,
-  /^test\/(cli|kvpaxos|lab\/campaign|report|schemas|systems\/(maelstrom|real|server)|tools)\//,
-];
+const SIMULATOR = /^test\/(lab\/(cause|replay)|stored|systems\/(eventual|rules|simulated))\//;
 
 /** Files share processes where they can, because loading the sources takes longer than most tests. */
 function poolOf({ path, is }: TestFile): 'shared' | 'simulator' | 'isolated' {
   if (is('own-process')) return 'isolated';
-  if (SIMULATOR.test(path)) return 'simulator';
-  return TIDY.some((directories) => directories.test(path)) ? 'shared' : 'isolated';
+  return SIMULATOR.test(path) ? 'simulator' : 'shared';
 }
 
 function project(
