@@ -14,7 +14,7 @@ export const ROOT = resolve(import.meta.dirname, '../..');
 const COMPILED_SOURCES_ENV = 'LINLAB_TEST_SOURCES';
 
 /** Each of these test modules takes the place of the product's modules that have its name. */
-export const STAND_INS = ['own-program', 'default-seed', 'machine-load'].map((name) => ({
+export const STAND_INS = ['own-program', 'default-seed'].map((name) => ({
   find: new RegExp(`^\\..*/${name}\\.ts$`),
   replacement: join(import.meta.dirname, `${name}.ts`),
 }));

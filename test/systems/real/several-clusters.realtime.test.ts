@@ -1,21 +1,34 @@
-// Tests campaigns that run several real clusters at once. The machine always seems to have room for them.
+// Tests campaigns that run several real clusters at once. The load meter gets the readings of an idle
+// machine, however busy the real one is.
+
+// @module-tag own-process
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { MEASURE_EVERY_MS } from '../../../src/lab/campaign/execution/machine-load.ts';
 import type { CampaignOptions } from '../../../src/lab/campaign/options.ts';
 import { HostError } from '../../../src/lab/run/system.ts';
 import { runCampaign } from '../../../src/run-campaign.ts';
 import type { ProcessDefinition } from '../../../src/systems/server/definition.ts';
 import { serverSystem } from '../../../src/systems/node-system.ts';
+import type { Machine } from '../../lab/campaign/stub-machine.ts';
+import { stubMachine } from '../../lab/campaign/stub-machine.ts';
 import { STORE } from '../server/store.ts';
 
 const SERVER = join(import.meta.dirname, '../../../examples/store-server.mjs');
 
+let machine: Machine;
+
 beforeEach(() => {
-  vi.stubEnv('LINLAB_TEST_LOAD', 'low');
-  return () => void vi.unstubAllEnvs();
+  machine = stubMachine();
+  // These campaigns would otherwise end before the first measurement.
+  const { setInterval } = globalThis;
+  vi.stubGlobal('setInterval', (callback: () => void, ms: number) =>
+    setInterval(callback, ms === MEASURE_EVERY_MS ? 10 : ms),
+  );
+  return () => void vi.unstubAllGlobals();
 });
 
 /** Runs a campaign of short cases. `seen.up` is the current number of clusters. */
@@ -79,6 +92,11 @@ it('runs cases on two clusters, whose runs have different IDs', async () => {
   expect(result).toMatchObject({ verdicts: { linearizable: 12 }, upMax: 2, up: 0 });
   expect([...ports.keys()]).toContain('run102');
   expect([...ports.values()].every(({ size }) => size === 1)).toBe(true);
+});
+
+it('never starts a second cluster on a busy machine', async () => {
+  machine.idleCores = 0.2;
+  expect(await start(() => ({}))).toMatchObject({ verdicts: { linearizable: 12 }, upMax: 1 });
 });
 
 it('never starts a second cluster of a server that keeps an outside file open', async () => {
