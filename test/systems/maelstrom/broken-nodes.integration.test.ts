@@ -4,7 +4,9 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { runs } from '../../support/runs.ts';
+import { deepOnly, runs } from '../../support/runs.ts';
+import { parseScenario } from '../../../src/builtin/formats.ts';
+import { withSystem } from '../../../src/lab/replay/execute.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Finding } from '../../../src/lab/campaign/findings/finding-types.ts';
@@ -21,34 +23,32 @@ import {
 } from './nodes.ts';
 import { missing } from '../../support/prerequisites.ts';
 
-/** Each row has the node file, workload, faults, `--bug` value, and expected verdict or anomaly. */
-const BUGGY_NODES = [
+/**
+ * Each row has the node file, workload, faults, `--bug` value, and expected verdict or anomaly. Most
+ * cases show these bugs, so the gate searches for them.
+ */
+const COMMON_BUGS = [
   ['stale-read.cjs', 'lin-kv', [], null, 'violation'],
-  ['raft.cjs', 'lin-kv', ['partition'], 'local-reads', 'violation'],
-  ['raft.cjs', 'lin-kv', ['partition'], 'forgets', 'violation'],
   ['gossip.cjs', 'broadcast', ['partition'], 'once', 'lost-value'],
   ['counter.cjs', 'g-counter', [], 'loses', 'wrong-sum'],
   ['ids.py', 'unique-ids', [], 'clock', 'duplicate-id'],
   ['txn.cjs', 'txn-list-append', [], 'split', 'violation'],
   ['txn.cjs', 'txn-rw-register', [], 'split', 'violation'],
-  ['raft.cjs', 'lin-kv', ['partition'], 'half', 'violation'],
   ['kafka.cjs', 'kafka', [], 'races', 'reused-offset'],
+] as const;
+
+/** The gate replays these from findings/. */
+const RARE_BUGS = [
+  ['raft.cjs', 'lin-kv', ['partition'], 'forgets', 'violation'],
+  ['raft.cjs', 'lin-kv', ['partition'], 'half', 'violation'],
   ['raft.cjs', 'lin-kv', ['partition'], 'miscounts', 'violation'],
   ['raft.cjs', 'lin-kv', ['partition'], 'truncates', 'violation'],
   ['primary.py', 'lin-kv', ['duplicate'], 'repeats', 'violation'],
 ] as const;
 
-const CASES_MAX = 1000;
+const LOCAL_READS = ['raft.cjs', 'lin-kv', ['partition'], 'local-reads', 'violation'] as const;
 
-/** The search starts at these cases and wraps around, so an outdated number only costs time. */
-const FIRST_CASES: Record<string, number> = {
-  forgets: 5,
-  miscounts: 36,
-  repeats: 5,
-  truncates: 64,
-};
-
-it.for(BUGGY_NODES)(
+it.for([...COMMON_BUGS, ...deepOnly(LOCAL_READS), ...deepOnly(...RARE_BUGS)])(
   'the node %s with workload %s and faults %j fails with --bug %s, and the failure replays with the same trace hash',
   async ([file, workload, nemesis, bug, expectedFailure], { skip }) => {
     skip(lacksInterpreter(file));
@@ -56,13 +56,7 @@ it.for(BUGGY_NODES)(
     const system = fixtureSystem(file, { workload, nemesis, args });
     const running = await system.start('sim');
     try {
-      const caseAt = await casesOf(system);
-      const first = FIRST_CASES[bug ?? ''] ?? 0;
-      const failure = await firstFailure(
-        running,
-        (nth) => caseAt((first + nth) % CASES_MAX),
-        CASES_MAX,
-      );
+      const failure = await firstFailure(running, await casesOf(system), 2000);
       const { verdict, anomaly } = failure?.judgement ?? {};
       expect([verdict, anomaly]).toContain(expectedFailure);
       // A workload-specific anomaly must not be described as a linearizability violation.
@@ -84,6 +78,21 @@ it.for(BUGGY_NODES)(
     } finally {
       await running.stop();
     }
+  },
+);
+
+it.for(RARE_BUGS)(
+  'the node %s with workload %s and faults %j fails a saved scenario only with --bug %s',
+  async ([file, workload, nemesis, bug], { skip }) => {
+    skip(lacksInterpreter(file));
+    const path = `${import.meta.dirname}/findings/${bug}.json`;
+    const scenario = parseScenario(readFileSync(path, 'utf8'), path);
+    const verdictWith = async (...args: string[]) => {
+      const system = fixtureSystem(file, { workload, nemesis, args });
+      return checkRun(await withSystem(system, 'sim', (sim) => sim.execute(scenario))).verdict;
+    };
+    expect(await verdictWith('--bug', bug)).toBe('violation');
+    expect(await verdictWith()).toBe('linearizable');
   },
 );
 

@@ -74,3 +74,25 @@ it('every sixth short case belongs to the swarm, and has the requested faults', 
   expect(faults.length).toBeGreaterThan(4 * 8);
   expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['partition']));
 });
+
+it('short cases isolate the leader while messages overtake each other, as the bugs of Raft need', async () => {
+  const caseAt = await casesOf(fixtureSystem('raft.cjs', { nemesis: ['partition'] }));
+  const partitions = Array.from({ length: 30 }, (_, nth) => caseAt(1 + nth))
+    .filter(({ noise }) => (noise?.delayMsMax ?? 0) >= 50)
+    .flatMap(({ faults }) => faults.filter(({ forMs }) => forMs > 300));
+  expect(partitions).toContainEqual(
+    expect.objectContaining({ shape: { kind: 'isolate', target: 'leader' } }),
+  );
+});
+
+it('the nemesis `duplicate` repeats messages in cases that write and read', async () => {
+  const caseAt = await casesOf(fixtureSystem('primary.py', { nemesis: ['duplicate'] }));
+  const kinds = Array.from({ length: 10 }, (_, index) => caseAt(index))
+    .filter(
+      ({ noise, faults }) =>
+        noise?.duplicatePerMille || faults.some(({ kind }) => kind === 'duplicate'),
+    )
+    .flatMap(operationsIn)
+    .map(({ kind }) => kind);
+  expect(kinds).toEqual(expect.arrayContaining(['put', 'get']));
+});

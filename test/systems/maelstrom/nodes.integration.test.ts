@@ -230,7 +230,7 @@ it('--latency delays the messages between nodes', async () => {
   });
   const running = await system.start('sim');
   try {
-    const scenario = (await casesOf(system))(1);
+    const scenario = (await casesOf(system, 1))(1);
     const { messages = [] } = await running.execute(scenario, { trace: true });
     const durations = messages.map(({ sentMs, arrivals }) => (arrivals[0]?.atMs ?? 0) - sentMs);
     expect(Math.max(...durations)).toBe(300);

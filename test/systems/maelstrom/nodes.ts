@@ -16,6 +16,7 @@ import type { MaelstromOptions } from '../../../src/systems/maelstrom/command-li
 import { definitionOf } from '../../../src/systems/maelstrom/command-line.ts';
 import { maelstromSystem } from '../../../src/systems/maelstrom/system.ts';
 import { missing } from '../../support/prerequisites.ts';
+import { SEED } from '../../support/seed.ts';
 
 export const lacksInterpreter = (file: string): boolean =>
   file.endsWith('.py') && missing('python');
@@ -35,7 +36,7 @@ export const workloadNamed = (workload: string, flags: MaelstromOptions['flags']
 
 export async function casesOf(
   system: SystemUnderTest,
-  seed = 1,
+  seed = SEED,
 ): Promise<(index: number) => Scenario> {
   const generator = newGenerator({
     ...DEFAULT_LIMITS,

@@ -41,8 +41,8 @@ it.each([
   expect(code, stdout).toBe(0);
 });
 
-/** These failures need long runs, so only the search tier shrinks them. */
-const LONG_FAILURES = [
+/** Shrinking costs more than finding these failures, so only the search tier shrinks them. */
+const FAILURES = [
   ['ids-wrap', '-w unique-ids --node-count 1', 1, /Issued the same ID twice/],
   [
     'ids-from-first-node',
@@ -53,9 +53,12 @@ const LONG_FAILURES = [
   ['gives-up', '-w broadcast --node-count 2 --nemesis partition --test-count 0', 1, /Lost a value/],
   ['stale-counter', '-w g-counter --node-count 3', 1, /Returned an incorrect sum/],
   ['later-pages-skip', '-w kafka --node-count 1', 1, /Lost a value: n0 acknowledged message/],
+  ['ignores-topology', '-w broadcast --node-count 2', 1, /n0 did not respond to `topology`/],
+  ['forgets-commits', '-w kafka --node-count 1', 1, /was acknowledged, but no node listed/],
+  ['snapshot-isolation', '-w txn-list-append --node-count 1', 1, /G2-item/],
 ] as const;
 
-it.each(LONG_FAILURES)(
+it.each(FAILURES)(
   'a campaign without shrinking fails the node %s with %s',
   async (mode, flags, exitCode, message) => {
     const system = `maelstrom --bin ${NODES_DIRECTORY}/modes.cjs ${flags} -- ${mode}`;
@@ -67,16 +70,13 @@ it.each(LONG_FAILURES)(
 );
 
 it.each([
-  ...LONG_FAILURES.flatMap((row) => deepOnly(row)),
+  ...FAILURES.flatMap((row) => deepOnly(row)),
   [
     'ids-from-first-node',
     '-w unique-ids --node-count 2 --nemesis partition --availability total',
     1,
     /\(1 operation, 1 fault.*\n.*--availability is total/,
   ],
-  ['ignores-topology', '-w broadcast --node-count 2', 1, /n0 did not respond to `topology`/],
-  ['forgets-commits', '-w kafka --node-count 1', 1, /was acknowledged, but no node listed/],
-  ['snapshot-isolation', '-w txn-list-append --node-count 1', 1, /G2-item/],
 ] as const)('the broken node %s fails with %s', async (mode, flags, exitCode, message) => {
   const { code, stdout } = await test(mode, `${flags} --cases 12`);
   expect(stdout).toMatch(message);
