@@ -1,5 +1,6 @@
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { basename } from 'node:path';
 import { buildSync } from 'esbuild';
 import { models } from 'linlab/porcupine';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -25,6 +26,7 @@ import { findAxeViolationsInBothThemes } from '../../report/axe.ts';
 import { createPageOpener } from '../../support/chromium.ts';
 import { findOverflowingElements } from '../../report/overflow.ts';
 import { missing } from '../../support/prerequisites.ts';
+import { lineOf, placeOf } from '../../systems/shared/line-of.ts';
 import { scenarioWith } from '../../systems/simulated/systems.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 
@@ -35,6 +37,16 @@ const causeLines = (record: RunRecord): string[] =>
   evidenceOf(withPlugin(record)).map(({ label, text }) => `${label}: ${text}`);
 
 const add = (element: string) => ({ kind: 'add', element });
+
+const [QUEUE, WORKER] = ['examples/jobs-server.mjs', 'examples/jobs-worker.mjs'];
+const PLACES = {
+  onSubmit: placeOf(QUEUE, 'submit:', QUEUE),
+  onAck: placeOf(QUEUE, 'ack:', QUEUE),
+  onRecord: placeOf(QUEUE, 'record:', QUEUE),
+  take: placeOf(WORKER, "'take'", WORKER),
+  ack: placeOf(WORKER, '`ack/', WORKER),
+  record: placeOf(WORKER, '`record/', WORKER),
+};
 
 describe('a worker that crashes during an acknowledged job', () => {
   // The read only positions the crash.
@@ -49,7 +61,20 @@ describe('a worker that crashes during an acknowledged job', () => {
   beforeAll(async () => void (record = await explain(jobs, scenario)));
 
   it('has a window and a comparison that name its own lines, and fits a terminal', () => {
-    expect(screenOf(record, { width: 100 }).join('\n')).toMatchInlineSnapshot(`
+    const screen = screenOf(record, { width: 100 });
+    const isCode = (line: string): boolean => /^[ >]+\d+ \| /.test(line);
+    const [first, last] = [lineOf(WORKER, '`ack/').number, lineOf(WORKER, '`record/').number];
+    const frame = readFileSync(WORKER, 'utf8')
+      .split('\n')
+      .map((text, index) => {
+        const mark = [first, last].includes(index + 1) ? '>' : ' ';
+        return `  ${mark} ${String(index + 1)} | ${text.trim()}`;
+      });
+    expect(screen.filter(isCode)).toEqual(frame.slice(first - 2, last + 1));
+    const names = new Map(Object.entries(PLACES).map(([name, at]) => [basename(at), name]));
+    const story = screen.filter((line) => !isCode(line)).join('\n');
+    expect(story.replaceAll(/[\w-]+\.mjs:\d+/g, (at) => names.get(at) ?? at))
+      .toMatchInlineSnapshot(`
       "✗ violation: lost (2 operations, 1 fault)
         Lost an acknowledged item: Item "1." was lost: n0 acknowledged it, but the final read at n0 does
         not return it. After all faults had ended, nothing changed for 60 s (\`settleMs\`).
@@ -57,26 +82,21 @@ describe('a worker that crashes during an acknowledged job', () => {
         jobs on sim: 2 nodes and 1 client. final-n0 makes a final read, after all faults.
               0 ms  c0 invokes add "1."
             1.8 ms  n0 \`open, write, fsync, rename, fsync queue.json.new id:"1." results:[] …\`
-                    (jobs-server.mjs:20)
+                    (onSubmit)
             2.6 ms  c0 receives: null
-           18.6 ms  worker0 → n0 \`POST /take\` ⇒ \`HTTP 200 "1."\` (jobs-worker.mjs:14)
-           19.7 ms  worker0 → n0 \`POST /ack/1.\` ⇒ \`HTTP 200 null\` (jobs-worker.mjs:16)
+           18.6 ms  worker0 → n0 \`POST /take\` ⇒ \`HTTP 200 "1."\` (take)
+           19.7 ms  worker0 → n0 \`POST /ack/1.\` ⇒ \`HTTP 200 null\` (ack)
            19.8 ms  n0 \`open, write, fsync, rename, fsync queue.json.new jobs:[] results:[]\`
-                    (jobs-server.mjs:27)
+                    (onAck)
         30.6–32 ms  c0: read → []
              33 ms  worker0 crashes, for 100 ms, when the second operation has ended
             60.1 s  final-n0: read → []
 
-        Window: the fault must start after worker0's \`POST /ack/1.\` (jobs-worker.mjs:16) and before
-        worker0's \`POST /record/1.\` (jobs-worker.mjs:18)
-          15 | if (id === null) return false;
-        > 16 | if (ACK_FIRST) await call(\`ack/\${id}\`);
-          17 | await sleep(20);
-        > 18 | await call(\`record/\${id}\`);
-          19 | if (!ACK_FIRST) await call(\`ack/\${id}\`);
+        Window: the fault must start after worker0's \`POST /ack/1.\` (ack) and before
+        worker0's \`POST /record/1.\` (record)
         Passing run: the scenario passes without the crash fault. That run continues with worker0 → n0
-        \`POST /record/1.\` ⇒ \`HTTP 200 null\` (jobs-worker.mjs:18), and then n0 \`open, write, fsync, rename,
-        fsync queue.json.new jobs:[] results:["1."]\` (jobs-server.mjs:28)"
+        \`POST /record/1.\` ⇒ \`HTTP 200 null\` (record), and then n0 \`open, write, fsync, rename,
+        fsync queue.json.new jobs:[] results:["1."]\` (onRecord)"
     `);
   });
 
@@ -123,11 +143,11 @@ describe('a worker that crashes during an acknowledged job', () => {
       {
         node: 'n0',
         text: expect.stringMatching(/write.*"1\."/),
-        place: 'examples/jobs-server.mjs:20',
+        place: PLACES.onSubmit,
       },
       { node: 'worker0', peer: 'n0', text: 'POST /take', reply: 'HTTP 200 "1."' },
       { text: 'POST /ack/1.' },
-      { place: 'examples/jobs-server.mjs:27' },
+      { place: PLACES.onAck },
     ]);
     expect(narrateRun(record).filter((line) => /s {2}final-n0/.test(line))).toHaveLength(1);
   });
@@ -148,8 +168,8 @@ describe('a worker that crashes during an acknowledged job', () => {
     });
     expect((await explain(jobs, background)).cause?.windows).toMatchObject([
       {
-        after: { place: 'examples/jobs-server.mjs:27' },
-        before: { place: 'examples/jobs-server.mjs:28' },
+        after: { place: PLACES.onAck },
+        before: { place: PLACES.onRecord },
       },
     ]);
   });
@@ -207,9 +227,9 @@ describe('a worker that crashes during an acknowledged job', () => {
           { width: 390, keepInitialView: true },
         );
         expect(await page.locator('.listing').first().textContent()).toContain(markup);
-        await page.getByRole('link', { name: 'jobs-worker.mjs:16' }).click();
+        await page.getByRole('link', { name: basename(PLACES.ack) }).click();
         expect(await page.locator('li:target').textContent()).toContain(
-          'if (ACK_FIRST) await call',
+          lineOf(WORKER, '`ack/').text.trim(),
         );
         expect([
           ...(await findOverflowingElements(page)),
@@ -269,10 +289,14 @@ describe('replicas of a list', () => {
         extension === 'mjs' ? 'esm' : 'cjs',
       ] as const;
       buildSync({ entryPoints: [`${cwd}/list.ts`], outfile, format, sourcemap, minify: true });
+      const at = (marker: string): string => placeOf(`${cwd}/list.ts`, marker);
       expect((await explain(systemOf(outfile), outage)).cause).toMatchObject({
-        steps: [{ problem: 'refused', place: 'list.ts:15', repeats: { times: 4 } }],
-        comparison: { failing: { places: ['list.ts:18'] }, passing: { places: ['list.ts:16'] } },
-        source: { 'list.ts:18': '      await sleep(10);' },
+        steps: [{ problem: 'refused', place: at('fetch('), repeats: { times: 4 } }],
+        comparison: {
+          failing: { places: [at('sleep(10)')] },
+          passing: { places: [at('return;')] },
+        },
+        source: { [at('sleep(10)')]: lineOf(`${cwd}/list.ts`, 'sleep(10)').text },
       });
     },
   );
@@ -291,7 +315,7 @@ describe('replicas of a list', () => {
     expect(summarizeVerdict(unexplained)).not.toContain('crashed');
     expect(narrateRun(record).join()).toContain('just after `POST /sync 1.`');
     expect(causeLines(record).join()).toContain(
-      "before n1's reply to `POST /sync 1.` (list.mjs:29)",
+      `before n1's reply to \`POST /sync 1.\` (${placeOf(`${cwd}/list.mjs`, "end('null')")})`,
     );
   });
 

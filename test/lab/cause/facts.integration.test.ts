@@ -15,6 +15,7 @@ import { formatRun } from '../../../src/schemas/run.ts';
 import { findAxeViolationsInBothThemes } from '../../report/axe.ts';
 import { createPageOpener } from '../../support/chromium.ts';
 import { missing } from '../../support/prerequisites.ts';
+import { lineOf } from '../../systems/shared/line-of.ts';
 import { scenarioWith } from '../../systems/simulated/systems.ts';
 
 const cwd = realpathSync(mkdtempSync(`${tmpdir()}/linlab-facts-`));
@@ -97,7 +98,10 @@ describe('a code frame', () => {
       store,
       withFault({ kind: 'crash', target: 0, atMs: 100, forMs: 10 }),
     );
-    expect(record.cause?.comparison?.underFault).toContainEqual(expect.stringMatching(/:20$/));
+    const { number } = lineOf(`${cwd}/store${stores}.mjs`, 'lines.length = 0');
+    expect(record.cause?.comparison?.underFault).toContainEqual(
+      expect.stringMatching(`:${number}$`),
+    );
     expect(framedIn(record)).toEqual([]);
     expect(textOf(record)).not.toMatch(/Only the|only under/);
     const page = await renderRunReport(record, { command: 'linlab', version: '1' });

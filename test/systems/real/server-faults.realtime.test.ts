@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { checkRun } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { missing } from '../../support/prerequisites.ts';
+import { placeOf } from '../shared/line-of.ts';
 import { agents, durable, scenarioWith } from '../simulated/systems.ts';
 
 /** Spans order the operations and faults, whatever the speed of the machine. */
@@ -23,6 +24,8 @@ const inOrder = (operations: object[], faults: object[], replicas = 1) =>
   } as object);
 
 const APPENDS = ['1.', '2.'].map((value) => ({ kind: 'append', key: 'x', value }));
+
+const OVERWRITE = placeOf('test/systems/simulated/fixtures/durable.mjs', 'writeFileSync(target');
 
 /** Appends at 0 ms and at 200 ms, and reads at 400 ms. */
 async function resultOf(bug: string, ...faults: object[]) {
@@ -44,7 +47,7 @@ it.each([
   [
     'overwrite',
     'none',
-    { kind: 'crash', point: { call: 'open', stack: ['durable.mjs:12'] } },
+    { kind: 'crash', point: { call: 'open', stack: [OVERWRITE] } },
     'lost-write',
   ],
   [

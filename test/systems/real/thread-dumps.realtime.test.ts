@@ -12,8 +12,10 @@ import { withFollowUps } from '../../../src/systems/server/rules/follow-up.ts';
 import { createCliHarness, parseJsonOutput } from '../../cli/cli-harness.ts';
 import { missing } from '../../support/prerequisites.ts';
 import { get, put, scenario, STORE } from '../server/store.ts';
+import { placeOf } from '../shared/line-of.ts';
 
 const cwd = `${import.meta.dirname}/fixtures/stuck`;
+const at = (file: string, marker: string): string => placeOf(`${cwd}/${file}`, marker);
 const WRITE = { ...scenario([[put('a')]]), format: SYSTEM_SCENARIO_FORMAT } as const;
 
 /** Returns the quoted threads of a server that stalls at its first write. */
@@ -30,7 +32,7 @@ async function quoteStall(command: string): Promise<string> {
 describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true }, () => {
   it('quotes the loop of a Node.js server', async () => {
     expect(await quoteStall('node server.mjs {port} spin')).toContain(
-      '1 thread [running]\n  spin (server.mjs:9): for (;;);\n  answer (server.mjs:16)',
+      `1 thread [running]\n  spin (${at('server.mjs', 'for (;;)')}): for (;;);\n  answer (${at('server.mjs', 'spin();')})`,
     );
   });
 
@@ -38,7 +40,7 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
     const text = await quoteStall('node server.mjs {port} stop');
     expect(text).toContain('A signal had stopped its process');
     expect(text.match(/promise.*\n.*/g)).toEqual([
-      'promise [pending]\n  answer (server.mjs:13): await lock;',
+      `promise [pending]\n  answer (${at('server.mjs', 'await lock')}): await lock;`,
     ]);
   });
 
@@ -71,9 +73,9 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
 
   it.skipIf(missing('python'))('quotes the threads and tasks of a Python server', async () => {
     const text = await quoteStall('python3 server.py {port}');
-    expect(text).toContain('await_replica (server.py:9): queue.Queue().get()');
-    expect(text).toMatch(
-      /waiting for a lock: \d+ tasks in .*\n {2}answer \(server.py:13\): async with lock:/,
+    expect(text).toContain(`await_replica (${at('server.py', 'Queue()')}): queue.Queue().get()`);
+    expect(/waiting for a lock: \d+ tasks in .*\n(.*)/.exec(text)?.[1]).toContain(
+      `  answer (${at('server.py', 'async with lock')}): async with lock:`,
     );
   });
 
@@ -83,7 +85,9 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
 
   it.skipIf(missing('jdk'))('quotes the threads of a Java server', async () => {
     const text = await quoteStall('java -XX:TieredStopAtLevel=1 Server.java {port}');
-    expect(text).toContain('Semaphore.acquireUninterruptibly\n  Server.answer (Server.java:10)');
+    expect(text).toContain(
+      `Semaphore.acquireUninterruptibly\n  Server.answer (${at('Server.java', 'new Semaphore')})`,
+    );
     expect(text).toMatch(/waiting for a lock: \d+ threads \[BLOCKED\]/);
   });
 });
@@ -100,7 +104,8 @@ it.skipIf(missing('proc', 'go'))(
       replay('--json', '--logs', '--report', 'report.html'),
       replay('--times', '2'),
     ]);
-    const blocked = { name: 'main.announceChange', place: 'server.go:15' };
+    const place = at('server.go', 'make(chan string)');
+    const blocked = { name: 'main.announceChange', place };
     const groups = [
       { call: 'sync.(*Mutex).Lock', waitsForLock: true },
       { count: 1, state: 'chan send', frames: [blocked, { name: 'main.handle' }] },
@@ -109,8 +114,8 @@ it.skipIf(missing('proc', 'go'))(
     ];
     expect(parseJsonOutput(json)).toMatchObject({ threadDumps: [{ replica: 0, groups }] });
     expect(json.stderr.match(/select \(no cases\)/g)).toHaveLength(500);
-    expect(cli.read('report.html')).toMatch(/server\.go:15\): .*&lt;b&gt;/);
-    expect(text.stdout).toContain('main.announceChange (server.go:15): make(chan string) <- "<b>"');
+    expect(cli.read('report.html')).toMatch(new RegExp(`${place}\\): .*&lt;b&gt;`));
+    expect(text.stdout).toContain(`main.announceChange (${place}): make(chan string) <- "<b>"`);
     // The dump has ended the first server, which is no crash in the second run.
     expect(text.stdout).toContain('liveness: 2 runs');
   },
