@@ -3,7 +3,7 @@
 
 // @module-tag slow
 
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { localBackend } from '../../../src/lab/campaign/execution/backend.ts';
 import type {
   CampaignRequest,
@@ -57,12 +57,17 @@ const deterministicFields = ({
 }: CampaignResult) => rest;
 
 describe('a campaign that stops at a coverage plateau', () => {
+  let baseline: CampaignResult;
+  let finalState: CampaignState | null = null;
+  beforeAll(async () => {
+    baseline = await runTestCampaign({ onState: (state) => (finalState = state) });
+  });
+
   test('stops at the same case for every batch size', async () => {
-    const baseline = await runTestCampaign();
     expect(baseline.ended).toMatchObject({ kind: 'plateau' });
     const generator = newGenerator(GENERATOR_SETTINGS);
     const running = await FAULT_FREE_STORE.start('sim');
-    for (const size of [1, 7, 64]) {
+    for (const size of [1, 7, baseline.cases + 3]) {
       const backend = localBackend(
         running,
         { generator, seed: SEED, guarantees: ['linearizable'] },
@@ -75,7 +80,6 @@ describe('a campaign that stops at a coverage plateau', () => {
   });
 
   test('stops at the same case when it is interrupted and resumed', async () => {
-    const baseline = await runTestCampaign();
     const stop = new AbortController();
     const generator = newGenerator(GENERATOR_SETTINGS);
     const local = localBackend(
@@ -101,9 +105,7 @@ describe('a campaign that stops at a coverage plateau', () => {
   });
 
   test('runs no further cases when it resumes from a finished state', async () => {
-    let state: CampaignState | null = null;
-    const baseline = await runTestCampaign({ onState: (newState) => (state = newState) });
-    const resumedResult = await runTestCampaign({ before: state });
+    const resumedResult = await runTestCampaign({ before: finalState });
     expect(deterministicFields(resumedResult)).toEqual(deterministicFields(baseline));
   });
 });

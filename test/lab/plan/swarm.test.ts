@@ -1,5 +1,7 @@
 // Tests the cases of the general generator, without starting any server.
 
+// @module-tag sampled
+
 import { kvModel } from 'porcupine-ts';
 import { describe, expect, it } from 'vitest';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
@@ -13,6 +15,7 @@ import { referencesIn } from '../../../src/lab/run/references.ts';
 import { PROCESS_FAULTS } from '../../../src/systems/server/definition.ts';
 import { assertSupported } from '../../../src/systems/server/run.ts';
 import { operationsIn } from '../../../src/systems/shared/probes.ts';
+import { runs } from '../../support/runs.ts';
 import { crashedIn, node, plan } from './plan.ts';
 
 const apply = () => null;
@@ -100,7 +103,7 @@ describe('every case', { tags: 'slow' }, () => {
     ['one node', 'sim', { ...everything, ...SINGLE }],
     ['an application', 'sim', { ...JOBS, state: apply }],
   ] as const)('of %s is a valid scenario', async (_, host, options) => {
-    for (const scenario of await swarm(80, options, host)) {
+    for (const scenario of await swarm(runs(300), options, host)) {
       assertSupported(scenario);
       expect(parseScenario(formatScenario(scenario), 'case.json')).toEqual(scenario);
       const destructive = scenario.faults.filter(

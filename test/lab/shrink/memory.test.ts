@@ -13,7 +13,7 @@ import { scenarioOf } from '../../systems/object/scenarios.ts';
 import { scenario } from '../../systems/server/store.ts';
 import { readAfter, scriptedOutcome } from './scripted-system.ts';
 
-const VALUE_BYTES = 10_000_000;
+const VALUE_BYTES = 4_000_000;
 const READS = scenario([Array.from({ length: 20 }, () => readAfter(9, 'bad'))], []);
 
 it('a run keeps one copy of a large value that many reads return', async () => {

@@ -49,20 +49,23 @@ it.skipIf(missing('zookeeper')).each([
   },
 );
 
-it.skipIf(missing('zookeeper'))('with BARRIER=1, a campaign with partitions passes', async () => {
-  const { findings, verdicts, unknowns } = await runCampaign({
-    system: await loadExample('1'),
-    seed: 1,
-    casesMax: 3,
-    findingsMax: 1,
-    shrink: false,
-    limits: { faults: ['partition'] },
-  });
-  const reasons = JSON.stringify(unknowns, (key, value) =>
-    key === 'scenario' ? undefined : value,
-  );
-  expect([findings.length, verdicts.unknown], reasons).toEqual([0, 0]);
-});
+it.skipIf(missing('zookeeper'))(
+  'with BARRIER=1, a campaign with partitions passes',
+  { tags: 'search' },
+  async () => {
+    const { findings, verdicts, unknowns } = await runCampaign({
+      system: await loadExample('1'),
+      casesMax: 3,
+      findingsMax: 1,
+      shrink: false,
+      limits: { faults: ['partition'] },
+    });
+    const reasons = JSON.stringify(unknowns, (key, value) =>
+      key === 'scenario' ? undefined : value,
+    );
+    expect([findings.length, verdicts.unknown], reasons).toEqual([0, 0]);
+  },
+);
 
 it('ignores a handshake response that arrives after the connection was closed', async () => {
   vi.doMock('linlab', async (original) => ({
