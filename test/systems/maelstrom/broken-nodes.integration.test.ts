@@ -48,7 +48,7 @@ const RARE_BUGS = [
 
 const LOCAL_READS = ['raft.cjs', 'lin-kv', ['partition'], 'local-reads', 'violation'] as const;
 
-it.for([...COMMON_BUGS, ...deepOnly(LOCAL_READS), ...deepOnly(...RARE_BUGS)])(
+it.for([...COMMON_BUGS, ...[LOCAL_READS, ...RARE_BUGS].flatMap((row) => deepOnly(row))])(
   'the node %s with workload %s and faults %j fails with --bug %s, and the failure replays with the same trace hash',
   async ([file, workload, nemesis, bug, expectedFailure], { skip }) => {
     skip(lacksInterpreter(file));
