@@ -6,6 +6,7 @@ import { defineSystem, fresh } from '../../../src/index.ts';
 import type { fragile } from '../server/fragile.ts';
 import { around, runOn } from '../server/fragile.ts';
 import { clientStep } from '../server/store.ts';
+import { placeOf, withoutRepeat } from './systems.ts';
 
 const entry = new URL('fixtures/spinner.mjs', import.meta.url);
 
@@ -37,19 +38,21 @@ const scenario = {
 };
 
 const judge = async (system: ReturnType<typeof spinner>, stepsMax = 120_000) =>
-  (await runOn('sim', system, scenario, { stepsMax, trace: false })).judgement;
+  (await runOn('sim', withoutRepeat(system), scenario, { stepsMax, trace: false })).judgement;
 
 it('a worker that repeats one request forever loses its job, and the finding has the line', async () => {
-  expect(await judge(spinner('blocked'))).toMatchObject({
+  const place = placeOf('spinner.mjs', "call('claim')");
+  expect(await judge(spinner('blocked'), 60_000)).toMatchObject({
     anomaly: 'lost',
     explanation: expect.stringMatching(
-      /worker0 is in a busy loop: it sends n0 the same requests.* work \(.*spinner\.mjs:55\)/,
+      `worker0 is in a busy loop: it sends n0 the same requests.* work \\(.*${place}\\)`,
     ),
   });
 });
 
 it('a loop without requests is a finding too', async () => {
-  const loop = /worker0 is in a busy loop: it runs a callback.* idle \(.*spinner\.mjs:43\)/;
+  const place = placeOf('spinner.mjs', 'setImmediate(idle)');
+  const loop = `worker0 is in a busy loop: it runs a callback.* idle \\(.*${place}\\)`;
   const explanation = expect.stringMatching(loop);
   expect(await judge(spinner('yields'))).toMatchObject({ anomaly: 'lost', explanation });
 });

@@ -7,6 +7,7 @@ import { withAttention } from '../../../src/lab/run/watch.ts';
 import { attend } from '../../../src/runner/attend.ts';
 import { around, fragile, runOn } from '../server/fragile.ts';
 import { put } from '../server/store.ts';
+import { withoutRepeat } from './systems.ts';
 
 const WRITES = {
   ...around([]),
@@ -24,7 +25,7 @@ const retrying = fragile('', {
 
 it('a case whose nodes repeat a request forever ends with a suspicion', async () => {
   const early: string[] = [];
-  const { outcome } = await runOn('sim', retrying, WRITES, {
+  const { outcome } = await runOn('sim', withoutRepeat(retrying), WRITES, {
     trace: false,
     stepsMax: 150_000,
     purpose: { kind: 'screening', guarantees: ['linearizable'] },

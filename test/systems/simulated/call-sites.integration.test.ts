@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
-import { durable, scenarioWith } from './systems.ts';
+import { durable, placeOf, scenarioWith } from './systems.ts';
 
 const PACKAGE = `const save = (file, depth = 40) => depth ? save(file, depth - 1) : require('fs').mkdirSync(file);
 module.exports = { save, saveLater: async (file) => save(await file) };`;
@@ -41,7 +41,7 @@ it.each(['sim', 'live'] as const)(
 );
 
 it('a run that lists no call sites stops at the same crash point', async () => {
-  const point = { call: 'open', stack: ['durable.mjs:12'] } as const;
+  const point = { call: 'open', stack: [placeOf('durable.mjs', 'writeFileSync(target')] } as const;
   await withSystem(durable('overwrite'), 'sim', async (running) => {
     const plain = scenarioWith([{ afterMs: 50, kind: 'append', key: 'x', value: 'a' }]);
     const { activity } = await running.execute(plain);

@@ -1,7 +1,6 @@
 // A simulated test changes nothing outside its own directories, also while real processes confirm a finding.
 
 // @module-tag own-process
-// @module-tag conformance
 
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -81,7 +80,7 @@ describe('a finding', () => {
     expect(findings[0]?.confirmed).toMatchObject({ live: null, liveSkipped: 'outside-files' });
   });
 
-  it('is confirmed if the program changes only `dir` and the temporary directory', async () => {
+  it('is confirmed if the program changes only `dir` and the temporary directory', { tags: 'conformance' }, async () => {
     const { system } = project(`${WRONG};
       fs.readFileSync('db.json');
       fs.mkdirSync('uploads', { recursive: true });
@@ -111,7 +110,7 @@ it.each([
     `new (${name})('new.db').exec('create table t (a)')`,
     `new (${name})(':memory:').exec("vacuum into '" + process.cwd() + "/' || 'new.db'")`,
   ]),
-])('%s changes nothing in the simulator, and stops a confined process', async (source) => {
+])('%s changes nothing in the simulator, and stops a confined process', { tags: 'conformance' }, async (source) => {
   // Without a server, the process ends once the call has had its effect.
   const { system, expectIntact } = project(`${source}; return`);
   await expect(runOnce(system, 'sim')).rejects.toThrow(/exited|cannot simulate/);
@@ -133,7 +132,7 @@ it('a confined process keeps its guard if the definition sets NODE_OPTIONS', asy
   await expect(runOnce(system, 'live')).rejects.toThrow('would change');
 });
 
-it('a confined process cannot connect to a server outside its cluster', async () => {
+it('a confined process cannot connect to a server outside its cluster', { tags: 'conformance' }, async () => {
   const onConnection = vi.fn((socket) => socket.destroy());
   const server = createServer(onConnection).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
@@ -156,7 +155,7 @@ describe('the adapter', () => {
   });
 
   if (SQLITE.length > 0)
-    it('cannot use a native library to change a file during a simulated run', async () => {
+    it('cannot use a native library to change a file during a simulated run', { tags: 'conformance' }, async () => {
       const Database = createRequire(import.meta.url)('better-sqlite3') as new (
         path: string,
       ) => object;

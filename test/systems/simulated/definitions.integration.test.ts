@@ -1,17 +1,19 @@
 // Runs the other options of server definitions in the simulator.
+// @module-tag sampled
 
 import { expect, it } from 'vitest';
 import type { SystemUnderTest } from '../../../src/index.ts';
 import { httpSystem, runCampaign } from '../../../src/index.ts';
+import { runs } from '../../support/runs.ts';
 import { appState, appSystem } from '../server/app.ts';
 
 const STORE = new URL('../../../examples/store-server.mjs', import.meta.url);
 
-async function anomaliesOf(system: SystemUnderTest): Promise<string[]> {
+/** A campaign ends at its first finding, so only that of a correct system needs a low limit. */
+async function anomaliesOf(system: SystemUnderTest, isCorrect: boolean): Promise<string[]> {
   const { findings, verdicts } = await runCampaign({
     system,
-    seed: 1,
-    casesMax: 15,
+    casesMax: isCorrect ? runs(15, 5) : 200,
     findingsMax: 1,
     shrink: false,
   });
@@ -32,7 +34,7 @@ it.each([
     },
     faults: ['tear'],
   });
-  expect(await anomaliesOf(system)).toHaveLength(count);
+  expect(await anomaliesOf(system, count === 0)).toHaveLength(count);
 });
 
 it.each([
@@ -55,5 +57,5 @@ it.each([
         nodes.every(({ state, previous = state }) => state.writes >= previous.writes),
     },
   });
-  expect(await anomaliesOf(system)).toEqual(anomalies);
+  expect(await anomaliesOf(system, bug === '')).toEqual(anomalies);
 });

@@ -1,7 +1,6 @@
 // Makes the same calls in a real process and in the simulator, and compares every outcome.
 
 // @module-tag sampled
-// @module-tag conformance
 
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runs } from '../../support/runs.ts';
+import { SEED } from '../../support/seed.ts';
 import type { RunningSystem } from '../../../src/lab/run/system.ts';
 import { ENDINGS, LISTENERS } from './endings.ts';
 import { programWith } from './programs.ts';
@@ -71,6 +71,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
 
 it.each(Object.entries(REFUSED))(
   'each member of %s is faithful or refused by name',
+  { tags: 'conformance', timeout: 180_000 },
   async (subject, refused) => {
     const [[[, all]]] = (await run(real, 'members', [{ subject }])) as [[[null, string[]]]];
     expect(all.length).toBeGreaterThan(4);
@@ -82,15 +83,17 @@ it.each(Object.entries(REFUSED))(
       else await expect(outcome, name).rejects.toThrow(`${name}, which linlab cannot simulate`);
     }
   },
-  180_000,
 );
 
-it.each(Object.entries(SEQUENCES))(
-  'generated calls of %s have the real outcomes',
-  (title, sequence) =>
-    expectSame(title.split(' ')[0] ?? '', fc.sample(sequence, { seed: 1, numRuns: runs(400) })),
-  600_000,
-);
+for (const [title, sequence] of Object.entries(SEQUENCES)) {
+  const [api = ''] = title.split(' ');
+  it(
+    `generated calls of ${title} have the real outcomes`,
+    // The addon of ZeroMQ is the same on every version of Node.js.
+    { tags: api === 'zeromq' ? [] : 'conformance' },
+    () => expectSame(api, fc.sample(sequence, { seed: SEED, numRuns: runs(400) })),
+  );
+}
 
 it('a socket receives only the traffic for the address that it is bound to', () => {
   const hasIpv6 = Object.values(networkInterfaces())
@@ -154,7 +157,7 @@ it(
 );
 
 it('generated calls of ZeroMQ peers that restart have the real outcomes', async () => {
-  for (let seed = 1; seed <= runs(20, 1); seed++)
+  for (let seed = SEED; seed < SEED + runs(20, 1); seed++)
     await expectSameWithPeers(fc.sample(PEER_SEQUENCE, { seed, numRuns: 30 }));
 }, 600_000);
 
@@ -182,6 +185,7 @@ it.each([
 
 it.each(Object.entries(ENDINGS))(
   'a process ends as a real one does after %s',
+  { tags: 'conformance' },
   async (_, source) => {
     const { cwd, write } = programWith('');
     const name = /\brequire\(/.test(source) ? 'main.cjs' : 'main.mjs';

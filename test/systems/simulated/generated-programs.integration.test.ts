@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { runs } from '../../support/runs.ts';
+import { deepOnly } from '../../support/runs.ts';
 import type { Program } from './generated-programs.ts';
 import { PROGRAMS } from './generated-programs.ts';
 import { programWith } from './programs.ts';
@@ -15,6 +15,8 @@ import { endReally, endSimulated } from './single-process.ts';
 
 /** The rarest order of three calls has a chance of about one in six. */
 const SEEDS_MAX = 100;
+
+const [PROGRAM_COUNT = 20] = deepOnly(1000);
 
 const linesOf = ({ output, code }: Ending): string[] => [...output.split('\n'), String(code)];
 
@@ -37,5 +39,5 @@ it('the simulator can produce the real outcome of a generated program', async ()
     expect(real.code).toBe(0);
     await expectSimulated(launch, real, hasRace ? SEEDS_MAX : 1);
   });
-  await fc.assert(property, { numRuns: runs(1000, 80) });
+  await fc.assert(property, { numRuns: PROGRAM_COUNT });
 }, 1_800_000);

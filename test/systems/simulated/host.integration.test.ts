@@ -10,7 +10,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { SimulatedNetwork } from '../../../src/systems/simulated/net/network.ts';
 import type { Step } from './systems.ts';
-import { agents, runAgents, scenarioWith } from './systems.ts';
+import { agents, placeOf, runAgents, scenarioWith } from './systems.ts';
 
 const runAction = (action: string) =>
   runAgents([
@@ -18,11 +18,13 @@ const runAction = (action: string) =>
     [100, 'pid', 1],
   ]);
 
+const [SPIN, SPIN_BODY] = ['function spin', 'for (;;);'].map((text) => placeOf('agent.mjs', text));
+
 describe('a failing node', () => {
   it.each([
     ['throw', /^n0 threw RangeError: bad term in .*expire.*agent\.mjs:\d+/],
     ['reject', /^n0 threw RangeError: bad term in .*reject.*agent\.mjs:\d+/],
-    ['loop', /^n0 loops forever in spin \(test.*agent\.mjs:2\d\), called by loop /],
+    ['loop', new RegExp(`^n0 loops forever in spin \\(test.*(${SPIN}|${SPIN_BODY})\\), called by loop `)],
     ['awaitLoop', /^n0 loops forever in awaitLoop /],
   ])('is a finding with its stack after the action "%s"', async (action, detail) => {
     const { failures } = await runAction(action);

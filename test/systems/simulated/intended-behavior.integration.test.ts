@@ -2,7 +2,7 @@
 // @module-tag own-process
 
 import { describe, expect, it } from 'vitest';
-import { runCampaign, testSystem } from '../../../src/index.ts';
+import { runCampaign, summarizeRun, testSystem } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';
 
@@ -248,8 +248,15 @@ describe('a cluster that loses its data when all nodes restart', () => {
     hosts: ['sim'] as const,
   });
 
-  it('is a shrunk finding that names `nodesDownMax`, even with `strict: false`', async () => {
-    const test = testSystem(inMemory({ strict: false }), { seed: 1, cases: 3 });
+  it('is a finding that names `nodesDownMax`, even with `strict: false`', async () => {
+    const outage = around([0, 1, 2].map((target) => ({ ...CRASH, target })));
+    const { record } = await runOn('sim', inMemory({ strict: false }), outage);
+    expect(record.judgement.anomaly).toBe('lost');
+    expect(summarizeRun(record)).toContain('lower `nodesDownMax`');
+  });
+
+  it('is found, and shrinks to one write and three crashes', { tags: 'search' }, async () => {
+    const test = testSystem(inMemory({ strict: false }), { cases: 50 });
     await expect(test).rejects.toThrow(/1 operation, 3 faults[^]*lower `nodesDownMax`/);
   });
 

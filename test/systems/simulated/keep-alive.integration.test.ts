@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Step } from './systems.ts';
-import { runAgents } from './systems.ts';
+import { sharedAgents } from './systems.ts';
+
+const runAgents = sharedAgents();
 
 it.each([
   ['connect/1000', 12_000, 'ETIMEDOUT'],

@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deepOnly, runs } from '../../support/runs.ts';
+import { SEED } from '../../support/seed.ts';
 import { defineSystem } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { CONTROL_FILE } from '../../../src/systems/real/fuse/file-system.ts';
@@ -116,7 +117,7 @@ describe.skipIf(missing('fuse'))('on a failing disk, the real addon and the simu
         stepsFor(name, 64 << 10, ['fill']),
         stepsFor(name, 4 << 20, ['fill', 'fail write', 'fail write', 'fail fsync']),
       );
-      const steps = fc.sample(sequences, { seed: 1, numRuns: runs(60, 12) }).flat();
+      const steps = fc.sample(sequences, { seed: SEED, numRuns: runs(60, 12) }).flat();
       const simulated = await outcomesOn('sim', steps);
       const real = await outcomesOn('live', steps);
       for (const [at, step] of steps.entries())

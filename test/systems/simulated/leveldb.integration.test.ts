@@ -5,6 +5,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deepOnly, runs } from '../../support/runs.ts';
+import { SEED } from '../../support/seed.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { bothHosts } from './both-hosts.ts';
@@ -76,7 +77,7 @@ describe('the real addon and the simulated one', () => {
     async (name) => {
       const steps = fc.array(callsFor(name), { maxLength: 40, size: 'max' });
       const inputs = fc.sample(fc.record({ name: of(name), steps }), {
-        seed: 1,
+        seed: SEED,
         numRuns: runs(150),
       });
       const [simulated = [], real = []] = await run(inputs);

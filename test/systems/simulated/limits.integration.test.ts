@@ -3,7 +3,9 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Step } from './systems.ts';
-import { agents, runAgents } from './systems.ts';
+import { agents, sharedAgents } from './systems.ts';
+
+const runAgents = sharedAgents();
 
 it.each([
   ['startConnect', 120_000, null],

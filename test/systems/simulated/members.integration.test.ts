@@ -10,6 +10,7 @@ import { checkRun, parseScenario } from '../../../src/index.ts';
 import { system, systemAt } from '../../../bench/known-bugs/blind/members/system.ts';
 import { CHECKOUT } from '../../../bench/known-bugs/cases.ts';
 import { changedSource, VARIANTS } from '../../../bench/known-bugs/subjects.ts';
+import { withoutRepeat } from './systems.ts';
 
 const STORE = join(CHECKOUT, 'bench/known-bugs/blind/members');
 
@@ -27,7 +28,7 @@ function storeWith(bug: string): SystemUnderTest {
 async function judge(store: SystemUnderTest, bug: string): Promise<string> {
   const file = join(STORE, 'scenarios', `${bug}.json`);
   const scenario = parseScenario(readFileSync(file, 'utf8'), file);
-  const running = await store.start('sim');
+  const running = await withoutRepeat(store).start('sim');
   try {
     const { anomaly, verdict } = checkRun(await running.execute(scenario));
     return anomaly ?? verdict;
@@ -36,17 +37,22 @@ async function judge(store: SystemUnderTest, bug: string): Promise<string> {
   }
 }
 
+async function expectReachable(bug: string, anomaly: string): Promise<void> {
+  expect(await judge(storeWith(bug), bug)).toBe(anomaly);
+  expect(await judge(system, bug)).toBe('linearizable');
+}
+
 describe('the store `members` of the scoreboard', () => {
-  it.for([
+  it.each([
+    ['heartbeat-acks-unsynced', 'lost-write'],
+    ['truncation-keeps-config', 'invariant:same index, same voters'],
+  ])('fails the scenario of %s only with that bug', expectReachable);
+
+  it.each([
     ['removals-overlap', 'lost-update'],
     ['learner-never-votes', 'liveness'],
     ['prevote-ignores-old-terms', 'liveness'],
     ['transfer-keeps-lease', 'stale-read'],
-    ['heartbeat-acks-unsynced', 'lost-write'],
-    ['truncation-keeps-config', 'invariant:same index, same voters'],
     ['chunk-offset-never-resets', 'liveness'],
-  ] as const)('fails the scenario of %s only with that bug', async ([bug, anomaly]) => {
-    expect(await judge(storeWith(bug), bug)).toBe(anomaly);
-    expect(await judge(system, bug)).toBe('linearizable');
-  });
+  ])('fails the scenario of %s only with that bug', { tags: 'search' }, expectReachable);
 });

@@ -6,17 +6,33 @@ import { checkRun, Refused, runCampaign } from '../../../src/index.ts';
 import { replayScenario } from '../../../src/lab/replay/replay.ts';
 import { examineSavedFailure } from '../../../src/lab/replay/examine.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
-import { intercept } from '../../lab/campaign/map-system.ts';
 import { straysOf } from '../../../src/systems/real/strays.ts';
 import type { TargetNode } from '../../../src/systems/server/definition.ts';
 import { around, AT, fragile, runOn } from '../server/fragile.ts';
 import { get, put } from '../server/store.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
+import { plannedCases } from './planned-cases.ts';
 import { programWith } from './programs.ts';
-import { scenarioWith } from './systems.ts';
+import { scenarioWith, withoutRepeat } from './systems.ts';
 import { afterOneWrite, crash, enqueues, perform, QUEUE, recovering } from './recovering.ts';
 
 const judge = async (...args: Parameters<typeof runOn>) => (await runOn(...args)).judgement;
+
+/** For runs that retry a write for the whole wait, which are too costly to repeat. */
+const judgeOnce = (system: ReturnType<typeof recovering>, scenario: Scenario) =>
+  judge('sim', withoutRepeat(system), scenario);
+
+async function findingsOf(system: ReturnType<typeof recovering>, scenario: Scenario) {
+  const { findings } = await examineSavedFailure({
+    system: { ...system, hosts: ['sim'] },
+    host: 'sim',
+    scenario: { ...scenario, replicas: system.nodes ?? 1 },
+    guarantees: ['linearizable'],
+    signal: new AbortController().signal,
+    repeats: { times: 1, runsMax: 100, msMax: 60_000, isForced: false },
+  });
+  return findings;
+}
 
 describe('a case with `quietMs`', () => {
   it('shows a loss that the immediate final reads miss', async () => {
@@ -27,30 +43,32 @@ describe('a case with `quietMs`', () => {
     expect((await judge('sim', recovering('plain'), quiet)).verdict).toBe('linearizable');
   });
 
-  it.for([
+  const WAITS = [
     ['a default that follows `failoverMs`', { failoverMs: 1200 }, 6000],
     ['`settleMs`', { settleMs: 7000 }, 7000],
-  ] as const)(
-    'is among the first cases, waits for %s, and keeps the wait',
+  ] as const;
+
+  it.for(WAITS)('is the first case, and waits for %s', async ([, options, ms]) => {
+    const cases = await plannedCases(recovering('plain', { faults: ['crash'], ...options }), 1);
+    expect(cases).toMatchObject([{ quietMs: ms, faults: [{ kind: 'crash' }] }]);
+  });
+
+  it.for(WAITS)(
+    'is found and shrunk with a wait for %s',
+    { tags: 'search' },
     async ([, options, ms]) => {
       const system = {
         ...recovering('discards', { faults: ['crash'], ...options }),
         hosts: ['sim'],
       };
-      const { findings } = await runCampaign({ system: system as never, seed: 1, casesMax: 1 });
+      const { findings } = await runCampaign({ system: system as never, casesMax: 100, findingsMax: 1 });
       expect(findings[0]?.scenario.quietMs).toBe(ms);
     },
   );
 
   it('leaves the items of a partitioned queue to the drain, unlike the next such case', async () => {
     const options = { ...QUEUE, guarantees: ['at-least-once'], faults: ['partition'] };
-    const seen: Scenario[] = [];
-    const system = intercept(recovering('plain', options), (scenario, execute) => {
-      if (scenario.provenance) seen[scenario.provenance.case] = scenario;
-      return execute(scenario);
-    });
-    await runCampaign({ system, seed: 1, casesMax: 12, allowInconclusive: true });
-    const summary = seen
+    const summary = (await plannedCases(recovering('plain', options), 12))
       .filter(({ faults }) => faults.length > 0)
       .map(({ quietMs, clients }) => [quietMs, JSON.stringify(clients).includes('deq')]);
     expect(summary[0]).toEqual([5000, false]);
@@ -67,10 +85,15 @@ describe('a case with `quietMs`', () => {
   });
 
   it('loses the wait in shrinking if the failure does not need it', async () => {
-    const system = { ...recovering('errors', { faults: ['crash'] }), hosts: ['sim'] };
-    const { findings } = await runCampaign({ system: system as never, seed: 1, casesMax: 1 });
-    expect(findings[0]?.original.quietMs).toBe(5000);
-    expect(findings[0]?.scenario).not.toHaveProperty('quietMs');
+    const quiet = { ...afterOneWrite([crash(0)]), quietMs: 5000 };
+    const [finding] = await findingsOf(fragile('forgets'), quiet);
+    expect(finding?.original.quietMs).toBe(5000);
+    expect(finding?.scenario).not.toHaveProperty('quietMs');
+  });
+
+  it('keeps the wait in shrinking if the failure needs it', async () => {
+    const [finding] = await findingsOf(recovering('discards'), { ...afterOneWrite([crash(0)]), quietMs: 5000 });
+    expect(finding?.scenario.quietMs).toBe(5000);
   });
 });
 
@@ -138,7 +161,7 @@ describe('writes after a recovery', () => {
     ['errors', 'HTTP 500'],
     ['refuses', 'ask another node'],
   ])('are a finding if the store %s, although no client writes', async ([mode = '', note]) => {
-    expect(await judge('sim', recovering(mode), scenario)).toMatchObject({
+    expect(await judgeOnce(recovering(mode), scenario)).toMatchObject({
       anomaly: 'liveness',
       explanation: expect.stringMatching(`never accepted a write again.*${note}`),
     });
@@ -160,12 +183,12 @@ describe('writes after a recovery', () => {
 
   it('are a finding in a queue, unless it also rejects them without faults', async () => {
     const given = enqueues([crash(0)], 3);
-    expect((await judge('sim', recovering('refuses', QUEUE), given)).anomaly).toBe('liveness');
-    expect((await judge('sim', recovering('bounded', QUEUE), given)).verdict).toBe('linearizable');
+    expect((await judgeOnce(recovering('refuses', QUEUE), given)).anomaly).toBe('liveness');
+    expect((await judgeOnce(recovering('bounded', QUEUE), given)).verdict).toBe('linearizable');
   });
 
   it('are no finding if the store rejects a second write of a key on purpose', async () => {
-    expect(await judge('sim', recovering('once'), afterOneWrite([crash(0)]))).toMatchObject({
+    expect(await judgeOnce(recovering('once'), afterOneWrite([crash(0)]))).toMatchObject({
       verdict: 'unknown',
       explanation: expect.stringContaining('reject such a write on purpose'),
     });
@@ -174,7 +197,7 @@ describe('writes after a recovery', () => {
   it('are no finding in a turn if the earlier checks have filled the queue', async () => {
     const system = recovering('bounded', { ...QUEUE, nodes: 2, toleratedFailures: 1 });
     const turn = { kind: 'pause', target: 1, atMs: 0, forMs: 0, turn: 1 } as const;
-    expect(await judge('sim', system, { ...enqueues([turn], 0), replicas: 2 })).toMatchObject({
+    expect(await judgeOnce(system, { ...enqueues([turn], 0), replicas: 2 })).toMatchObject({
       verdict: 'unknown',
       explanation: expect.stringContaining('with all nodes up'),
     });
@@ -284,14 +307,7 @@ describe('a fault that outlasts the clients', () => {
   });
 
   it('gets its full length before it is shrunk', async () => {
-    const { findings } = await examineSavedFailure({
-      system: { ...recovering('discards'), hosts: ['sim'] },
-      host: 'sim',
-      scenario: shortened,
-      guarantees: ['linearizable'],
-      signal: new AbortController().signal,
-      repeats: { times: 1, runsMax: 100, msMax: 60_000, isForced: false },
-    });
+    const findings = await findingsOf(recovering('discards'), shortened);
     expect(findings.map(({ signature }) => signature)).toEqual(['stale-read']);
   });
 });

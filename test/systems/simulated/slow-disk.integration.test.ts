@@ -32,8 +32,11 @@ const roughly = (ms = NaN): number => Math.round(ms / 100) * 100;
 const answeredMs = (outcome: RunOutcome, client: number): number =>
   roughly(responseTo(outcome, client)?.time);
 
+// Only the other versions of Node.js have `node:sqlite`.
+const WITH_SQLITE = { tags: 'conformance' };
+
 describe('a slow disk in the simulator', () => {
-  it.each(MODES)('delays a write, and a read only if the write blocks (%s)', async (mode) => {
+  it.each(MODES)('delays a write, and a read only if the write blocks (%s)', WITH_SQLITE, async (mode) => {
     const times = {
       async: [1100, 200],
       level: [1100, 200],
@@ -45,12 +48,13 @@ describe('a slow disk in the simulator', () => {
     expect(outcome.ineffectiveFaults).toEqual([]);
   });
 
-  it.each(MODES)('completes a write when the hang ends (%s)', async (mode) => {
+  it.each(MODES)('completes a write when the hang ends (%s)', WITH_SQLITE, async (mode) => {
     expect(answeredMs(await simulate(mode, [put(100)], [slowDisk(1e6, 2000)]), 0)).toBe(2000);
   });
 
   it.each(MODES)(
     'neither acknowledges nor stores a write if the node crashes during the hang (%s)',
+    WITH_SQLITE,
     async (mode) => {
       const outcome = await simulate(
         mode,

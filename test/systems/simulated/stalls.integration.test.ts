@@ -13,6 +13,7 @@ import { DEFAULT_LIMITS } from '../../../src/lab/generate/generate.ts';
 import { intercept, requestFor } from '../../lab/campaign/map-system.ts';
 import { around, AT, fragile, runOn } from '../server/fragile.ts';
 import { during, get, put } from '../server/store.ts';
+import { withoutRepeat } from './systems.ts';
 
 const CRASH = { kind: 'crash', ...AT } as const;
 const STALLING = { ...around([CRASH], 'b'), replicas: 1 };
@@ -26,7 +27,8 @@ async function campaignOn(system: SystemUnderTest, changes: Partial<CampaignRequ
   const endsMs: number[] = [];
   // Every case of the campaign is the same crash after a write.
   const cases = async () => ({ interpret: () => STALLING, features: () => [] });
-  const observed = intercept({ ...system, hosts: ['sim'], cases }, async (scenario, execute) => {
+  const subject = withoutRepeat<SystemUnderTest>({ ...system, hosts: ['sim'], cases });
+  const observed = intercept(subject, async (scenario, execute) => {
     const outcome = await execute(scenario);
     endsMs.push(endMsOf(outcome));
     return outcome;
@@ -38,11 +40,12 @@ async function campaignOn(system: SystemUnderTest, changes: Partial<CampaignRequ
     onFailure: (index) => events.push(`fail ${String(index)}`),
     ...changes,
   });
-  return { result, events, fullWaits: endsMs.filter((ms) => ms > 4 * MINUTE_MS).length };
+  return { result, events, fullWaits: endsMs.filter((ms) => ms > 15 * MINUTE_MS).length };
 }
 
 describe('a campaign on a server with a busy timer', () => {
-  const deaf = fragile('deaf 5', { timeoutMs: 1000 });
+  // A stall is suspected after 40,000 steps, which this timer reaches in half of the full wait.
+  const deaf = fragile('deaf 15', { timeoutMs: 1000 });
 
   it('shrinks a stall with the short wait, and gives only the result the full wait', async () => {
     const { result, events, fullWaits } = await campaignOn(deaf);
@@ -51,7 +54,7 @@ describe('a campaign on a server with a busy timer', () => {
     const [finding] = result.findings;
     expect(finding?.record.judgement.explanation).toContain('kept failing for 20 min');
     expect(finding?.scenario.clients.flatMap(({ operations }) => operations)).toHaveLength(1);
-    const { outcome } = await runOn('sim', deaf, finding?.scenario as Scenario);
+    const { outcome } = await runOn('sim', withoutRepeat(deaf), finding?.scenario as Scenario);
     expect(outcome.traceHash).toBe(finding?.scenario.expected?.traceHash);
   });
 

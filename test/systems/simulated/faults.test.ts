@@ -2,7 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Step } from './systems.ts';
-import { agents, runAgents } from './systems.ts';
+import { agents, sharedAgents } from './systems.ts';
+
+const runAgents = sharedAgents();
 
 /** Each fault is active from 100 ms to 1,100 ms. */
 const during = (kind: string, fields = {}) => ({
