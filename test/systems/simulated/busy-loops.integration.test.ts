@@ -1,7 +1,7 @@
 // Tests the verdicts of workers that loop without a pause while linlab waits for their jobs.
 
 import { models } from 'linlab/porcupine';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { defineSystem, fresh } from '../../../src/index.ts';
 import type { fragile } from '../server/fragile.ts';
 import { around, runOn } from '../server/fragile.ts';
@@ -59,10 +59,31 @@ it('a loop without requests is a finding too', async () => {
 
 it.for([
   ['waits for a claim to expire', 'expires'],
-  ['needs many attempts, which slowing would spread beyond the wait', 'counts'],
   ['reads many different pages', 'rebuilds'],
 ])('a worker passes if it %s', async ([, mode = '']) => {
   expect((await judge(spinner(mode))).verdict).toBe('holds');
+});
+
+// A request costs ten times as much as a callback, so the gate has the loops of callbacks.
+describe.each([
+  ['callbacks', 'ticks', 'restless'],
+  ['requests', 'counts', 'eager'],
+])('a loop of %s', (kind, finite, constant) => {
+  const options = { tags: kind === 'requests' ? ['search'] : [] };
+
+  it(
+    'passes if it needs many turns, which slowing would spread beyond the wait',
+    options,
+    async () => {
+      expect((await judge(spinner(finite))).verdict).toBe('holds');
+    },
+  );
+
+  it('is not blamed for a loss if it also runs without faults', options, async () => {
+    const { anomaly, explanation } = await judge(spinner(constant), 60_000);
+    expect(anomaly).toBe('lost');
+    expect(explanation).not.toContain('busy loop');
+  });
 });
 
 it('work that outlasts the step limit has no verdict, and no advice to wait less', async () => {
@@ -70,10 +91,4 @@ it('work that outlasts the step limit has no verdict, and no advice to wait less
   expect(verdict).toBe('unknown');
   expect(explanation).toMatch(/step limit, and worker0 is in a busy loop: it sends n0 a request/);
   expect(explanation).not.toContain('settleMs');
-});
-
-it('a loop that also runs without faults is not blamed for a loss', async () => {
-  const { anomaly, explanation } = await judge(spinner('eager'), 60_000);
-  expect(anomaly).toBe('lost');
-  expect(explanation).not.toContain('busy loop');
 });

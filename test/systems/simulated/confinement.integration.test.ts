@@ -80,8 +80,11 @@ describe('a finding', () => {
     expect(findings[0]?.confirmed).toMatchObject({ live: null, liveSkipped: 'outside-files' });
   });
 
-  it('is confirmed if the program changes only `dir` and the temporary directory', { tags: 'conformance' }, async () => {
-    const { system } = project(`${WRONG};
+  it(
+    'is confirmed if the program changes only `dir` and the temporary directory',
+    { tags: 'conformance' },
+    async () => {
+      const { system } = project(`${WRONG};
       fs.readFileSync('db.json');
       fs.mkdirSync('uploads', { recursive: true });
       fs.rmSync('missing', { force: true });
@@ -90,8 +93,9 @@ describe('a finding', () => {
       fs.promises.writeFile(dir + '/a', 'a').then(() => fs.promises.rename(dir + '/a', dir + '/b'));
       for (const [index, Database] of [${SQLITE.join()}].entries())
         new Database(dir + '/db' + index).exec('create table if not exists t (a)')`);
-    expect((await findOne(system))[0]?.confirmed.live).toBe(true);
-  });
+      expect((await findOne(system))[0]?.confirmed.live).toBe(true);
+    },
+  );
 });
 
 it.each([
@@ -110,14 +114,18 @@ it.each([
     `new (${name})('new.db').exec('create table t (a)')`,
     `new (${name})(':memory:').exec("vacuum into '" + process.cwd() + "/' || 'new.db'")`,
   ]),
-])('%s changes nothing in the simulator, and stops a confined process', { tags: 'conformance' }, async (source) => {
-  // Without a server, the process ends once the call has had its effect.
-  const { system, expectIntact } = project(`${source}; return`);
-  await expect(runOnce(system, 'sim')).rejects.toThrow(/exited|cannot simulate/);
-  expectIntact();
-  await expect(runOnce(system, 'live')).rejects.toThrow(/^n0 would /);
-  expectIntact();
-});
+])(
+  '%s changes nothing in the simulator, and stops a confined process',
+  { tags: 'conformance' },
+  async (source) => {
+    // Without a server, the process ends once the call has had its effect.
+    const { system, expectIntact } = project(`${source}; return`);
+    await expect(runOnce(system, 'sim')).rejects.toThrow(/exited|cannot simulate/);
+    expectIntact();
+    await expect(runOnce(system, 'live')).rejects.toThrow(/^n0 would /);
+    expectIntact();
+  },
+);
 
 it('the deployed store runs as confined processes', async () => {
   const outcome = await runOnce(deployedStore(), 'live', SMOKE_TESTS.at(-1)?.scenario);
@@ -132,18 +140,22 @@ it('a confined process keeps its guard if the definition sets NODE_OPTIONS', asy
   await expect(runOnce(system, 'live')).rejects.toThrow('would change');
 });
 
-it('a confined process cannot connect to a server outside its cluster', { tags: 'conformance' }, async () => {
-  const onConnection = vi.fn((socket) => socket.destroy());
-  const server = createServer(onConnection).listen(0, '127.0.0.1');
-  onTestFinished(() => void server.close());
-  await once(server, 'listening');
-  const { system } = project(`const handle = () => code; let code = 'none';
+it(
+  'a confined process cannot connect to a server outside its cluster',
+  { tags: 'conformance' },
+  async () => {
+    const onConnection = vi.fn((socket) => socket.destroy());
+    const server = createServer(onConnection).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const { system } = project(`const handle = () => code; let code = 'none';
     require('net').connect(${(server.address() as AddressInfo).port}, '127.0.0.1')
       .on('error', (error) => (code = error.code))`);
-  const { history } = await runOnce(system, 'live');
-  expect(history[1]?.output).toBe('ECONNREFUSED');
-  expect(onConnection).not.toHaveBeenCalled();
-});
+    const { history } = await runOnce(system, 'live');
+    expect(history[1]?.output).toBe('ECONNREFUSED');
+    expect(onConnection).not.toHaveBeenCalled();
+  },
+);
 
 describe('the adapter', () => {
   it('is stopped before it changes a file during a confirmation', async () => {
@@ -155,17 +167,21 @@ describe('the adapter', () => {
   });
 
   if (SQLITE.length > 0)
-    it('cannot use a native library to change a file during a simulated run', { tags: 'conformance' }, async () => {
-      const Database = createRequire(import.meta.url)('better-sqlite3') as new (
-        path: string,
-      ) => object;
-      new Database(':memory:');
-      const { cwd, system, expectIntact } = project('', {
-        setup: () => new Database(join(cwd, 'new.db')),
-      });
-      await expect(runOnce(system, 'sim')).rejects.toThrow(`would change ${cwd}/new.db`);
-      expectIntact();
-    });
+    it(
+      'cannot use a native library to change a file during a simulated run',
+      { tags: 'conformance' },
+      async () => {
+        const Database = createRequire(import.meta.url)('better-sqlite3') as new (
+          path: string,
+        ) => object;
+        new Database(':memory:');
+        const { cwd, system, expectIntact } = project('', {
+          setup: () => new Database(join(cwd, 'new.db')),
+        });
+        await expect(runOnce(system, 'sim')).rejects.toThrow(`would change ${cwd}/new.db`);
+        expectIntact();
+      },
+    );
 
   it.each(['sim', 'live'] as const)(
     'changes no file after its run on %s has ended',

@@ -24,7 +24,10 @@ describe('a failing node', () => {
   it.each([
     ['throw', /^n0 threw RangeError: bad term in .*expire.*agent\.mjs:\d+/],
     ['reject', /^n0 threw RangeError: bad term in .*reject.*agent\.mjs:\d+/],
-    ['loop', new RegExp(`^n0 loops forever in spin \\(test.*(${SPIN}|${SPIN_BODY})\\), called by loop `)],
+    [
+      'loop',
+      new RegExp(`^n0 loops forever in spin \\(test.*(${SPIN}|${SPIN_BODY})\\), called by loop `),
+    ],
     ['awaitLoop', /^n0 loops forever in awaitLoop /],
   ])('is a finding with its stack after the action "%s"', async (action, detail) => {
     const { failures } = await runAction(action);

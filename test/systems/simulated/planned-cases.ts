@@ -14,7 +14,7 @@ import { guaranteesField } from '../../../src/lab/run/system.ts';
 /** Omits the swarm and the random cases, so the result has what a campaign tries with any seed. */
 export async function plannedCases(
   system: SystemUnderTest,
-  casesMax = Infinity,
+  isEnough = (_: readonly Scenario[]): boolean => false,
 ): Promise<Scenario[]> {
   const request = await resolveOptions({ system, host: 'sim' }, libraryFrontEnd('plan', []));
   const { limits, replicas, guarantees } = request;
@@ -30,12 +30,16 @@ export async function plannedCases(
       const probe = entry.scenario(null);
       return observe(probe, await running.execute(probe, { callSites: true }));
     }
-    const cases: PlannedCase[] = [];
-    while (!planner.isFinished && cases.length < casesMax) {
+    const cases: Scenario[] = [];
+    while (!planner.isFinished && !isEnough(cases)) {
       const { due } = planner;
-      if (due) planner.learn(due[0], await observationOf(due[1]));
-      else cases.push(planner.next());
+      if (due) {
+        planner.learn(due[0], await observationOf(due[1]));
+        continue;
+      }
+      const { family, scenario } = planner.next();
+      if (scenario && family !== 'swarm') cases.push(scenario());
     }
-    return cases.flatMap(({ family, scenario }) => (family !== 'swarm' && scenario?.()) || []);
+    return cases;
   });
 }

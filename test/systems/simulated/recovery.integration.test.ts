@@ -49,7 +49,8 @@ describe('a case with `quietMs`', () => {
   ] as const;
 
   it.for(WAITS)('is the first case, and waits for %s', async ([, options, ms]) => {
-    const cases = await plannedCases(recovering('plain', { faults: ['crash'], ...options }), 1);
+    const system = recovering('plain', { faults: ['crash'], ...options });
+    const cases = await plannedCases(system, ({ length }) => length > 0);
     expect(cases).toMatchObject([{ quietMs: ms, faults: [{ kind: 'crash' }] }]);
   });
 
@@ -61,14 +62,18 @@ describe('a case with `quietMs`', () => {
         ...recovering('discards', { faults: ['crash'], ...options }),
         hosts: ['sim'],
       };
-      const { findings } = await runCampaign({ system: system as never, casesMax: 100, findingsMax: 1 });
+      const { findings } = await runCampaign({
+        system: system as never,
+        casesMax: 100,
+        findingsMax: 1,
+      });
       expect(findings[0]?.scenario.quietMs).toBe(ms);
     },
   );
 
   it('leaves the items of a partitioned queue to the drain, unlike the next such case', async () => {
     const options = { ...QUEUE, guarantees: ['at-least-once'], faults: ['partition'] };
-    const summary = (await plannedCases(recovering('plain', options), 12))
+    const summary = (await plannedCases(recovering('plain', options), ({ length }) => length >= 12))
       .filter(({ faults }) => faults.length > 0)
       .map(({ quietMs, clients }) => [quietMs, JSON.stringify(clients).includes('deq')]);
     expect(summary[0]).toEqual([5000, false]);
@@ -92,7 +97,10 @@ describe('a case with `quietMs`', () => {
   });
 
   it('keeps the wait in shrinking if the failure needs it', async () => {
-    const [finding] = await findingsOf(recovering('discards'), { ...afterOneWrite([crash(0)]), quietMs: 5000 });
+    const [finding] = await findingsOf(recovering('discards'), {
+      ...afterOneWrite([crash(0)]),
+      quietMs: 5000,
+    });
     expect(finding?.scenario.quietMs).toBe(5000);
   });
 });

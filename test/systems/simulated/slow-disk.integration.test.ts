@@ -36,17 +36,21 @@ const answeredMs = (outcome: RunOutcome, client: number): number =>
 const WITH_SQLITE = { tags: 'conformance' };
 
 describe('a slow disk in the simulator', () => {
-  it.each(MODES)('delays a write, and a read only if the write blocks (%s)', WITH_SQLITE, async (mode) => {
-    const times = {
-      async: [1100, 200],
-      level: [1100, 200],
-      sync: [1100, 1100],
-      sqlite: [600, 600],
-    };
-    const outcome = await simulate(mode, [put(100), get(200)], [slowDisk(500, 5000)]);
-    expect([answeredMs(outcome, 0), answeredMs(outcome, 1)]).toEqual(Reflect.get(times, mode));
-    expect(outcome.ineffectiveFaults).toEqual([]);
-  });
+  it.each(MODES)(
+    'delays a write, and a read only if the write blocks (%s)',
+    WITH_SQLITE,
+    async (mode) => {
+      const times = {
+        async: [1100, 200],
+        level: [1100, 200],
+        sync: [1100, 1100],
+        sqlite: [600, 600],
+      };
+      const outcome = await simulate(mode, [put(100), get(200)], [slowDisk(500, 5000)]);
+      expect([answeredMs(outcome, 0), answeredMs(outcome, 1)]).toEqual(Reflect.get(times, mode));
+      expect(outcome.ineffectiveFaults).toEqual([]);
+    },
+  );
 
   it.each(MODES)('completes a write when the hang ends (%s)', WITH_SQLITE, async (mode) => {
     expect(answeredMs(await simulate(mode, [put(100)], [slowDisk(1e6, 2000)]), 0)).toBe(2000);

@@ -3,10 +3,13 @@
 import { expect, it } from 'vitest';
 import { expectPass } from './stacks.ts';
 
-it.each(['got', 'opentelemetry', 'pino', 'webcrypto', 'pglite', 'unused-imports'])(
+it.each(['got', 'opentelemetry', 'pino', 'webcrypto', 'unused-imports'])(
   'a server with %s passes',
   async (stack) => void (await expectPass('server.mjs', stack)),
 );
+
+// PGlite initializes a whole database in every run.
+it('a server with pglite passes', { tags: 'search' }, () => expectPass('server.mjs', 'pglite'));
 
 it('a package falls back from its addon, and the pass says so', async () => {
   const evidence = await expectPass('server.mjs', 'msgpackr');
