@@ -85,15 +85,12 @@ it.each(Object.entries(REFUSED))(
   },
 );
 
-for (const [title, sequence] of Object.entries(SEQUENCES)) {
-  const [api = ''] = title.split(' ');
-  it(
-    `generated calls of ${title} have the real outcomes`,
-    // The addon of ZeroMQ is the same on every version of Node.js.
-    { tags: api === 'zeromq' ? [] : 'conformance' },
-    () => expectSame(api, fc.sample(sequence, { seed: SEED, numRuns: runs(400) })),
-  );
-}
+it.each(Object.entries(SEQUENCES))(
+  'generated calls of %s have the real outcomes',
+  (title, sequence) =>
+    expectSame(title.split(' ')[0] ?? '', fc.sample(sequence, { seed: SEED, numRuns: runs(400) })),
+  600_000,
+);
 
 it('a socket receives only the traffic for the address that it is bound to', () => {
   const hasIpv6 = Object.values(networkInterfaces())

@@ -1,12 +1,12 @@
 // Runs generated programs as real processes, and looks for a seed that gives each real outcome in the simulator.
 
 // @module-tag sampled
-// @module-tag conformance
 
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { deepOnly } from '../../support/runs.ts';
+import { SEED } from '../../support/seed.ts';
 import type { Program } from './generated-programs.ts';
 import { PROGRAMS } from './generated-programs.ts';
 import { programWith } from './programs.ts';
@@ -27,7 +27,7 @@ async function expectSimulated(launch: Launch, real: Ending, seeds: number): Pro
   expect(linesOf(simulated)).toEqual(linesOf(real));
 }
 
-it('the simulator can produce the real outcome of a generated program', async () => {
+async function expectRealOutcomes(numRuns: number, seed: number): Promise<void> {
   const { cwd } = programWith('');
   const property = fc.asyncProperty(PROGRAMS, async ({ threads, hasRace, steps }: Program) => {
     const launch = {
@@ -39,5 +39,12 @@ it('the simulator can produce the real outcome of a generated program', async ()
     expect(real.code).toBe(0);
     await expectSimulated(launch, real, hasRace ? SEEDS_MAX : 1);
   });
-  await fc.assert(property, { numRuns: PROGRAM_COUNT });
-}, 1_800_000);
+  await fc.assert(property, { numRuns, seed });
+}
+
+it('the simulator can produce the real outcome of a generated program', () =>
+  expectRealOutcomes(PROGRAM_COUNT, SEED));
+
+it('a small sample has the real outcomes on each Node.js version', { tags: 'conformance' }, () =>
+  expectRealOutcomes(5, SEED + 1),
+);

@@ -2,8 +2,9 @@
 // @module-tag own-process
 
 import { describe, expect, it } from 'vitest';
-import { runCampaign, summarizeRun, testSystem } from '../../../src/index.ts';
+import { runCampaign, testSystem } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
+import { accountOf } from '../../../src/lab/narrative/account.ts';
 import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';
 
 type Options = NonNullable<Parameters<typeof fragile>[1]>;
@@ -252,7 +253,7 @@ describe('a cluster that loses its data when all nodes restart', () => {
     const outage = around([0, 1, 2].map((target) => ({ ...CRASH, target })));
     const { record } = await runOn('sim', inMemory({ strict: false }), outage);
     expect(record.judgement.anomaly).toBe('lost');
-    expect(summarizeRun(record)).toContain('lower `nodesDownMax`');
+    expect(accountOf(record).gist).toContain('lower `nodesDownMax`');
   });
 
   it('is found, and shrinks to one write and three crashes', { tags: 'search' }, async () => {
