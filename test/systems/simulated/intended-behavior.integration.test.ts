@@ -4,8 +4,8 @@
 import { describe, expect, it } from 'vitest';
 import { runCampaign, testSystem } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
-import { accountOf } from '../../../src/lab/narrative/account.ts';
 import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';
+import { programWith } from './programs.ts';
 
 type Options = NonNullable<Parameters<typeof fragile>[1]>;
 
@@ -251,9 +251,13 @@ describe('a cluster that loses its data when all nodes restart', () => {
 
   it('is a finding that names `nodesDownMax`, even with `strict: false`', async () => {
     const outage = around([0, 1, 2].map((target) => ({ ...CRASH, target })));
-    const { record } = await runOn('sim', inMemory({ strict: false }), outage);
-    expect(record.judgement.anomaly).toBe('lost');
-    expect(accountOf(record).gist).toContain('lower `nodesDownMax`');
+    const { cwd, write } = programWith('');
+    write('outage.json', JSON.stringify({ ...outage, replicas: 3 }));
+    const test = testSystem(inMemory({ strict: false }), {
+      replay: `${cwd}/outage.json`,
+      out: cwd,
+    });
+    await expect(test).rejects.toThrow(/was lost[^]*lower `nodesDownMax`/);
   });
 
   it('is found, and shrinks to one write and three crashes', { tags: 'search' }, async () => {
