@@ -1,12 +1,12 @@
 // Runs generated programs as real processes, and looks for a seed that gives each real outcome in the simulator.
 
 // @module-tag sampled
-// @module-tag conformance
 
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { runs } from '../../support/runs.ts';
+import { deepOnly } from '../../support/runs.ts';
+import { SEED } from '../../support/seed.ts';
 import type { Program } from './generated-programs.ts';
 import { PROGRAMS } from './generated-programs.ts';
 import { programWith } from './programs.ts';
@@ -15,6 +15,8 @@ import { endReally, endSimulated } from './single-process.ts';
 
 /** The rarest order of three calls has a chance of about one in six. */
 const SEEDS_MAX = 100;
+
+const [PROGRAM_COUNT = 20] = deepOnly(1000);
 
 const linesOf = ({ output, code }: Ending): string[] => [...output.split('\n'), String(code)];
 
@@ -25,7 +27,7 @@ async function expectSimulated(launch: Launch, real: Ending, seeds: number): Pro
   expect(linesOf(simulated)).toEqual(linesOf(real));
 }
 
-it('the simulator can produce the real outcome of a generated program', async () => {
+async function expectRealOutcomes(numRuns: number, seed: number): Promise<void> {
   const { cwd } = programWith('');
   const property = fc.asyncProperty(PROGRAMS, async ({ threads, hasRace, steps }: Program) => {
     const launch = {
@@ -37,5 +39,12 @@ it('the simulator can produce the real outcome of a generated program', async ()
     expect(real.code).toBe(0);
     await expectSimulated(launch, real, hasRace ? SEEDS_MAX : 1);
   });
-  await fc.assert(property, { numRuns: runs(1000, 80) });
-}, 1_800_000);
+  await fc.assert(property, { numRuns, seed });
+}
+
+it('the simulator can produce the real outcome of a generated program', () =>
+  expectRealOutcomes(PROGRAM_COUNT, SEED));
+
+it('a small sample has the real outcomes on each Node.js version', { tags: 'conformance' }, () =>
+  expectRealOutcomes(5, SEED + 1),
+);

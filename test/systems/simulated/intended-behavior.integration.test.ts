@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { runCampaign, testSystem } from '../../../src/index.ts';
 import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { around, AT, fragile, runOn, TOTAL_LOSS } from '../server/fragile.ts';
+import { programWith } from './programs.ts';
 
 type Options = NonNullable<Parameters<typeof fragile>[1]>;
 
@@ -248,8 +249,19 @@ describe('a cluster that loses its data when all nodes restart', () => {
     hosts: ['sim'] as const,
   });
 
-  it('is a shrunk finding that names `nodesDownMax`, even with `strict: false`', async () => {
-    const test = testSystem(inMemory({ strict: false }), { seed: 1, cases: 3 });
+  it('is a finding that names `nodesDownMax`, even with `strict: false`', async () => {
+    const outage = around([0, 1, 2].map((target) => ({ ...CRASH, target })));
+    const { cwd, write } = programWith('');
+    write('outage.json', JSON.stringify({ ...outage, replicas: 3 }));
+    const test = testSystem(inMemory({ strict: false }), {
+      replay: `${cwd}/outage.json`,
+      out: cwd,
+    });
+    await expect(test).rejects.toThrow(/was lost[^]*lower `nodesDownMax`/);
+  });
+
+  it('is found, and shrinks to one write and three crashes', { tags: 'search' }, async () => {
+    const test = testSystem(inMemory({ strict: false }), { cases: 50 });
     await expect(test).rejects.toThrow(/1 operation, 3 faults[^]*lower `nodesDownMax`/);
   });
 

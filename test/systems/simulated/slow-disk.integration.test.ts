@@ -32,25 +32,33 @@ const roughly = (ms = NaN): number => Math.round(ms / 100) * 100;
 const answeredMs = (outcome: RunOutcome, client: number): number =>
   roughly(responseTo(outcome, client)?.time);
 
-describe('a slow disk in the simulator', () => {
-  it.each(MODES)('delays a write, and a read only if the write blocks (%s)', async (mode) => {
-    const times = {
-      async: [1100, 200],
-      level: [1100, 200],
-      sync: [1100, 1100],
-      sqlite: [600, 600],
-    };
-    const outcome = await simulate(mode, [put(100), get(200)], [slowDisk(500, 5000)]);
-    expect([answeredMs(outcome, 0), answeredMs(outcome, 1)]).toEqual(Reflect.get(times, mode));
-    expect(outcome.ineffectiveFaults).toEqual([]);
-  });
+// Only the other versions of Node.js have `node:sqlite`.
+const WITH_SQLITE = { tags: 'conformance' };
 
-  it.each(MODES)('completes a write when the hang ends (%s)', async (mode) => {
+describe('a slow disk in the simulator', () => {
+  it.each(MODES)(
+    'delays a write, and a read only if the write blocks (%s)',
+    WITH_SQLITE,
+    async (mode) => {
+      const times = {
+        async: [1100, 200],
+        level: [1100, 200],
+        sync: [1100, 1100],
+        sqlite: [600, 600],
+      };
+      const outcome = await simulate(mode, [put(100), get(200)], [slowDisk(500, 5000)]);
+      expect([answeredMs(outcome, 0), answeredMs(outcome, 1)]).toEqual(Reflect.get(times, mode));
+      expect(outcome.ineffectiveFaults).toEqual([]);
+    },
+  );
+
+  it.each(MODES)('completes a write when the hang ends (%s)', WITH_SQLITE, async (mode) => {
     expect(answeredMs(await simulate(mode, [put(100)], [slowDisk(1e6, 2000)]), 0)).toBe(2000);
   });
 
   it.each(MODES)(
     'neither acknowledges nor stores a write if the node crashes during the hang (%s)',
+    WITH_SQLITE,
     async (mode) => {
       const outcome = await simulate(
         mode,
