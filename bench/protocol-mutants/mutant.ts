@@ -15,10 +15,6 @@ const EXCLUDED_FILES =
   /\/(describe|digest|invariants|coverage-points|model|describe-commit|operation-arguments|stream-operations)\.ts$/;
 
 export interface Mutant extends Edit {
-  /** If set, the search skips failures with other signatures. */
-  readonly signature?: RegExp;
-  /** A case that has caught the mutant. It only saves time: if it passes, the search runs. */
-  readonly knownCase?: number | undefined;
   /**
    * Has the form `path:line number: mutated line`. The path is relative to the kvpaxos directory.
    */

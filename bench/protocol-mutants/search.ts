@@ -17,10 +17,10 @@ const SEED = 700_000;
 const code = { ...CORRECT_CODE, checksEarlyWarnings: true };
 const limits = { ...DEFAULT_LIMITS, ...STORE_CASES, replicas: 3, faults: FAULT_KINDS };
 
-const { startedCases: begun, saved } = workerData as SearchWorkerData;
+const { startedCases: begun } = workerData as SearchWorkerData;
 const reachedDuringLoad = [...reachedSites];
 const generator = newGenerator(limits);
-const scenarios: Scenario[] = [...saved];
+const scenarios: Scenario[] = [];
 
 /**
  * Runs one case and returns its failure signature, or null. An `unknown` verdict is not a failure.
@@ -41,11 +41,11 @@ function runCase(index: number, change: number | null): string | null {
   }
 }
 
-function search({ change, cases, wanted }: SearchRequest): SearchResponse {
+function search({ change, cases }: SearchRequest): SearchResponse {
   const reachedIn = new Map<number, number[]>();
   for (const index of cases) {
     const signature = runCase(index, change);
-    if (signature !== null && wanted?.test(signature) !== false)
+    if (signature !== null)
       return { finding: { index, as: signature }, reachedIn, reachedDuringLoad };
     for (const mutation of change === null ? reachedSites : []) {
       if (reachedIn.get(mutation)?.push(index) === undefined) reachedIn.set(mutation, [index]);

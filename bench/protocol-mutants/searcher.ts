@@ -7,7 +7,6 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { build } from 'esbuild';
-import type { Scenario } from '../../src/lab/scenario/scenario.ts';
 import type { Mutant } from './mutant.ts';
 import { KVPAXOS_DIRECTORY } from './mutant.ts';
 import type { SearchResponse, SearchWorkerData, SearchRequest } from './worker-messages.ts';
@@ -65,8 +64,8 @@ class SearchWorker {
   readonly #startedCases = new Int32Array(new SharedArrayBuffer(4));
   readonly #worker: Worker;
 
-  constructor(program: string, change: number | null, saved: readonly Scenario[]) {
-    const workerData: SearchWorkerData = { change, saved, startedCases: this.#startedCases };
+  constructor(program: string, change: number | null) {
+    const workerData: SearchWorkerData = { change, startedCases: this.#startedCases };
     const options = { eval: true, execArgv: [], resourceLimits: MEMORY };
     this.#worker = new Worker(program, { ...options, workerData });
   }
@@ -103,16 +102,15 @@ class SearchWorker {
   }
 }
 
-/** Searches for a failing case for each mutant. The `saved` scenarios replace the first cases. */
+/** Searches for a failing case for each mutant. */
 export async function* searchMutants(
   mutants: readonly Mutant[],
   casesMax: number,
-  saved: readonly Scenario[] = [],
 ): AsyncGenerator<MutantResult> {
   if (mutants.length === 0) return;
   const program = await bundleWorker(mutants);
   const allCases = Array.from({ length: casesMax }, (_, index) => index);
-  let shared = new SearchWorker(program, null, saved);
+  let shared = new SearchWorker(program, null);
   const runUnmodified = async (cases: readonly number[]): Promise<SearchResponse> => {
     const response = await shared.search({
       change: null,
@@ -127,22 +125,14 @@ export async function* searchMutants(
   };
   try {
     let full: SearchResponse | undefined;
-    for (const [change, { name, signature, knownCase }] of mutants.entries()) {
-      if (shared.isTerminated) shared = new SearchWorker(program, null, saved);
-      if (knownCase !== undefined) {
-        await runUnmodified([knownCase]);
-        const { finding } = await shared.search({ change, cases: [knownCase], wanted: signature });
-        if (finding !== null) {
-          yield { mutant: name, casesMax, reached: 1, found: knownCase + 1, as: finding.as };
-          continue;
-        }
-      }
+    for (const [change, { name }] of mutants.entries()) {
+      if (shared.isTerminated) shared = new SearchWorker(program, null);
       const baseline = (full ??= await runUnmodified(allCases));
       // Module-level constants are evaluated only once, so mutating one requires a new worker.
       const isConstant = baseline.reachedDuringLoad.includes(change);
-      const thread = isConstant ? new SearchWorker(program, change, saved) : shared;
+      const thread = isConstant ? new SearchWorker(program, change) : shared;
       const cases = isConstant ? allCases : (baseline.reachedIn.get(change) ?? []);
-      const { finding } = await thread.search({ change, cases, wanted: signature });
+      const { finding } = await thread.search({ change, cases });
       if (isConstant) await thread.terminate();
       const found = finding === null ? null : finding.index + 1;
       yield { mutant: name, casesMax, reached: cases.length, found, as: finding?.as ?? null };

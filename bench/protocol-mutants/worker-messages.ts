@@ -1,10 +1,6 @@
 // Messages between the benchmark and its search worker. Mutations are identified by number.
 
-import type { Scenario } from '../../src/lab/scenario/scenario.ts';
-
 export interface SearchWorkerData {
-  /** Scenarios that replace the first generated cases. */
-  readonly saved: readonly Scenario[];
   /** The mutation that is active while the worker loads its modules. */
   readonly change: number | null;
   /** A shared count of started cases, which lets the main thread detect a hung worker. */
@@ -15,7 +11,6 @@ export interface SearchRequest {
   /** The mutation to activate, or null for unmodified kvpaxos. */
   readonly change: number | null;
   readonly cases: readonly number[];
-  readonly wanted?: RegExp | undefined;
 }
 
 export interface SearchResponse {
