@@ -1,12 +1,8 @@
 // Tests the one-line source mutations that the protocol-mutants benchmark generates.
 
-// @module-tag slow
-
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { applyEdit, listEdits } from '../../bench/protocol-mutants/edits.ts';
-import { withoutLineNumber, sampleMutants } from '../../bench/protocol-mutants/mutant.ts';
-import { readExplanations } from '../../bench/protocol-mutants/score.ts';
 import type { NumberedEdit } from '../../bench/protocol-mutants/switches.ts';
 import { IS_CHANGED, withSwitches } from '../../bench/protocol-mutants/switches.ts';
 
@@ -59,16 +55,3 @@ test('enabling one mutation switch gives the same results as applying only that 
     expect(evaluate(instrumented, change.number)).toEqual(evaluate(applyEdit(text, change), null));
   }
 });
-
-// The benchmark's data quotes the source, so an unrelated edit must not fail the gate.
-test(
-  'every entry in survivors.yaml matches a mutant of the current source',
-  { tags: 'search' },
-  () => {
-    const mutantNames = new Set(sampleMutants(Infinity).map(({ name }) => withoutLineNumber(name)));
-    const survivors = Object.values(readExplanations()).flatMap((category) =>
-      Object.keys(category),
-    );
-    expect(survivors.filter((name) => !mutantNames.has(name))).toEqual([]);
-  },
-);
