@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { registerModel } from '../../src/index.ts';
 import type { Operation, RegisterInput } from '../../src/index.ts';
 import type { RegisterOutput } from '../../src/models/register.ts';
+import { newLabels } from '../../src/search/labels.ts';
 import { activeLength, fillPlan, newPlan } from '../../src/search/plan.ts';
 import type { Plan } from '../../src/search/plan.ts';
 import { buildTimeline } from '../../src/timeline.ts';
@@ -62,3 +63,13 @@ describe.each([0, 3, 1000])(
     );
   },
 );
+
+it('operations share a label only if both their inputs and their outputs are equal', () => {
+  // With this many outputs, some of them share a bucket of the hash table.
+  const reads = Array.from({ length: 120 }, (_, process): RegisterOperation => {
+    const times = { process, call: 2 * process, return: 2 * process + 1 };
+    return { ...times, input: { kind: 'read' }, output: process % 60 };
+  });
+  const { labelOf } = newLabels(buildPlan(reads).plan, reads);
+  expect([...labelOf]).toEqual(reads.map(({ process }) => process % 60));
+});

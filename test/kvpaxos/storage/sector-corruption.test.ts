@@ -7,7 +7,8 @@ import { describe, expect, test } from 'vitest';
 import { slotAt } from '../../../src/kvpaxos/protocol/ids.ts';
 import type { DiskWrite } from '../../../src/kvpaxos/storage/disk.ts';
 import { SECTOR } from '../../../src/kvpaxos/storage/sectors.ts';
-import { listDiskFiles } from '../../../src/kvpaxos/storage/simulated-image.ts';
+import { recoverImage } from '../../../src/kvpaxos/storage/recover.ts';
+import { buildDiskImage, listDiskFiles } from '../../../src/kvpaxos/storage/simulated-image.ts';
 import { damageSector } from '../../../src/kvpaxos/storage/simulated.ts';
 import type { SectorLocation } from '../../../src/kvpaxos/storage/simulated-contents.ts';
 import { acceptance, batch, IDENTITY, promise, snapshotOf } from './arbitrary.ts';
@@ -107,6 +108,25 @@ describe('sector corruption', () => {
     expect(findings.map(({ kind }) => kind)).toEqual(['restored', 'lost']);
     expect(crashAndRecover(disk).contents.records).toEqual([IDENTITY, promise(7), lost]);
   });
+
+  // The promise is in sectors 4 and 5, and the last write in sectors 6 and 7.
+  test.each([
+    ['the last record that a later write knew to be synced', [4, 5], 'zero', 'missing'],
+    ['the end of the log', [6, 7], 'lose', 'end-lost'],
+  ] as const)(
+    'recovery reports possible data loss without %s, also after another restart',
+    (_, sectors, kind, finding) => {
+      const disk = syncWrites([persist(1, promise(7)), persist(2, acceptance(3))]);
+      const id = disk.stored.segment?.id ?? 0;
+      for (const sector of sectors)
+        damageSector(disk, { area: 'segment', id, sector, corruption: { kind } });
+      expect(crashAndRecover(disk)).toMatchObject({
+        findings: [{ kind: finding }],
+        contents: { isDoubtful: true },
+      });
+      expect(recoverImage(buildDiskImage(disk.stored)).contents.isDoubtful).toBe(true);
+    },
+  );
 
   test('recovery reports possible data loss when both manifest copies are corrupt', () => {
     const disk = syncWrites(LOGS.single ?? []);

@@ -127,3 +127,41 @@ it('a failure that shrinks to a related signature is reported once', async () =>
   ]);
   expect(await examine(findings)).toEqual({ findings: [], others: [] });
 });
+
+it.each([
+  [1, ['large'], ['small']],
+  [2, ['large', 'small'], []],
+])(
+  'with a limit of %i findings, a shrink that meets a second failure gives %j',
+  async (findingsMax, found, other) => {
+    const execute = async (candidate: Scenario): Promise<RunOutcome> => ({
+      ...scriptedOutcome(candidate, true),
+      complaint: {
+        anomaly: candidate.faults.length > 0 ? 'large' : 'small',
+        sentence: '',
+        core: [],
+      },
+    });
+    const { findings, others } = await examineFailure({
+      system: {
+        name: 'fast',
+        capabilities: {},
+        hosts: [],
+        shrinkRunsMax: 30,
+        operations: { simpler: () => [] },
+      },
+      running: { execute },
+      sim: { execute },
+      scenario: scenario([[readAfter(0)]], [crashAt(1)]),
+      signature: 'large',
+      guarantees: ['linearizable'],
+      known: new Map(),
+      findingsMax,
+      signal: new AbortController().signal,
+      shrink: true,
+      onPhase: () => undefined,
+    } as unknown as Failure);
+    expect(findings.map(({ signature }) => signature)).toEqual(found);
+    expect(others.map(({ signature }) => signature)).toEqual(other);
+  },
+);

@@ -13,6 +13,8 @@ import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { shrink } from '../../kvpaxos/store-shrinker.ts';
+import { isRandomLinkFault, weightOf } from '../../../src/lab/shrink/parts.ts';
+import { KVPAXOS_SHRINK_HOOKS } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { runs } from '../../support/runs.ts';
@@ -235,4 +237,54 @@ test('clamps clock drift to the default bound when the clockDriftPerMille settin
     (cluster?.clocksPerMille ?? []).every((drift) => drift !== 0) && cluster !== undefined;
   const { cluster } = await shrinkWhile(wide, allClocksDrift);
   expect(cluster).toEqual({ clocksPerMille: [-50, 50, 20] });
+});
+
+const READ = { afterMs: 0, operation: { kind: 'get', key: 'x' } } as const;
+
+test.each([2, 3, 6, 7])(
+  'a client keeps exactly the %i rounds that its failure needs',
+  async (needed) => {
+    const scenario = { ...EMPTY_SCENARIO, clients: [{ rounds: 8, operations: [READ] }] };
+    const { clients } = await shrinkWhile(
+      scenario,
+      (each) => (each.clients[0]?.rounds ?? 1) >= needed,
+    );
+    expect(clients[0]?.rounds).toBe(needed);
+  },
+);
+
+test('random delivery makes a scenario larger than a few more explicit parts do', () => {
+  const weigh = (faults: Fault[]) => weightOf({ ...EMPTY_SCENARIO, faults }, KVPAXOS_SHRINK_HOOKS);
+  expect(weigh([{ kind: 'drop', perMille: 500, ...period }])).toBeGreaterThan(weigh(FAULTS));
+  expect(weigh([{ kind: 'drop', perMille: 1000, ...period }])).toBeLessThan(weigh(FAULTS));
+});
+
+test('shrinking that stops on a larger scenario returns the smallest that has failed', async () => {
+  const weigh = (each: Scenario) => weightOf(each, KVPAXOS_SHRINK_HOOKS);
+  const weights: number[] = [];
+  const isAtLarger = () => (weights.at(-1) ?? 0) > Math.min(...weights);
+  // The shrinker replaces the random drops with these overrides before it minimizes them.
+  const deviations = Array.from({ length: 10 }, (_, occurrence) => {
+    return {
+      kind: 'drop',
+      from: 'r0',
+      to: 'c0',
+      message: 'reply',
+      about: 'c0/1',
+      occurrence,
+    } as const;
+  });
+  const execute = failsWhile((each) => {
+    const fails = each.overrides.length > 0 || each.faults.some(isRandomLinkFault);
+    if (fails) weights.push(weigh(each));
+    return fails;
+  });
+  const { scenario } = await shrink({
+    scenario: { ...EMPTY_SCENARIO, faults: [{ kind: 'drop', perMille: 500, ...period }] },
+    signature: 'liveness',
+    execute: async (each, options) => ({ ...(await execute(each, options)), deviations }),
+    shouldStop: isAtLarger,
+  });
+  expect(isAtLarger()).toBe(true);
+  expect(weigh(scenario)).toBe(Math.min(...weights));
 });

@@ -142,3 +142,14 @@ it.for<readonly [string, string, (tree: InodeTree, log: Inode, renamed: Inode) =
   tree.cutPower(() => 0, { strict: true });
   expect([...tree.root.entries.keys()].sort()).toEqual([name, 'log']);
 });
+
+it('a later sync does not store the pages of a failed one', () => {
+  const tree = new InodeTree();
+  tree.sync(write(tree, 'a', 'o'));
+  const inode = write(tree, 'a', 'N');
+  inode.content.failSync();
+  tree.sync(inode);
+  expect(String(inode.content.read(0, 1))).toBe('N');
+  tree.cutPower(() => 0);
+  expect(String(inode.content.read(0, 1))).toBe('o');
+});

@@ -58,6 +58,54 @@ describe('process and disk faults', () => {
     expect(results).toEqual(['ENOSPC', null, null]);
   });
 
+  it.each(['write', 'fsync'])('an I/O error fails each %s until the fault ends', async (call) => {
+    const steps: Step[] = [
+      [200, 'writeFiles'],
+      [1000, 'writeFiles'],
+    ];
+    expect((await runAgents(steps, during('io-error', { call }))).results).toEqual(['EIO', null]);
+  });
+
+  it('a node that restarts during a pause stays paused', async () => {
+    const faults = [
+      ...during('pause').faults,
+      ...during('crash', { atMs: 200, forMs: 100 }).faults,
+    ];
+    const { results } = await runAgents(
+      [
+        [0, 'now'],
+        [600, 'now'],
+      ],
+      { faults },
+    );
+    expect(results[1] - results[0]).toBeCloseTo(1100, -2);
+  });
+
+  it('an exception after a graceful restart is a crash', async () => {
+    const { failures } = await runAgents(
+      [
+        [2000, 'throw'],
+        [100, 'pid', 1],
+      ],
+      during('restart'),
+    );
+    expect(failures).toMatchObject([
+      { kind: 'crash', detail: expect.stringContaining('bad term') },
+    ]);
+  });
+
+  it('overlapping clock faults add up', async () => {
+    const faults = [1000, 2000].flatMap((byMs) => during('clock', { byMs }).faults);
+    const { results } = await runAgents(
+      [
+        [200, 'now'],
+        [0, 'now', 1],
+      ],
+      { faults },
+    );
+    expect(results[0] - results[1]).toBeCloseTo(3000, -1.5);
+  });
+
   it('a pause delays the requests and timers of one node', async () => {
     const { results } = await runAgents(
       [
@@ -162,6 +210,7 @@ describe('silent faults', () => {
   it.each([
     ['crash', {}, 'connect', [false, false]],
     ['silent-crash', {}, 'connect', [true, true]],
+    ['power-loss', {}, 'connect', [true, true]],
     ['tear', { silent: true }, 'connect', [true, true]],
     ['silent-crash', {}, 'connect/5000', [true, false]],
   ])(
