@@ -13,7 +13,7 @@ import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { shrink } from '../../kvpaxos/store-shrinker.ts';
-import { isRandomLinkFault, weightOf } from '../../../src/lab/shrink/parts.ts';
+import { weightOf } from '../../../src/lab/shrink/parts.ts';
 import { KVPAXOS_SHRINK_HOOKS } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
@@ -259,32 +259,14 @@ test('random delivery makes a scenario larger than a few more explicit parts do'
   expect(weigh([{ kind: 'drop', perMille: 1000, ...period }])).toBeLessThan(weigh(FAULTS));
 });
 
-test('shrinking that stops on a larger scenario returns the smallest that has failed', async () => {
-  const weigh = (each: Scenario) => weightOf(each, KVPAXOS_SHRINK_HOOKS);
-  const weights: number[] = [];
-  const isAtLarger = () => (weights.at(-1) ?? 0) > Math.min(...weights);
-  // The shrinker replaces the random drops with these overrides before it minimizes them.
-  const deviations = Array.from({ length: 10 }, (_, occurrence) => {
-    return {
-      kind: 'drop',
-      from: 'r0',
-      to: 'c0',
-      message: 'reply',
-      about: 'c0/1',
-      occurrence,
-    } as const;
-  });
-  const execute = failsWhile((each) => {
-    const fails = each.overrides.length > 0 || each.faults.some(isRandomLinkFault);
-    if (fails) weights.push(weigh(each));
-    return fails;
-  });
-  const { scenario } = await shrink({
-    scenario: { ...EMPTY_SCENARIO, faults: [{ kind: 'drop', perMille: 500, ...period }] },
-    signature: 'liveness',
-    execute: async (each, options) => ({ ...(await execute(each, options)), deviations }),
-    shouldStop: isAtLarger,
-  });
-  expect(isAtLarger()).toBe(true);
-  expect(weigh(scenario)).toBe(Math.min(...weights));
+test('the result is the smallest scenario that has failed, even if its pass has moved on', async () => {
+  const noise = { delayMsMax: 5, dropPerMille: 0, duplicatePerMille: 0, syncMsMax: 0 };
+  const scenario = { ...EMPTY_SCENARIO, noise, clients: [{ operations: Array(4).fill(READ) }] };
+  // Only the random walk over nearby scenarios tries another replica, and it counts only parts.
+  const shrunk = await shrinkWhile(
+    scenario,
+    ({ clients: [plan], noise: kept, replicas }) =>
+      replicas === 3 && plan?.operations.length === 4 && (kept !== null || plan.firstReplica === 2),
+  );
+  expect(shrunk.noise).toBeNull();
 });
