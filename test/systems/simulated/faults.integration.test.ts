@@ -90,7 +90,7 @@ describe('process and disk faults', () => {
       during('restart'),
     );
     expect(failures).toMatchObject([
-      { kind: 'crash', detail: expect.stringContaining('bad term') },
+      { kind: 'crash', detail: expect.stringContaining('n0 threw RangeError') },
     ]);
   });
 
