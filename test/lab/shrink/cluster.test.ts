@@ -13,6 +13,8 @@ import { newGenerator } from '../../kvpaxos/plain-cases.ts';
 import { formatScenario, parseScenario } from '../../../src/builtin/formats.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { shrink } from '../../kvpaxos/store-shrinker.ts';
+import { weightOf } from '../../../src/lab/shrink/parts.ts';
+import { KVPAXOS_SHRINK_HOOKS } from '../../../src/kvpaxos/testing/shrink/shrinking.ts';
 import type { Execute } from '../../../src/lab/shrink/state.ts';
 import { FAULT_KINDS } from '../../../src/kvpaxos/testing/faults.ts';
 import { runs } from '../../support/runs.ts';
@@ -235,4 +237,36 @@ test('clamps clock drift to the default bound when the clockDriftPerMille settin
     (cluster?.clocksPerMille ?? []).every((drift) => drift !== 0) && cluster !== undefined;
   const { cluster } = await shrinkWhile(wide, allClocksDrift);
   expect(cluster).toEqual({ clocksPerMille: [-50, 50, 20] });
+});
+
+const READ = { afterMs: 0, operation: { kind: 'get', key: 'x' } } as const;
+
+test.each([2, 3, 6, 7])(
+  'a client keeps exactly the %i rounds that its failure needs',
+  async (needed) => {
+    const scenario = { ...EMPTY_SCENARIO, clients: [{ rounds: 8, operations: [READ] }] };
+    const { clients } = await shrinkWhile(
+      scenario,
+      (each) => (each.clients[0]?.rounds ?? 1) >= needed,
+    );
+    expect(clients[0]?.rounds).toBe(needed);
+  },
+);
+
+test('random delivery makes a scenario larger than a few more explicit parts do', () => {
+  const weigh = (faults: Fault[]) => weightOf({ ...EMPTY_SCENARIO, faults }, KVPAXOS_SHRINK_HOOKS);
+  expect(weigh([{ kind: 'drop', perMille: 500, ...period }])).toBeGreaterThan(weigh(FAULTS));
+  expect(weigh([{ kind: 'drop', perMille: 1000, ...period }])).toBeLessThan(weigh(FAULTS));
+});
+
+test('the result is the smallest scenario that has failed, even if its pass has moved on', async () => {
+  const noise = { delayMsMax: 5, dropPerMille: 0, duplicatePerMille: 0, syncMsMax: 0 };
+  const scenario = { ...EMPTY_SCENARIO, noise, clients: [{ operations: Array(4).fill(READ) }] };
+  // Only the random walk over nearby scenarios tries another replica, and it counts only parts.
+  const shrunk = await shrinkWhile(
+    scenario,
+    ({ clients: [plan], noise: kept, replicas }) =>
+      replicas === 3 && plan?.operations.length === 4 && (kept !== null || plan.firstReplica === 2),
+  );
+  expect(shrunk.noise).toBeNull();
 });
