@@ -105,3 +105,16 @@ describe.each([
     expect(verdicts.holds).toBe(20);
   });
 });
+
+it('the swarm finds the second reconnect, which no case with a single fault has', async () => {
+  const system = { ...feed('broken'), hosts: ['sim'] as const };
+  const { findings } = await runCampaign({
+    system,
+    host: 'sim',
+    casesMax: 1000,
+    findingsMax: 1,
+    shrink: false,
+  });
+  expect(findings[0]?.anomaly).toMatch(/duplicated/);
+  expect(findings[0]?.scenario.provenance?.family).toBe('swarm');
+});
