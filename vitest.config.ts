@@ -29,8 +29,9 @@ const sourceResolution = {
 const SIMULATOR = /^test\/(lab\/(cause|replay)|stored|systems\/(eventual|rules|simulated))\//;
 
 /** Files share processes where they can, because loading the sources takes longer than most tests. */
-function poolOf({ path, is }: TestFile): 'shared' | 'simulator' | 'isolated' {
+function poolOf({ path, suffix, is }: TestFile): 'shared' | 'simulator' | 'isolated' {
   if (is('own-process')) return 'isolated';
+  if (suffix === 'unit') return path.startsWith('test/systems/simulated/') ? 'isolated' : 'shared';
   return SIMULATOR.test(path) ? 'simulator' : 'shared';
 }
 
@@ -56,15 +57,30 @@ function project(
   return { ...sourceResolution, test };
 }
 
-const isIsolatedUnit = ({ path, is }: TestFile): boolean =>
-  is('own-process') || path.startsWith('test/systems/simulated/');
+/** Returns a project for each pool of processes that the files need. */
+const pooled = (
+  name: string,
+  tagsFilter: string,
+  files: readonly TestFile[],
+  settings: InlineConfig = {},
+): TestProjectInlineConfiguration[] =>
+  [...new Set(files.map(poolOf))].map((pool) => {
+    const own = files.filter((file) => poolOf(file) === pool);
+    return project(`${name}-${pool}`, tagsFilter, own, {
+      ...settings,
+      isolate: pool === 'isolated',
+    });
+  });
 
 const gate = TEST_FILES.filter(({ suffix, is }) => suffix !== 'long' && !is('search'));
-const unit = gate.filter(({ suffix }) => suffix === 'unit');
-const fast = unit.filter(({ is }) => !is('slow'));
+const unit = gate.filter(({ suffix, is }) => suffix === 'unit' && !is('slow'));
+const slow = gate.filter(({ suffix, has }) => suffix === 'unit' && has('slow'));
 const integration = gate.filter(({ suffix }) => suffix !== 'unit');
+const conformance = gate.filter(({ has }) => has('conformance'));
+const search = TEST_FILES.filter(({ has }) => has('search') || has('sampled'));
+const long = TEST_FILES.filter(({ suffix }) => suffix === 'long');
 
-const SHARED: InlineConfig = { isolate: false };
+const FRESH_HELPERS: InlineConfig = { setupFiles: [...SETUP_FILES, setupFile('fresh-helpers')] };
 const FULL_SIZE: InlineConfig = {
   testTimeout: 1_800_000,
   execArgv: [LARGE_YOUNG_GENERATION],
@@ -72,47 +88,12 @@ const FULL_SIZE: InlineConfig = {
 };
 
 const projects = [
-  project(
-    'unit',
-    '!slow && !search',
-    fast.filter((file) => !isIsolatedUnit(file)),
-    SHARED,
-  ),
-  project('unit-isolated', '!slow && !search', fast.filter(isIsolatedUnit)),
-  project(
-    'integration-slow',
-    'slow && !search',
-    unit.filter(({ has }) => has('slow')),
-    SHARED,
-  ),
-  ...['shared', 'simulator', 'isolated'].map((pool) =>
-    project(
-      `integration-${pool}`,
-      '!search',
-      integration.filter((file) => poolOf(file) === pool),
-      {
-        isolate: pool === 'isolated',
-        setupFiles: [...SETUP_FILES, setupFile('fresh-helpers')],
-      },
-    ),
-  ),
-  project(
-    'conformance',
-    'conformance && !search',
-    gate.filter(({ has }) => has('conformance')),
-  ),
-  project(
-    'search',
-    'search || sampled',
-    TEST_FILES.filter(({ has }) => has('search') || has('sampled')),
-    FULL_SIZE,
-  ),
-  project(
-    'long',
-    '*',
-    TEST_FILES.filter(({ suffix }) => suffix === 'long'),
-    FULL_SIZE,
-  ),
+  ...pooled('unit', '!slow && !search', unit),
+  ...pooled('integration-slow', 'slow && !search', slow),
+  ...pooled('integration', '!search', integration, FRESH_HELPERS),
+  ...pooled('conformance', 'conformance && !search', conformance, FRESH_HELPERS),
+  project('search', 'search || sampled', search, FULL_SIZE),
+  project('long', '*', long, FULL_SIZE),
 ];
 
 export const config = defineConfig({

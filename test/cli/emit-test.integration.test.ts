@@ -23,7 +23,7 @@ interface Result {
 
 /** Runs Vitest on the files and returns a function that looks up each file's result. */
 function runVitest(...files: string[]): (file: string) => Result | undefined {
-  const argv = ['run', '--project', 'unit', '--reporter=json', ...files];
+  const argv = ['run', '--project', 'unit-shared', '--reporter=json', ...files];
   const program = join(ROOT, 'node_modules/vitest/vitest.mjs');
   const { stdout } = spawnSync(process.execPath, [program, ...argv], {
     cwd: ROOT,
