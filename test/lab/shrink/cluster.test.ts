@@ -260,7 +260,7 @@ test('random delivery makes a scenario larger than a few more explicit parts do'
 });
 
 test('the result is the smallest scenario that has failed, even if its pass has moved on', async () => {
-  const noise = { delayMsMax: 5, dropPerMille: 0, duplicatePerMille: 0, syncMsMax: 0 };
+  const noise = { delayMsMax: 5, dropPerMille: 0, duplicatePerMille: 0, diskMsMax: 0 };
   const scenario = { ...EMPTY_SCENARIO, noise, clients: [{ operations: Array(4).fill(READ) }] };
   // Only the random walk over nearby scenarios tries another replica, and it counts only parts.
   const shrunk = await shrinkWhile(
