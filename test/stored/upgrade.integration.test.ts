@@ -97,6 +97,10 @@ it.for(releasesWith('kvpaxos'))(
     const library = pathToFileURL(join(released, 'dist/kvpaxos/runtime/client/connect.js')).href;
     const old = (await import(library)) as { connect: typeof connect };
     const cluster = await findCluster(endpoints, timeoutMs);
+    // A replica that is still loading has no handler for SIGTERM.
+    const answering = async () =>
+      [...(await cluster.statuses(1000)).values()].filter(Boolean).length;
+    await expect.poll(answering, POLLING).toBe(configs.length);
     const writers = [
       startWriter(await old.connect({ endpoints, timeoutMs }), 'log/released'),
       startWriter(await connect({ endpoints, timeoutMs }), 'log/current'),
