@@ -11,6 +11,7 @@ import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { linlabArgv } from './child-processes.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
@@ -40,11 +41,14 @@ it('exits despite a leaked timer, once a slow reader has consumed all output', a
   expect([code, campaign.cases]).toEqual([0, 4]);
 });
 
-it.each([
-  ['emit', '1'],
-  ['reject', '2'],
-])(
+it.each(
+  sampleOf([
+    ['emit', '1'],
+    ['reject', '2'],
+  ]),
+)(
   'reports a campaign as inconclusive after an uncaught error (error source: %s, workers: %s)',
+  { tags: 'sampled' },
   async (behavior, workers) => {
     const { code, campaign, stderr } = await run(behavior, ['--cases', '4', '--workers', workers]);
     expect([code, campaign.verdicts.linearizable]).toEqual([2, 4]);
@@ -55,7 +59,7 @@ it.each([
   },
 );
 
-it('stops assigning cases to workers after the time limit', async () => {
+it('stops assigning cases to workers after the time limit', { tags: 'search' }, async () => {
   const { campaign } = await run('wait', ['--time', '0.5', '--workers', '2']);
   expect(campaign.cases).toBeLessThanOrEqual(2);
 });

@@ -102,9 +102,13 @@ describe('a default campaign that is interrupted in its second stage', () => {
   });
 });
 
-it('passes with faults that only the first stage supports, and says that the others skip them', async () => {
-  const flags = '--seed 1 --cases 6 --faults transfer --out transfers'.split(' ');
-  const { code, stdout, stderr } = await cli.run('run', ...flags);
-  expect(code, stdout).toBe(0);
-  expect(stderr).toContain('kvpaxos:deployed on live runs without transfer');
-}, 300_000);
+it(
+  'passes with faults that only the first stage supports, and says that the others skip them',
+  { tags: 'search', timeout: 300_000 },
+  async () => {
+    const flags = '--seed 1 --cases 6 --faults transfer --out transfers'.split(' ');
+    const { code, stdout, stderr } = await cli.run('run', ...flags);
+    expect(code, stdout).toBe(0);
+    expect(stderr).toContain('kvpaxos:deployed on live runs without transfer');
+  },
+);

@@ -30,19 +30,23 @@ describe('linlab demo', () => {
     },
   );
 
-  it('passes unmodified kvpaxos over ZeroMQ, catches the mutant and explains its failure, however few cases fit in the time', async () => {
-    const { code, stdout } = await cli.run('demo', '--time', '0.001');
-    expect(stdout).toContain('✓ unmodified kvpaxos passed, and the mutant was caught');
-    expect(stdout).toMatch(/✓ kvpaxos:deployed on sim: .*\n✓ kvpaxos:deployed on live: /);
-    expect(existsSync(join(cli.folder, 'reports/demo/deployed/sim.json'))).toBe(true);
-    expect(stdout).toContain('✗ violation: stale-read (2 operations, 1 fault;');
-    expect(stdout).toContain('reports/demo/report.html');
-    expect(existsSync(join(cli.folder, 'reports/demo/report.html'))).toBe(true);
-    expect(existsSync(join(cli.folder, 'reports/demo/sound/campaign.json'))).toBe(true);
-    const listed = await listCampaigns(join(cli.folder, 'reports'));
-    expect(listed.map(({ name }) => name).sort()).toEqual(['demo', 'demo/sound']);
-    expect(code).toBe(0);
-  });
+  it(
+    'passes unmodified kvpaxos over ZeroMQ, catches the mutant and explains its failure, however few cases fit in the time',
+    { tags: 'search' },
+    async () => {
+      const { code, stdout } = await cli.run('demo', '--time', '0.001');
+      expect(stdout).toContain('✓ unmodified kvpaxos passed, and the mutant was caught');
+      expect(stdout).toMatch(/✓ kvpaxos:deployed on sim: .*\n✓ kvpaxos:deployed on live: /);
+      expect(existsSync(join(cli.folder, 'reports/demo/deployed/sim.json'))).toBe(true);
+      expect(stdout).toContain('✗ violation: stale-read (2 operations, 1 fault;');
+      expect(stdout).toContain('reports/demo/report.html');
+      expect(existsSync(join(cli.folder, 'reports/demo/report.html'))).toBe(true);
+      expect(existsSync(join(cli.folder, 'reports/demo/sound/campaign.json'))).toBe(true);
+      const listed = await listCampaigns(join(cli.folder, 'reports'));
+      expect(listed.map(({ name }) => name).sort()).toEqual(['demo', 'demo/sound']);
+      expect(code).toBe(0);
+    },
+  );
 
   it('exits with code 130 when interrupted', async () => {
     const overrides = { listenForInterrupt: (): AbortSignal => AbortSignal.abort() };

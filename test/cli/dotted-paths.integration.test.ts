@@ -17,22 +17,26 @@ const systemModule = (name: string): string =>
   `import { findSystem } from '${join(ROOT, 'src/index.ts')}';
 export const system = { ...findSystem('${name}'), name: 'custom' };`;
 
-it.skipIf(missing('git'))('bisect accepts the module ..x.ts but rejects ../x.ts', async () => {
-  const { folder, write, commit, clear } = newRepository();
-  onTestFinished(clear);
-  write('..x.ts', systemModule('kvpaxos'));
-  const good = commit('correct');
-  write('..x.ts', systemModule('kvpaxos:no-dedup'));
-  const bad = commit('broken');
-  const argv = ['bisect', SCENARIO, '--good', good, '--json', '--system'];
-  const bisect = (system: string) =>
-    cli.runWith({ cwd: folder, env: process.env }, ...argv, system);
+it.skipIf(missing('git'))(
+  'bisect accepts the module ..x.ts but rejects ../x.ts',
+  { tags: 'search' },
+  async () => {
+    const { folder, write, commit, clear } = newRepository();
+    onTestFinished(clear);
+    write('..x.ts', systemModule('kvpaxos'));
+    const good = commit('correct');
+    write('..x.ts', systemModule('kvpaxos:no-dedup'));
+    const bad = commit('broken');
+    const argv = ['bisect', SCENARIO, '--good', good, '--json', '--system'];
+    const bisect = (system: string) =>
+      cli.runWith({ cwd: folder, env: process.env }, ...argv, system);
 
-  const { code, stdout } = await bisect('./..x.ts');
-  expect(code, stdout).toBe(0);
-  expect(parseBisect(stdout, 'stdout').first?.commit).toBe(bad);
-  expect((await bisect('../x.ts')).stdout).toContain('is not in the repository');
-});
+    const { code, stdout } = await bisect('./..x.ts');
+    expect(code, stdout).toBe(0);
+    expect(parseBisect(stdout, 'stdout').first?.commit).toBe(bad);
+    expect((await bisect('../x.ts')).stdout).toContain('is not in the repository');
+  },
+);
 
 it('--emit-test imports a module whose name starts with a dot by a relative path', async () => {
   cli.write('.system.ts', systemModule('kvpaxos:no-dedup'));

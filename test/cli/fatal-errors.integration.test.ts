@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { spawnLinlab, until } from './child-processes.ts';
 import { createCliHarness } from './cli-harness.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const SYSTEM = ['--system', join(import.meta.dirname, 'fixtures/fatal-system.ts')];
 const RUN = ['run', ...SYSTEM, '--seed', '1', '--cases', '5', '--out', 'out'];
@@ -36,14 +37,17 @@ function project() {
 }
 
 describe('a fatal error', () => {
-  it.each([
-    ['exit-in-invariant', 'sim', '2', 0, /called process.exit\(0\) at .*fatal-system.ts/],
-    ['exit-in-reset', 'live', '1', 1, /called process.exit\(0\) at .*reset/],
-    ['loop', 'live', '1', 0, /loops forever in perform \(.*fatal-system.ts:\d+\)/],
-    ['loops', 'live', '1', 0, /loops forever in spin/],
-    ['leak', 'sim', '1', 0, /ran out of memory.*--max-old-space-size/],
-  ])(
+  it.each(
+    sampleOf([
+      ['exit-in-invariant', 'sim', '2', 0, /called process.exit\(0\) at .*fatal-system.ts/],
+      ['exit-in-reset', 'live', '1', 1, /called process.exit\(0\) at .*reset/],
+      ['loop', 'live', '1', 0, /loops forever in perform \(.*fatal-system.ts:\d+\)/],
+      ['loops', 'live', '1', 0, /loops forever in spin/],
+      ['leak', 'sim', '1', 0, /ran out of memory.*--max-old-space-size/],
+    ]),
+  )(
     'from %s on %s with %s workers ends the campaign with a named case and a report',
+    { tags: 'sampled' },
     async (mistake, host, workers, firstCase, message) => {
       const { run, has, campaign } = project();
       const { code, text } = await run(mistake, ...RUN, '--host', host, '--workers', workers);
@@ -56,8 +60,9 @@ describe('a fatal error', () => {
     },
   );
 
-  it.each(['exit-when-shrinking', 'exit-when-confirming'])(
+  it.each(sampleOf(['exit-when-shrinking', 'exit-when-confirming']))(
     'from %s is named beside the finding',
+    { tags: 'sampled' },
     async (mistake) => {
       const { run, has, campaign } = project();
       const brief = mistake.endsWith('confirming') ? ['--no-shrink'] : [];
@@ -78,7 +83,7 @@ describe('a fatal error', () => {
   });
 });
 
-it('a campaign that was killed in its first shrink resumes', async () => {
+it('a campaign that was killed in its first shrink resumes', { tags: 'search' }, async () => {
   const { run, campaign } = project();
   expect((await run('killed-when-shrinking', ...RUN, '--findings', '1')).code).toBeNull();
   const { code, text } = await run('none', 'run', '--resume', 'out');

@@ -49,14 +49,18 @@ describe('a mutant whose leader serves reads without a quorum', () => {
     expect(parseJsonOutput(result)).toMatchObject(verdict);
   });
 
-  it('shrink preserves the violated guarantee and saves it as the expected result', async () => {
-    const out = ['--out', 'small.json'];
-    expect((await cli.run('shrink', file, ...READ_YOUR_WRITES, ...out, '--json')).code).toBe(1);
-    const { expected } = parseScenario(cli.read('small.json'), 'small.json');
-    const signature = 'guarantee:read-your-writes';
-    expect(expected).toMatchObject({ signature, guarantees: ['read-your-writes'] });
-    expect((await cli.run('replay', 'small.json', '--expected')).code).toBe(0);
-  });
+  it(
+    'shrink preserves the violated guarantee and saves it as the expected result',
+    { tags: 'search' },
+    async () => {
+      const out = ['--out', 'small.json'];
+      expect((await cli.run('shrink', file, ...READ_YOUR_WRITES, ...out, '--json')).code).toBe(1);
+      const { expected } = parseScenario(cli.read('small.json'), 'small.json');
+      const signature = 'guarantee:read-your-writes';
+      expect(expected).toMatchObject({ signature, guarantees: ['read-your-writes'] });
+      expect((await cli.run('replay', 'small.json', '--expected')).code).toBe(0);
+    },
+  );
 });
 
 describe('run --guarantee', () => {

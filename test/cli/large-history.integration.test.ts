@@ -28,7 +28,7 @@ const read = (output: string): string =>
 const history = (last: string): string =>
   `{"format":"linlab/history@1","events":[${`${read('null')},${PADDING}\n`.repeat(999)}${read(last)}]}`;
 
-it("checks linlab's format and the format of another tool", () => {
+it("checks linlab's format and the format of another tool", { tags: 'search' }, () => {
   const violation = { status: 1, operations: 1000, conflict: [1998] };
   expect(run(history('"a"'), ['recheck'])).toMatchObject(violation);
   const rows = Array.from(
@@ -41,7 +41,7 @@ it("checks linlab's format and the format of another tool", () => {
   ).toMatchObject(violation);
 });
 
-it('names the last line if it is cut off or invalid', () => {
+it('names the last line if it is cut off or invalid', { tags: 'search' }, () => {
   for (const text of [history('"a"').slice(0, -4), history('7')])
     expect(run(text)).toMatchObject({ status: 254, where: 'standard input:1000:116' });
 });

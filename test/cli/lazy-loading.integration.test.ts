@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import { sourceFlags } from '../../src/runner/workers/source-flags.ts';
 import { ROOT } from './child-processes.ts';
+import { sampleOf } from '../support/runs.ts';
 
 interface Coverage {
   readonly result: readonly { readonly url: string }[];
@@ -43,14 +44,20 @@ function packageNamesOf(modules: readonly string[]): string[] {
   return [...packages].filter((name) => name !== 'tsx' && name !== 'esbuild').sort();
 }
 
-it.each([
-  ['linlab', ['@bomb.sh/tab', 'commander', 'picocolors']],
-  ['kvpaxos', ['commander', 'picocolors']],
-])('%s --version loads only the packages needed to parse arguments', (name, packages) => {
-  const program = `src/cli/${name}.ts`;
-  const modules = listLoadedModules(program, '--version');
-  expect(modules).toContain(program);
-  expect(packageNamesOf(modules)).toEqual(packages);
-  expect(modules.filter((path) => path.startsWith('src/cli/commands/'))).toEqual([]);
-  expect(modules).not.toContain('checker/src/index.ts');
-});
+it.each(
+  sampleOf([
+    ['linlab', ['@bomb.sh/tab', 'commander', 'picocolors']],
+    ['kvpaxos', ['commander', 'picocolors']],
+  ]),
+)(
+  '%s --version loads only the packages needed to parse arguments',
+  { tags: 'sampled' },
+  (name, packages) => {
+    const program = `src/cli/${name}.ts`;
+    const modules = listLoadedModules(program, '--version');
+    expect(modules).toContain(program);
+    expect(packageNamesOf(modules)).toEqual(packages);
+    expect(modules.filter((path) => path.startsWith('src/cli/commands/'))).toEqual([]);
+    expect(modules).not.toContain('checker/src/index.ts');
+  },
+);

@@ -31,7 +31,7 @@ async function runCampaign(workers: number) {
 
 it.skipIf(missing('proc'))(
   'executes the same cases with two workers as with one',
-  { tags: 'slow' },
+  { tags: 'search' },
   async () => {
     const baseline = await runCampaign(1);
     expect(baseline).toMatchObject({ code: 0, verdicts: { linearizable: 12 } });

@@ -78,35 +78,39 @@ describe('mutant summary', () => {
 });
 
 describe('mutation benchmark command', () => {
-  it('measures each mutant, saves the results and accepts them as a baseline', async () => {
-    const argv = [
-      'mutants',
-      '--mutants',
-      `minority-quorum,${SAVED_FAILURE}`,
-      '--trials',
-      '2',
-      '--cases',
-      '300',
-    ];
-    const result = await cli.run(...argv, '--out', 'zoo.json');
-    expect(result.code).toBe(0);
-    expect(result.stdout).toMatch(/^minority-quorum +\w+ +2\/2 /m);
-    expect(result.stderr).toContain('1 of 2: minority-quorum');
-    const benchmark = parseMutationBenchmark(cli.read('zoo.json'), 'zoo.json');
-    expect(benchmark.rows.map(({ trials }) => trials)).toEqual([2, 2]);
-    expect(benchmark.rows[0]).toMatchObject({ failOnSound: 0, censored: 0 });
-    const baselineResult = await cli.run(
-      ...argv.with(2, 'minority-quorum'),
-      '--baseline',
-      'zoo.json',
-      '--json',
-    );
-    expect(baselineResult.code).toBe(0);
-    const counts = parseMutationBenchmark(baselineResult.stdout, 'stdout').rows.map(
-      ({ cases }) => cases,
-    );
-    expect(counts).toEqual([benchmark.rows[0]?.cases]);
-  });
+  it(
+    'measures each mutant, saves the results and accepts them as a baseline',
+    { tags: 'search' },
+    async () => {
+      const argv = [
+        'mutants',
+        '--mutants',
+        `minority-quorum,${SAVED_FAILURE}`,
+        '--trials',
+        '2',
+        '--cases',
+        '300',
+      ];
+      const result = await cli.run(...argv, '--out', 'zoo.json');
+      expect(result.code).toBe(0);
+      expect(result.stdout).toMatch(/^minority-quorum +\w+ +2\/2 /m);
+      expect(result.stderr).toContain('1 of 2: minority-quorum');
+      const benchmark = parseMutationBenchmark(cli.read('zoo.json'), 'zoo.json');
+      expect(benchmark.rows.map(({ trials }) => trials)).toEqual([2, 2]);
+      expect(benchmark.rows[0]).toMatchObject({ failOnSound: 0, censored: 0 });
+      const baselineResult = await cli.run(
+        ...argv.with(2, 'minority-quorum'),
+        '--baseline',
+        'zoo.json',
+        '--json',
+      );
+      expect(baselineResult.code).toBe(0);
+      const counts = parseMutationBenchmark(baselineResult.stdout, 'stdout').rows.map(
+        ({ cases }) => cases,
+      );
+      expect(counts).toEqual([benchmark.rows[0]?.cases]);
+    },
+  );
 
   it('reports a missed mutant as a regression only if enough cases were run', async () => {
     const argv = ['mutants', '--mutants', 'rounds-start-anew', '--trials', '1'];

@@ -11,6 +11,7 @@ import { missing } from '../support/prerequisites.ts';
 import { ROOT } from './child-processes.ts';
 import { createCliHarness } from './cli-harness.ts';
 import { startRedis } from './queue/redis.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const cli = createCliHarness();
 afterAll(cli.clear);
@@ -135,7 +136,7 @@ describe.skipIf(missing('redis'))('every output shows the same verdict', () => {
         expect(/[ :]-7\b/.test(cli.read(`${out}/${file}`)), file).toBe(sign === '✗');
     }
 
-    it.each(Object.entries(MODES))('%s', expectAgreement);
+    it.each(sampleOf(Object.entries(MODES)))('%s', { tags: 'sampled' }, expectAgreement);
 
     // The Redis worker sends every outcome through the same worker processes.
     it('workers', name === 'violation' ? {} : { tags: 'search' }, () =>

@@ -69,7 +69,7 @@ describe.skipIf(missing('proc'))('run --workers', () => {
     expect((parallelOutput as CampaignOutput).findings.length).toBeGreaterThan(0);
   });
 
-  it('counts every case exactly once when workers are killed', async () => {
+  it('counts every case exactly once when workers are killed', { tags: 'search' }, async () => {
     const campaign = [...CAMPAIGN, '--cases', String(runs(120, 40))];
     const argv = [...campaign, '--workers', '2', '--out', 'killed'];
     const coordinator = spawnLinlab(cli.folder, ...argv);

@@ -108,7 +108,7 @@ describe.skipIf(missing('bash'))('the linlab process', () => {
     expect((await linlab('rnu')).code).toBe(254);
   });
 
-  it('runs directly from the TypeScript sources', async () => {
+  it('runs directly from the TypeScript sources', { tags: 'search' }, async () => {
     const argv = ['run', '--host', 'sim', '--seed', '2', '--cases', '2', '--out', 'sources'];
     const { code, stdout } = await waitForExit(start(linlabFromSources(...argv)));
     expect(code).toBe(0);

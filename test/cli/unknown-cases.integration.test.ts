@@ -137,7 +137,7 @@ describe('reproducibility of undecided cases', () => {
     );
   });
 
-  it('saves the same undecided cases when shards are merged', async () => {
+  it('saves the same undecided cases when shards are merged', { tags: 'search' }, async () => {
     for (const shard of ['1/2', '2/2']) {
       await cli.run(...CAMPAIGN, '--shard', shard, '--out', `part-${shard.slice(0, 1)}`);
     }
@@ -149,38 +149,42 @@ describe('reproducibility of undecided cases', () => {
     );
   });
 
-  it('saves the same undecided cases when resumed after an interrupt or a kill', async () => {
-    const stop = new AbortController();
-    const stderr = cli.sink((text) => {
-      if (text.includes('unknown verdict')) stop.abort();
-    });
-    const interrupt = { listenForInterrupt: () => stop.signal, stderr };
-    const interruptedResult = await cli.runWith(
-      interrupt,
-      ...CAMPAIGN,
-      ...ONE_WORKER,
-      '--out',
-      'cut',
-    );
-    expect(interruptedResult.code).toBe(130);
-    expect(outputOf(interruptedResult).unknowns?.length).toBeGreaterThan(0);
-    expect(outputOf(interruptedResult).unknowns?.length).toBeLessThan(SAVED_CASES_MAX);
-    const resumeResult = await cli.run('run', '--resume', 'cut', '--json');
-    expect(normalizedOutputOf(resumeResult)).toEqual(normalizeCampaign(expected));
+  it(
+    'saves the same undecided cases when resumed after an interrupt or a kill',
+    { tags: 'search' },
+    async () => {
+      const stop = new AbortController();
+      const stderr = cli.sink((text) => {
+        if (text.includes('unknown verdict')) stop.abort();
+      });
+      const interrupt = { listenForInterrupt: () => stop.signal, stderr };
+      const interruptedResult = await cli.runWith(
+        interrupt,
+        ...CAMPAIGN,
+        ...ONE_WORKER,
+        '--out',
+        'cut',
+      );
+      expect(interruptedResult.code).toBe(130);
+      expect(outputOf(interruptedResult).unknowns?.length).toBeGreaterThan(0);
+      expect(outputOf(interruptedResult).unknowns?.length).toBeLessThan(SAVED_CASES_MAX);
+      const resumeResult = await cli.run('run', '--resume', 'cut', '--json');
+      expect(normalizedOutputOf(resumeResult)).toEqual(normalizeCampaign(expected));
 
-    const child = spawnLinlab(cli.folder, ...CAMPAIGN, ...ONE_WORKER, '--out', 'killed');
-    const progress = 'killed/progress.json';
-    const hasSavedCase = (): boolean =>
-      existsSync(absolutePath(progress)) && cli.read(progress).includes('"unknowns":[{');
-    await until(() => hasSavedCase() || !child.isRunning());
-    child.kill('SIGKILL');
-    await child.ended;
-    expect(existsSync(absolutePath('killed/campaign.json'))).toBe(false);
-    expect(await renderCampaignPage('killed')).toMatch(
-      /The campaign process exited.*id="unknowns"/s,
-    );
-    const resumedAfterKill = await cli.run('run', '--resume', 'killed', '--json');
-    expect(normalizedOutputOf(resumedAfterKill)).toEqual(normalizeCampaign(expected));
-    expect(readdirSync(absolutePath('killed/unknown'))).toHaveLength(SAVED_CASES_MAX);
-  });
+      const child = spawnLinlab(cli.folder, ...CAMPAIGN, ...ONE_WORKER, '--out', 'killed');
+      const progress = 'killed/progress.json';
+      const hasSavedCase = (): boolean =>
+        existsSync(absolutePath(progress)) && cli.read(progress).includes('"unknowns":[{');
+      await until(() => hasSavedCase() || !child.isRunning());
+      child.kill('SIGKILL');
+      await child.ended;
+      expect(existsSync(absolutePath('killed/campaign.json'))).toBe(false);
+      expect(await renderCampaignPage('killed')).toMatch(
+        /The campaign process exited.*id="unknowns"/s,
+      );
+      const resumedAfterKill = await cli.run('run', '--resume', 'killed', '--json');
+      expect(normalizedOutputOf(resumedAfterKill)).toEqual(normalizeCampaign(expected));
+      expect(readdirSync(absolutePath('killed/unknown'))).toHaveLength(SAVED_CASES_MAX);
+    },
+  );
 });

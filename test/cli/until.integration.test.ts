@@ -66,7 +66,7 @@ describe('--until plateau', () => {
   const PLATEAU = ['--system', SHORT_CASES, '--until', 'plateau:25'];
   const PERCENTAGE = ['--system', SHORT_CASES, '--until', 'plateau:8%,5000cases'];
 
-  it('stops at the same case with two workers as with one', async () => {
+  it('stops at the same case with two workers as with one', { tags: 'search' }, async () => {
     const baseline = await runCampaign('alone', ...PLATEAU, '--workers', '1');
     const parallelOutput = await runCampaign('shared', ...PLATEAU, '--workers', '2');
     expect(normalizeCampaign(parallelOutput)).toEqual(normalizeCampaign(baseline));
@@ -87,16 +87,25 @@ describe('--until plateau', () => {
     expect(existsSync(join(cli.folder, 'cut/progress.json'))).toBe(false);
   });
 
-  it('stops when the probability of new coverage falls below the given percentage', async () => {
-    const { ended, cases, discovery } = await runCampaign('flat', ...PERCENTAGE, '--workers', '1');
-    if (ended?.kind !== 'plateau') expect.fail('expected the campaign to stop at a plateau');
-    expect(ended.chance).toBeLessThan(0.08);
-    expect(cases % 256).toBe(0);
-    expect(discovery?.states?.chance).toBeLessThan(0.08);
-    expect(cli.read('flat/report.html')).toMatch(
-      /the probability of new coverage in the next case fell to [\d.]+ %/,
-    );
-  });
+  it(
+    'stops when the probability of new coverage falls below the given percentage',
+    { tags: 'search' },
+    async () => {
+      const { ended, cases, discovery } = await runCampaign(
+        'flat',
+        ...PERCENTAGE,
+        '--workers',
+        '1',
+      );
+      if (ended?.kind !== 'plateau') expect.fail('expected the campaign to stop at a plateau');
+      expect(ended.chance).toBeLessThan(0.08);
+      expect(cases % 256).toBe(0);
+      expect(discovery?.states?.chance).toBeLessThan(0.08);
+      expect(cli.read('flat/report.html')).toMatch(
+        /the probability of new coverage in the next case fell to [\d.]+ %/,
+      );
+    },
+  );
 
   it('reaches a percentage at the same case with two workers', { tags: 'search' }, async () => {
     const baseline = await runCampaign('flat-alone', ...PERCENTAGE, '--workers', '1');
@@ -104,16 +113,20 @@ describe('--until plateau', () => {
     expect(normalizeCampaign(parallelOutput)).toEqual(normalizeCampaign(baseline));
   });
 
-  it('continues while there are too few cases to show that the probability of new coverage is below 1%', async () => {
-    const output = await runCampaign(
-      'early',
-      '--system',
-      SHORT_CASES,
-      '--until',
-      'plateau:1%,300cases',
-    );
-    expect(output.ended).toEqual({ kind: 'cases' });
-  });
+  it(
+    'continues while there are too few cases to show that the probability of new coverage is below 1%',
+    { tags: 'search' },
+    async () => {
+      const output = await runCampaign(
+        'early',
+        '--system',
+        SHORT_CASES,
+        '--until',
+        'plateau:1%,300cases',
+      );
+      expect(output.ended).toEqual({ kind: 'cases' });
+    },
+  );
 
   it('rejects a plateau condition with --shard', async () => {
     const result = await cli.run(...SIM, '--until', 'plateau:5', '--shard', '1/2');

@@ -64,7 +64,7 @@ describe.skipIf(missing('proc'))('live.json', () => {
     expect(campaignStatus(join(cli.folder, 'short')).kind).toBe('ended');
   });
 
-  it('the coordinator of a Redis campaign writes live.json', async () => {
+  it('the coordinator of a Redis campaign writes live.json', { tags: 'search' }, async () => {
     const redis = await startRedis();
     try {
       const backendFlags = ['--cases', '30', '--backend', redis.url, '--out', 'queued', '--json'];

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runs } from '../support/runs.ts';
+import { runs, sampleOf } from '../support/runs.ts';
 import { formatRun } from '../../src/schemas/run.ts';
 import { narrateRun } from '../../src/builtin/reports.ts';
 import { parseRun } from '../../src/builtin/formats.ts';
@@ -39,24 +39,26 @@ test('unmodified kvpaxos passes generated cases', () => {
   expect(failed).toEqual([]);
 });
 
-test.each([
-  '"list-entries"',
-  '"resume":true',
-  '"ttlMs":0',
-  '"__proto__":',
-  '\\ud800',
-  '"disconnects":true',
-  '"gathersReads":true',
-  '"clockOffsetsMs"',
-  '"quotaBytes"',
-  '"abortAfterMs":0}',
-  '"abortBy":"close"',
-  '"afterMs":6000',
-  '"replicas":1,',
-  '"replicas":2,',
-  '"replicas":4,',
-  '"replicas":5,',
-])('cases with %s are generated, and their runs survive saving and can be described', (feature) => {
+test.each(
+  sampleOf([
+    '"list-entries"',
+    '"resume":true',
+    '"ttlMs":0',
+    '"__proto__":',
+    '\\ud800',
+    '"disconnects":true',
+    '"gathersReads":true',
+    '"clockOffsetsMs"',
+    '"quotaBytes"',
+    '"abortAfterMs":0}',
+    '"abortBy":"close"',
+    '"afterMs":6000',
+    '"replicas":1,',
+    '"replicas":2,',
+    '"replicas":4,',
+    '"replicas":5,',
+  ]),
+)('cases with %s are generated, and their runs survive saving and can be described', (feature) => {
   const matching = scenarios.filter(
     (_, index) => texts[index]?.includes(feature) && texts[index].length < 1e5,
   );
@@ -93,7 +95,7 @@ test('generated operations have keys, values and commits of exactly the largest 
   expect(reached).toEqual(new Set(['key', 'value', 'commit']));
 });
 
-test.each(['unobserved-writes', 'idle-watch', 'empty-commit'])(
+test.each(sampleOf(['unobserved-writes', 'idle-watch', 'empty-commit']))(
   'the checker accepts a run of the correct store that is hard to search: %s',
   (name) => {
     const file = join(import.meta.dirname, `testing/history/fixtures/${name}.json`);

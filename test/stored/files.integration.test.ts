@@ -60,7 +60,7 @@ describe.each(RELEASES)('files written by release %s', (release) => {
     });
   });
 
-  it('resumes a killed campaign that a rerun has moved', async () => {
+  it('resumes a killed campaign that a rerun has moved', { tags: 'search' }, async () => {
     const out = unpack(release, 'killed', join(cli.folder, 'rerun'));
     await run('run', '--host', 'sim', '--cases', '1', '--workers', '1', '--out', out);
     const moved = join(out, 'previous/1');

@@ -9,7 +9,7 @@ export function runs(count: number, min = 0): number {
 }
 
 /** Returns an evenly spread sample of a list whose items all exercise the same behavior. */
-export const sampleOf = <T>(items: readonly T[]): T[] =>
+export const sampleOf = <const T>(items: readonly T[]): T[] =>
   items.filter((_, index) => runs(index + 1) > runs(index));
 
 /** Returns the items only in the search tier. Use it for the larger sizes of a test. */

@@ -1,5 +1,7 @@
 // Tests the tool that measures the store's branch coverage.
 
+// @module-tag search
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -274,13 +274,17 @@ describe('porcupine-ts check', () => {
     ]);
   });
 
-  it('runs from the TypeScript sources and prefixes each verdict with its file name', async () => {
-    const names = [writeFixture('good.jsonl', GOOD), writeFixture('bad.jsonl', BAD)];
-    const { code, stdout } = await run(['check', ...names], { fromSources: true });
-    expect(code).toBe(1);
-    expect(stdout).toContain(`${names[0] ?? ''}: linearizable`);
-    expect(stdout).toContain(`${names[1] ?? ''}: not linearizable`);
-  });
+  it(
+    'runs from the TypeScript sources and prefixes each verdict with its file name',
+    { tags: 'search' },
+    async () => {
+      const names = [writeFixture('good.jsonl', GOOD), writeFixture('bad.jsonl', BAD)];
+      const { code, stdout } = await run(['check', ...names], { fromSources: true });
+      expect(code).toBe(1);
+      expect(stdout).toContain(`${names[0] ?? ''}: linearizable`);
+      expect(stdout).toContain(`${names[1] ?? ''}: not linearizable`);
+    },
+  );
 
   it('--html writes a page and creates missing directories', async () => {
     const page = join(directory, 'pages/today/page.html');

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
 import { parseJsonOutput, run } from '../../../test/support/checker-cli.ts';
-import { deepOnly } from '../../../test/support/runs.ts';
+import { deepOnly, sampleOf } from '../../../test/support/runs.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'large-input-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -72,7 +72,7 @@ const FORMATS: [name: string, line: number, generate: () => string][] = [
   ],
 ];
 
-it.each(FORMATS)('checks %s', async (_, line, generate) => {
+it.each(sampleOf(FORMATS))('checks %s', async (_, line, generate) => {
   writeFileSync(FILE, generate());
   await expectViolation(FILE, line);
 });
@@ -98,11 +98,13 @@ it('checks the client file of an etcd report', async () => {
   });
 });
 
-it.each([
-  [['check'], 2, { verdict: 'unknown', cause: 'memory' }],
-  [['check', '--isolation', 'serializable'], 2, { verdict: 'unknown', cause: 'memory' }],
-  [['convert', '--to', 'lin-hist'], 255, { code: 'memory' }],
-])('reports exhausted memory in %j', async (args, code, output) => {
+it.each(
+  sampleOf([
+    [['check'], 2, { verdict: 'unknown', cause: 'memory' }],
+    [['check', '--isolation', 'serializable'], 2, { verdict: 'unknown', cause: 'memory' }],
+    [['convert', '--to', 'lin-hist'], 255, { code: 'memory' }],
+  ]),
+)('reports exhausted memory in %j', async (args, code, output) => {
   writeFileSync(FILE, `[${toJson('invoke', 'write', `[${'{},'.repeat(2_000_000)}1]`)}]`);
   const result = await run([...args, FILE, '--json'], HEAP);
   expect([result.code, result.stderr, parseJsonOutput(result)]).toMatchObject([code, '', output]);

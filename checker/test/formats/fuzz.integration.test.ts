@@ -16,6 +16,7 @@ import type { FormatName } from '../../src/formats/history-file.ts';
 import type { ReadOptions } from '../../src/formats/index.ts';
 import { checkOperations, HistoryError } from '../../src/index.ts';
 import { recordedDir, recordedText } from '../recorded.ts';
+import { sampleOf } from '../../../test/support/runs.ts';
 
 const SAMPLES: Readonly<Record<FormatName, string>> = {
   'jepsen-edn': `; two writes
@@ -147,7 +148,7 @@ function fuzzSample(sample: string, base: ReadOptions, numRuns: number): Record<
 }
 
 describe('fuzzed input', () => {
-  it.each(FORMATS)('the %s reader does not crash on mutated samples', (format) => {
+  it.each(sampleOf(FORMATS))('the %s reader does not crash on mutated samples', (format) => {
     expect(tryCheck(SAMPLES[format], {})).toBe('read');
     const { read = 0, refused = 0 } = fuzzSample(SAMPLES[format], { format }, 700);
     expect(read).toBeGreaterThan(10);

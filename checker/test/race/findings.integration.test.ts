@@ -126,7 +126,7 @@ describe('a search with several bugs', () => {
 });
 
 describe('accepted findings', () => {
-  it('pass with other seeds, in a summary of two lines', async () => {
+  it('pass with other seeds, in a summary of two lines', { tags: 'search' }, async () => {
     await accept();
     for (let seed = 2; seed < 4; seed++) {
       printed = '';

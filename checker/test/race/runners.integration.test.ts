@@ -11,7 +11,7 @@ import { afterAll, expect, it } from 'vitest';
 const directory = mkdtempSync(join(tmpdir(), 'race-runners-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-it('node:test reports a race as a test failure', async () => {
+it('node:test reports a race as a test failure', { tags: 'search' }, async () => {
   const outfile = join(directory, 'races.test.mjs');
   await build({
     entryPoints: [fileURLToPath(new URL('fixtures/node-test.ts', import.meta.url))],

@@ -41,7 +41,7 @@ it('stops reading a stream at the first chunk that exceeds the limit', async () 
   expect(chunksRead).toBe(TOO_MANY);
 });
 
-it('rejects a small gzip file whose content exceeds the limit', () => {
+it('rejects a small gzip file whose content exceeds the limit', { tags: 'search' }, () => {
   const compressed = Buffer.concat(Array<Buffer>(TOO_MANY).fill(gzipSync(CHUNK)));
   expect(compressed.length).toBeLessThan(TEXT_MAX / 500);
   expect(() => decodeText(compressed)).toThrow(`after decompression, the input is ${TOO_LARGE}`);

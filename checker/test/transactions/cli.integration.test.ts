@@ -70,32 +70,36 @@ it('prints what it ignored, and exits with 2 if the search reaches its limit', a
   expect(stdout).toMatch(/unknown: .*step limit[^]*1 event of the non-client process :nemesis/);
 });
 
-it('reads a file larger than the heap, whether it is plain, compressed, piped or cut off', async () => {
-  const file = join(directory, 'large');
-  const lines = Array.from(
-    { length: 4000 },
-    (_, id) =>
-      `{:type :ok :value [[:append "a long name of key ${id}" 1]] :log "${'x'.repeat(12_000)}"}\n`,
-  );
-  const text = `${lines.join('')}{:type :ok :value [[:r 0 [0]]]}`;
-  for (const [name, input, exitCode, output] of [
-    [file, text, 1, 'T1 (line 4001)'],
-    [file, gzipSync(text), 1, 'T1 (line 4001)'],
-    ['-', text, 1, 'T1 (line 4001)'],
-    [file, text.slice(0, -1), 254, 'large:4001:1: unclosed'],
-    ['-', gzipSync(WRITE_SKEW).subarray(0, -9), 254, 'truncated'],
-    [
-      '-',
-      Buffer.concat([gzipSync(WRITE_SKEW), Buffer.of(0), gzipSync('{}')]),
-      254,
-      'more data follows',
-    ],
-  ] as const) {
-    if (name === file) writeFileSync(file, input);
-    const { code, stdout, stderr } = await run(['check', name, '--isolation', 'serializable'], {
-      input,
-      heapMegabytes: 32,
-    });
-    expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining(output)]);
-  }
-});
+it(
+  'reads a file larger than the heap, whether it is plain, compressed, piped or cut off',
+  { tags: 'search' },
+  async () => {
+    const file = join(directory, 'large');
+    const lines = Array.from(
+      { length: 4000 },
+      (_, id) =>
+        `{:type :ok :value [[:append "a long name of key ${id}" 1]] :log "${'x'.repeat(12_000)}"}\n`,
+    );
+    const text = `${lines.join('')}{:type :ok :value [[:r 0 [0]]]}`;
+    for (const [name, input, exitCode, output] of [
+      [file, text, 1, 'T1 (line 4001)'],
+      [file, gzipSync(text), 1, 'T1 (line 4001)'],
+      ['-', text, 1, 'T1 (line 4001)'],
+      [file, text.slice(0, -1), 254, 'large:4001:1: unclosed'],
+      ['-', gzipSync(WRITE_SKEW).subarray(0, -9), 254, 'truncated'],
+      [
+        '-',
+        Buffer.concat([gzipSync(WRITE_SKEW), Buffer.of(0), gzipSync('{}')]),
+        254,
+        'more data follows',
+      ],
+    ] as const) {
+      if (name === file) writeFileSync(file, input);
+      const { code, stdout, stderr } = await run(['check', name, '--isolation', 'serializable'], {
+        input,
+        heapMegabytes: 32,
+      });
+      expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining(output)]);
+    }
+  },
+);

@@ -30,7 +30,7 @@ if (recordedDir === null) {
   it.skip('skipped: no recorded histories', () => undefined);
 } else {
   const directory = join(recordedDir, 'transactions');
-  it('recorded transaction histories get their known verdicts', () => {
+  it('recorded transaction histories get their known verdicts', { tags: 'search' }, () => {
     const rows = readFileSync(join(directory, 'expected.tsv'), 'utf8').trim().split('\n').slice(1);
     const wrong = rows.filter((row) => {
       const [file = '', , level = '', isValid] = row.split('\t');

@@ -10,6 +10,7 @@ import type { CliResult } from '../cli-harness.ts';
 import { createCliHarness } from '../cli-harness.ts';
 import { newRepository } from './repository.ts';
 import { missing } from '../../support/prerequisites.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const SCENARIO = join(ROOT, 'scenarios/mutants/no-dedup.json');
@@ -85,13 +86,17 @@ describe.skipIf(missing('git'))("bisect in a user's repository", () => {
     expect(output.tried.length).toBeLessThan(9);
   });
 
-  it('prints each tested commit and the number of remaining revisions', async () => {
-    const range = ['--good', commits['left'] ?? '', '--bad', commits['right'] ?? ''];
-    const result = await bisect(SCENARIO, ...SYSTEM, ...range);
-    expect(result.stderr).toMatch(/the bad commit: [0-9a-f]{10} right\n {2}fails: /);
-    expect(result.stderr).toMatch(/\d+ revisions? left: [0-9a-f]{10} /);
-    expect(result.stdout).toContain(`${commits['bug'] ?? ''} is the first failing commit`);
-  });
+  it(
+    'prints each tested commit and the number of remaining revisions',
+    { tags: 'search' },
+    async () => {
+      const range = ['--good', commits['left'] ?? '', '--bad', commits['right'] ?? ''];
+      const result = await bisect(SCENARIO, ...SYSTEM, ...range);
+      expect(result.stderr).toMatch(/the bad commit: [0-9a-f]{10} right\n {2}fails: /);
+      expect(result.stderr).toMatch(/\d+ revisions? left: [0-9a-f]{10} /);
+      expect(result.stdout).toContain(`${commits['bug'] ?? ''} is the first failing commit`);
+    },
+  );
 
   it('removes its worktree and refs and preserves uncommitted changes', () => {
     expect(git('status', '--porcelain')).toBe(status);
@@ -100,35 +105,47 @@ describe.skipIf(missing('git'))("bisect in a user's repository", () => {
     expect(checkouts()).toEqual(before);
   });
 
-  it('skips untestable commits and lists the candidates for the first failing commit', async () => {
-    const range = ['--good', commits['four'] ?? '', '--bad', 'main'];
-    // The --run command succeeds only on the good and the bad commit, so all others are skipped.
-    const endpoints = [commits['four'], commits['six']].join(' ');
-    const prepare = `for end in ${endpoints}; do test "$(git rev-parse HEAD)" = $end && ln -s ${repository.folder}/node_modules node_modules && exit 0; done; echo not here >&2; exit 3`;
-    const argv = [SCENARIO, ...SYSTEM, ...range, '--run', prepare, '--json'];
-    const result = await bisect(...argv);
-    const { first, candidates, tried } = parseBisect(result.stdout, 'stdout');
-    expect(result.code).toBe(2);
-    expect(first).toBeNull();
-    const subjects = candidates.map(({ subject }) => subject);
-    expect(subjects).toEqual(expect.arrayContaining(['bug', 'merge', 'unloadable', 'five', 'six']));
-    expect(tried.filter(({ outcome }) => outcome === 'skipped').length).toBeGreaterThan(0);
-    expect(tried.at(-1)?.reason).toContain('exited with code 3: not here');
-  });
+  it(
+    'skips untestable commits and lists the candidates for the first failing commit',
+    { tags: 'search' },
+    async () => {
+      const range = ['--good', commits['four'] ?? '', '--bad', 'main'];
+      // The --run command succeeds only on the good and the bad commit, so all others are skipped.
+      const endpoints = [commits['four'], commits['six']].join(' ');
+      const prepare = `for end in ${endpoints}; do test "$(git rev-parse HEAD)" = $end && ln -s ${repository.folder}/node_modules node_modules && exit 0; done; echo not here >&2; exit 3`;
+      const argv = [SCENARIO, ...SYSTEM, ...range, '--run', prepare, '--json'];
+      const result = await bisect(...argv);
+      const { first, candidates, tried } = parseBisect(result.stdout, 'stdout');
+      expect(result.code).toBe(2);
+      expect(first).toBeNull();
+      const subjects = candidates.map(({ subject }) => subject);
+      expect(subjects).toEqual(
+        expect.arrayContaining(['bug', 'merge', 'unloadable', 'five', 'six']),
+      );
+      expect(tried.filter(({ outcome }) => outcome === 'skipped').length).toBeGreaterThan(0);
+      expect(tried.at(-1)?.reason).toContain('exited with code 3: not here');
+    },
+  );
 
-  it.each([
-    ['main~8', 'main~6', SCENARIO, '--bad', 'the scenario passes on both commits'],
-    ['main~1', 'main', SCENARIO, '--good', 'the scenario fails on both commits'],
-    ['main', 'main~8', SCENARIO, '--good', 'Swap --good and --bad'],
-    ['main~8', 'main~2', SCENARIO, '--bad', /cannot test the bad commit \w+: cannot load/],
-    ['nowhere', 'main', SCENARIO, '--good', 'there is no commit nowhere'],
-  ])('rejects --good %s with --bad %s', async (good, bad, scenario, where, reason) => {
-    const argv = [scenario, ...SYSTEM, '--good', good, '--bad', bad, '--json'];
-    const result = await bisect(...argv);
-    expect(result.code).toBe(254);
-    expect(JSON.parse(result.stdout)).toMatchObject({ where });
-    expect(result.stdout).toMatch(reason);
-  });
+  it.each(
+    sampleOf([
+      ['main~8', 'main~6', SCENARIO, '--bad', 'the scenario passes on both commits'],
+      ['main~1', 'main', SCENARIO, '--good', 'the scenario fails on both commits'],
+      ['main', 'main~8', SCENARIO, '--good', 'Swap --good and --bad'],
+      ['main~8', 'main~2', SCENARIO, '--bad', /cannot test the bad commit \w+: cannot load/],
+      ['nowhere', 'main', SCENARIO, '--good', 'there is no commit nowhere'],
+    ]),
+  )(
+    'rejects --good %s with --bad %s',
+    { tags: 'sampled' },
+    async (good, bad, scenario, where, reason) => {
+      const argv = [scenario, ...SYSTEM, '--good', good, '--bad', bad, '--json'];
+      const result = await bisect(...argv);
+      expect(result.code).toBe(254);
+      expect(JSON.parse(result.stdout)).toMatchObject({ where });
+      expect(result.stdout).toMatch(reason);
+    },
+  );
 
   it('rejects a bad commit that fails with a different signature', async () => {
     const scenario = JSON.parse(readFileSync(SCENARIO, 'utf8')) as { expected: object };
@@ -174,32 +191,36 @@ describe.skipIf(missing('git'))("bisect in linlab's own repository", () => {
   const repository = newRepository();
   afterAll(repository.clear);
 
-  it("runs each commit's own version of linlab and its workspace packages", async () => {
-    const { write, commit, folder } = repository;
-    const outputExpression = `JSON.stringify({ verdict: broken ? 'violation' : 'linearizable', anomaly: broken })`;
-    write('package.json', '{ "name": "linlab", "type": "module" }');
-    write('.gitignore', 'node_modules\n');
-    write(
-      'src/cli/linlab.ts',
-      `import { broken } from 'porcupine-ts';\nconsole.log(${outputExpression});\nprocess.exitCode = broken ? 1 : 0;\n`,
-    );
-    write('checker/package.json', '{ "name": "porcupine-ts", "type": "module", "main": "x.js" }');
-    mkdirSync(join(folder, 'node_modules'));
-    symlinkSync('../checker', join(folder, 'node_modules/porcupine-ts'));
-    const commitHashes: string[] = [];
-    for (const broken of ['null', 'null', "'duplicate-append'", "'duplicate-append'"]) {
+  it(
+    "runs each commit's own version of linlab and its workspace packages",
+    { tags: 'search' },
+    async () => {
+      const { write, commit, folder } = repository;
+      const outputExpression = `JSON.stringify({ verdict: broken ? 'violation' : 'linearizable', anomaly: broken })`;
+      write('package.json', '{ "name": "linlab", "type": "module" }');
+      write('.gitignore', 'node_modules\n');
       write(
-        'checker/x.js',
-        `export const broken = ${broken};\n// ${String(commitHashes.length)}\n`,
+        'src/cli/linlab.ts',
+        `import { broken } from 'porcupine-ts';\nconsole.log(${outputExpression});\nprocess.exitCode = broken ? 1 : 0;\n`,
       );
-      commitHashes.push(commit(`commit ${String(commitHashes.length)}`));
-    }
-    const scenario = JSON.parse(readFileSync(SCENARIO, 'utf8')) as { expected: object };
-    const expected = { ...scenario.expected, signature: 'duplicate-append' };
-    cli.write('own.json', JSON.stringify({ ...scenario, expected }));
-    const argv = ['bisect', join(cli.folder, 'own.json'), '--good', 'HEAD~3', '--json'];
-    const result = await cli.runWith({ cwd: folder, env: process.env }, ...argv);
-    expect(parseBisect(result.stdout, 'stdout').first?.commit).toBe(commitHashes[2]);
-    expect(existsSync(join(folder, 'node_modules/porcupine-ts/x.js'))).toBe(true);
-  });
+      write('checker/package.json', '{ "name": "porcupine-ts", "type": "module", "main": "x.js" }');
+      mkdirSync(join(folder, 'node_modules'));
+      symlinkSync('../checker', join(folder, 'node_modules/porcupine-ts'));
+      const commitHashes: string[] = [];
+      for (const broken of ['null', 'null', "'duplicate-append'", "'duplicate-append'"]) {
+        write(
+          'checker/x.js',
+          `export const broken = ${broken};\n// ${String(commitHashes.length)}\n`,
+        );
+        commitHashes.push(commit(`commit ${String(commitHashes.length)}`));
+      }
+      const scenario = JSON.parse(readFileSync(SCENARIO, 'utf8')) as { expected: object };
+      const expected = { ...scenario.expected, signature: 'duplicate-append' };
+      cli.write('own.json', JSON.stringify({ ...scenario, expected }));
+      const argv = ['bisect', join(cli.folder, 'own.json'), '--good', 'HEAD~3', '--json'];
+      const result = await cli.runWith({ cwd: folder, env: process.env }, ...argv);
+      expect(parseBisect(result.stdout, 'stdout').first?.commit).toBe(commitHashes[2]);
+      expect(existsSync(join(folder, 'node_modules/porcupine-ts/x.js'))).toBe(true);
+    },
+  );
 });

@@ -33,7 +33,7 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
     expect(await redis.batches()).toEqual([]);
   });
 
-  it('saves the same undecided cases as a single process', async () => {
+  it('saves the same undecided cases as a single process', { tags: 'search' }, async () => {
     const argv = [...CAMPAIGN, '--check-budget', '12'];
     const localResult = await cli.run(...argv, '--workers', '1', '--out', 'unknown-here');
     startWorker();

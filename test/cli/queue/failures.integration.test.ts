@@ -188,30 +188,34 @@ describe.skipIf(missing('redis'))('losing the Redis connection', () => {
 });
 
 describe.skipIf(missing('redis'))('incompatible workers', () => {
-  it('a worker with a missing or different system module exits and leaves its batches to other workers', async () => {
-    const module = (rule: string): string =>
-      `import { kvpaxos } from '${SOURCES}';
+  it(
+    'a worker with a missing or different system module exits and leaves its batches to other workers',
+    { tags: 'search' },
+    async () => {
+      const module = (rule: string): string =>
+        `import { kvpaxos } from '${SOURCES}';
        export const system = kvpaxos({ name: 'own', description: 'own', expected: 'linearizable',
          rules: { ${rule} } });`;
-    cli.write('own.ts', module(''));
-    remoteCli.write('other.ts', module(''));
-    const argv = [...RUN, '--system', 'own.ts', '--backend', redis.url, '--out', 'refused'];
-    const running = cli.run(...argv);
-    const missingModuleResult = await remoteCli.run(...workerArgs('--idle', '20'));
-    expect(missingModuleResult.code).toBe(254);
-    expect(missingModuleResult.stderr).toContain(
-      'cannot join the campaign: the system module own.ts does not exist',
-    );
-    remoteCli.write('own.ts', module('mayAccept: () => true'));
-    const differentModuleResult = await remoteCli.run(...workerArgs('--idle', '20'));
-    expect(differentModuleResult.code).toBe(254);
-    expect(differentModuleResult.stderr).toContain('own.ts behaves differently on the worker');
-    const [result] = await Promise.all([running, cli.run(...workerArgs('--idle', '2'))]);
-    expect(result.stdout).toContain('40 cases');
-    expect(result.stderr).toContain(
-      'a worker rejected the campaign and exited: the system module own.ts does not exist',
-    );
-  });
+      cli.write('own.ts', module(''));
+      remoteCli.write('other.ts', module(''));
+      const argv = [...RUN, '--system', 'own.ts', '--backend', redis.url, '--out', 'refused'];
+      const running = cli.run(...argv);
+      const missingModuleResult = await remoteCli.run(...workerArgs('--idle', '20'));
+      expect(missingModuleResult.code).toBe(254);
+      expect(missingModuleResult.stderr).toContain(
+        'cannot join the campaign: the system module own.ts does not exist',
+      );
+      remoteCli.write('own.ts', module('mayAccept: () => true'));
+      const differentModuleResult = await remoteCli.run(...workerArgs('--idle', '20'));
+      expect(differentModuleResult.code).toBe(254);
+      expect(differentModuleResult.stderr).toContain('own.ts behaves differently on the worker');
+      const [result] = await Promise.all([running, cli.run(...workerArgs('--idle', '2'))]);
+      expect(result.stdout).toContain('40 cases');
+      expect(result.stderr).toContain(
+        'a worker rejected the campaign and exited: the system module own.ts does not exist',
+      );
+    },
+  );
 
   it('the campaign fails when three workers in a row cannot load the system', async () => {
     cli.write(

@@ -16,7 +16,7 @@ import {
 import { missing } from '../../support/prerequisites.ts';
 
 describe.skipIf(missing('redis'))('a campaign on Redis', () => {
-  it('counts every case exactly once when workers are killed', async () => {
+  it('counts every case exactly once when workers are killed', { tags: 'search' }, async () => {
     const running = cli.run(...MUTANT_CAMPAIGN, '--backend', redis.url, '--out', 'killed');
     const before = await redis.countCompleted();
     for (const done of [0, 1]) {
@@ -34,24 +34,35 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
     expect(await redis.batches()).toEqual([]);
   });
 
-  it('resumes after the coordinator is killed with batches in flight', async () => {
-    const argv = [...MUTANT_CAMPAIGN, '--backend', redis.url, '--out', 'cut'];
-    const worker = startWorker();
-    const child = spawnLinlab(cli.folder, ...argv);
-    const progress = join(cli.folder, 'cut/progress.json');
-    // Otherwise the second batch would end while the first one's failure is shrunk.
-    await until(() => /case \d+ failed/.test(child.stderr()) || !child.isRunning());
-    worker.kill('SIGSTOP');
-    await until(() => existsSync(progress) || !child.isRunning());
-    child.kill('SIGKILL');
-    await child.ended;
-    worker.kill('SIGCONT');
-    expect(existsSync(join(cli.folder, 'cut/campaign.json'))).toBe(false);
-    const resumeResult = await cli.run('run', '--resume', 'cut', '--backend', redis.url, '--json');
-    expect(normalizedOutputOf(resumeResult)).toEqual(baseline);
-  });
+  it(
+    'resumes after the coordinator is killed with batches in flight',
+    { tags: 'search' },
+    async () => {
+      const argv = [...MUTANT_CAMPAIGN, '--backend', redis.url, '--out', 'cut'];
+      const worker = startWorker();
+      const child = spawnLinlab(cli.folder, ...argv);
+      const progress = join(cli.folder, 'cut/progress.json');
+      // Otherwise the second batch would end while the first one's failure is shrunk.
+      await until(() => /case \d+ failed/.test(child.stderr()) || !child.isRunning());
+      worker.kill('SIGSTOP');
+      await until(() => existsSync(progress) || !child.isRunning());
+      child.kill('SIGKILL');
+      await child.ended;
+      worker.kill('SIGCONT');
+      expect(existsSync(join(cli.folder, 'cut/campaign.json'))).toBe(false);
+      const resumeResult = await cli.run(
+        'run',
+        '--resume',
+        'cut',
+        '--backend',
+        redis.url,
+        '--json',
+      );
+      expect(normalizedOutputOf(resumeResult)).toEqual(baseline);
+    },
+  );
 
-  it('gives the same result for a shard as a local run', async () => {
+  it('gives the same result for a shard as a local run', { tags: 'search' }, async () => {
     const shardArgs = [...MUTANT_CAMPAIGN, '--shard', '2/3', '--no-shrink'];
     startWorker();
     const redisResult = await cli.run(
@@ -83,7 +94,7 @@ describe.skipIf(missing('redis'))('interrupting a Redis campaign', () => {
     expect(normalizedOutputOf(resumeResult)).toEqual(baseline);
   });
 
-  it('an interrupted worker finishes its current batch', async () => {
+  it('an interrupted worker finishes its current batch', { tags: 'search' }, async () => {
     const stop = new AbortController();
     const interrupt = { listenForInterrupt: () => stop.signal };
     const argv = ['worker', '--backend', redis.url, '--workers', '1'];

@@ -194,35 +194,41 @@ describe.skipIf(isChromiumMissing)('linlab serve in a browser', () => {
     await page.close();
   });
 
-  it('updates the progress and findings of a running campaign without reloading', async () => {
-    const list = await open('');
-    const campaign = startCampaign('live');
-    await eventually(() => campaignNames(list)).toContain('live');
-    const page = await open('campaign?name=live');
-    await page.evaluate('window.sameDocument = true');
-    const text = page.locator('.progress p');
-    await eventually(() => text.textContent()).toMatch(/^[1-9]\d* of 100,000/);
-    const before = await text.textContent();
-    await eventually(() => text.textContent()).not.toBe(before);
-    await page.locator('.found .badge', { hasText: 'stale-read' }).waitFor({ timeout: 120_000 });
-    // The finding's summary includes the observed values while the campaign is still running.
-    const summary = page.locator('.found .gist').first();
-    await eventually(() => summary.textContent()).toMatch(/\bc\d then read .+ and got/);
-    // This link must keep the focus when its section is updated at the end of the campaign.
-    await page.getByRole('link', { name: 'Download as zip' }).focus();
-    const row = list.locator('[id="campaign-live"]');
-    await eventually(() => row.textContent()).toContain('running, 1 finding');
-    expect(await row.locator('progress').getAttribute('value')).toBe('0');
-    expect(await row.locator('.badge.violation').count()).toBe(1);
-    campaign.kill('SIGINT');
-    await page.getByRole('link', { name: 'Open the report' }).waitFor();
-    expect(await page.locator('#headline').textContent()).toContain('The campaign was interrupted');
-    expect(await focusedLabel(page)).toBe('Download as zip');
-    expect(await page.evaluate('window.sameDocument')).toBe(true);
-    await eventually(() => row.textContent()).toContain('✗ 1 finding');
-    await page.close();
-    await list.close();
-  });
+  it(
+    'updates the progress and findings of a running campaign without reloading',
+    { tags: 'search' },
+    async () => {
+      const list = await open('');
+      const campaign = startCampaign('live');
+      await eventually(() => campaignNames(list)).toContain('live');
+      const page = await open('campaign?name=live');
+      await page.evaluate('window.sameDocument = true');
+      const text = page.locator('.progress p');
+      await eventually(() => text.textContent()).toMatch(/^[1-9]\d* of 100,000/);
+      const before = await text.textContent();
+      await eventually(() => text.textContent()).not.toBe(before);
+      await page.locator('.found .badge', { hasText: 'stale-read' }).waitFor({ timeout: 120_000 });
+      // The finding's summary includes the observed values while the campaign is still running.
+      const summary = page.locator('.found .gist').first();
+      await eventually(() => summary.textContent()).toMatch(/\bc\d then read .+ and got/);
+      // This link must keep the focus when its section is updated at the end of the campaign.
+      await page.getByRole('link', { name: 'Download as zip' }).focus();
+      const row = list.locator('[id="campaign-live"]');
+      await eventually(() => row.textContent()).toContain('running, 1 finding');
+      expect(await row.locator('progress').getAttribute('value')).toBe('0');
+      expect(await row.locator('.badge.violation').count()).toBe(1);
+      campaign.kill('SIGINT');
+      await page.getByRole('link', { name: 'Open the report' }).waitFor();
+      expect(await page.locator('#headline').textContent()).toContain(
+        'The campaign was interrupted',
+      );
+      expect(await focusedLabel(page)).toBe('Download as zip');
+      expect(await page.evaluate('window.sameDocument')).toBe(true);
+      await eventually(() => row.textContent()).toContain('✗ 1 finding');
+      await page.close();
+      await list.close();
+    },
+  );
 
   it('shows that a killed campaign has died', async () => {
     const campaign = startCampaign('killed');

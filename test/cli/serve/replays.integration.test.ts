@@ -82,7 +82,7 @@ describe('replays in linlab serve', () => {
     expect(response.body).toContain('--system FILE.ts');
   });
 
-  it('replays a scenario on the module passed with --system', async () => {
+  it('replays a scenario on the module passed with --system', { tags: 'search' }, async () => {
     const system = resolve(import.meta.dirname, '../fixtures/simulated-only.ts');
     const path = reportsPath(copyCampaign('own'), FINDING_FILE);
     writeFileSync(path, readFileSync(path, 'utf8').replace('kvpaxos:no-dedup', 'simulated-only'));

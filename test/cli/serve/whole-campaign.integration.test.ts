@@ -41,20 +41,24 @@ it.each([
   await expectKeptAndServed(out, [...SIM, ...flags], paths);
 });
 
-it("moves a user's notes among the files of the nodes, and neither zips nor deletes them", async () => {
-  const argv = [...SIM, '--cases', '1', '--no-shrink', '--system', fixture('misread-server.ts')];
-  await cli.run(...argv, '--out', 'notes');
-  const [name] = readdirSync(join(cli.folder, 'notes/nodes'));
-  const notes = ['notes.txt', 'n0/notes.txt'].map((path) => `nodes/${String(name)}/${path}`);
-  for (const path of notes) cli.write(`notes/${path}`, 'mine');
-  await expectServedWhole(cli, 'notes', notes);
-  expect((await cli.run(...argv, '--out', 'notes')).code).toBe(1);
-  await expectServedWhole(
-    cli,
-    'notes',
-    notes.map((path) => `previous/1/${path}`),
-  );
-});
+it(
+  "moves a user's notes among the files of the nodes, and neither zips nor deletes them",
+  { tags: 'search' },
+  async () => {
+    const argv = [...SIM, '--cases', '1', '--no-shrink', '--system', fixture('misread-server.ts')];
+    await cli.run(...argv, '--out', 'notes');
+    const [name] = readdirSync(join(cli.folder, 'notes/nodes'));
+    const notes = ['notes.txt', 'n0/notes.txt'].map((path) => `nodes/${String(name)}/${path}`);
+    for (const path of notes) cli.write(`notes/${path}`, 'mine');
+    await expectServedWhole(cli, 'notes', notes);
+    expect((await cli.run(...argv, '--out', 'notes')).code).toBe(1);
+    await expectServedWhole(
+      cli,
+      'notes',
+      notes.map((path) => `previous/1/${path}`),
+    );
+  },
+);
 
 it.skipIf(missing('proc'))(
   'zips and deletes the history and logs of a Maelstrom test',

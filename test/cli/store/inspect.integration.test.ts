@@ -10,7 +10,7 @@ import { createStoreCli } from './cli-harness.ts';
 const RECORD_COUNT = 150_000;
 const BATCH_SIZE = 5000;
 
-it('inspect reports the slot range of a log with 150,000 records', async () => {
+it('inspect reports the slot range of a log with 150,000 records', { tags: 'search' }, async () => {
   const cli = createStoreCli();
   onTestFinished(() => cli.cleanUp());
   const dir = join(cli.directory, 'r0');

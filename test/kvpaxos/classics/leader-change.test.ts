@@ -10,6 +10,7 @@ import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { DEFAULT_SETTINGS } from '../../../src/kvpaxos/protocol/settings.ts';
 import type { ObservedRun } from './observe.ts';
 import { loadCrafted, countOutcomes, leaderTerms, observeRun, runCrafted } from './observe.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const TIMEOUT_MS = DEFAULT_SETTINGS.electionMs;
 const FAILOVER_MS = 3 * TIMEOUT_MS;
@@ -52,8 +53,9 @@ function measureFailovers(name: string): number[] {
 }
 
 describe('failover time', { tags: 'slow' }, () => {
-  test.each(['leader-crashes', 'leader-paused', 'leader-not-heard'])(
+  test.each(sampleOf(['leader-crashes', 'leader-paused', 'leader-not-heard']))(
     '%s: a new leader is elected within three election timeouts',
+    { tags: 'sampled' },
     (name) => {
       const durations = measureFailovers(name);
       expect(Math.max(...durations)).toBeLessThanOrEqual(FAILOVER_MS);

@@ -14,11 +14,12 @@ import {
   SMALL,
 } from './counts.ts';
 import { DETECTIONS, NEEDS_NO_MUTANT, UNDETECTABLE_MUTANTS } from './mutants.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 describe('model checking of unmodified kvpaxos', () => {
-  test.each(Object.entries(SMALL).filter(([name]) => isQuick(name)))(
+  test.each(sampleOf(Object.entries(SMALL).filter(([name]) => isQuick(name))))(
     'finds the expected number of states and no violations in configuration %s',
-    { tags: 'slow' },
+    { tags: ['slow', 'sampled'] },
     expectCounts,
   );
 

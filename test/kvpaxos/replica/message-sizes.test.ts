@@ -82,7 +82,7 @@ test(
   },
 );
 
-test('a snapshot with many large values is sent in bounded chunks', { tags: 'slow' }, () => {
+test('a snapshot with many large values is sent in bounded chunks', { tags: 'search' }, () => {
   const cluster = smallCluster(3, { settings: { snapshotEverySlots: 16, keepSlots: 0 } });
   fireTimer(cluster, 0, 'election');
   cluster.route = isolate(2);

@@ -63,7 +63,7 @@ describe('a campaign that stops at a coverage plateau', () => {
     baseline = await runTestCampaign({ onState: (state) => (finalState = state) });
   });
 
-  test('stops at the same case for every batch size', async () => {
+  test('stops at the same case for every batch size', { tags: 'search' }, async () => {
     expect(baseline.ended).toMatchObject({ kind: 'plateau' });
     const generator = newGenerator(GENERATOR_SETTINGS);
     const running = await FAULT_FREE_STORE.start('sim');

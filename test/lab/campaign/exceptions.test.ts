@@ -240,7 +240,7 @@ describe('the exceptions of a finding', () => {
     await expect(testSystem(throwsInShortRuns, options)).rejects.toThrow(LINE);
   });
 
-  it('are printed by linlab shrink', async () => {
+  it('are printed by linlab shrink', { tags: 'search' }, async () => {
     const { original } = await findingOf(forgetfulSystem(), { shrink: false });
     const file = cli.write('failure.json', formatScenario(original));
     const system = join(import.meta.dirname, '../../cli/fixtures/throws-in-short-runs.ts');

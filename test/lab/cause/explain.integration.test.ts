@@ -29,6 +29,7 @@ import { missing } from '../../support/prerequisites.ts';
 import { lineOf, placeOf } from '../../systems/shared/line-of.ts';
 import { scenarioWith } from '../../systems/simulated/systems.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const explain = async (system: SystemUnderTest, scenario: Scenario): Promise<RunRecord> =>
   (await replayScenario({ system, scenario, host: 'sim', isExact: true, needsCause: true })).record;
@@ -113,25 +114,29 @@ describe('a worker that crashes during an acknowledged job', () => {
     expect([replay.verdict, replay.record.cause]).toEqual(['violation', undefined]);
   });
 
-  it('is replayed with its saved evidence until a program file changes', async () => {
-    const cli = createCliHarness();
-    onTestFinished(cli.clear);
-    for (const name of ['findings', 'runs']) mkdirSync(`${cli.folder}/${name}`);
-    const file = `${cli.folder}/${cli.write('findings/01.json', formatScenario(record.scenario))}`;
-    const replay = async (saved: RunRecord) => {
-      cli.write('runs/01.run.json', formatRun(saved));
-      const args = ['replay', file, '--system', 'examples/jobs.ts', '--exact'];
-      const { stdout, stderr } = await cli.runWith({ cwd: process.cwd() }, ...args);
-      expect(stdout).toContain(causeLines(record)[0]);
-      return stderr.includes('looking for the cause');
-    };
-    const cause = record.cause as NonNullable<RunRecord['cause']>;
-    expect(Object.keys(cause.digests ?? {})).toContain('examples/jobs-worker.mjs');
-    const digests = { ...cause.digests, 'examples/jobs-worker.mjs': 'of an earlier version' };
-    expect(await replay(record)).toBe(false);
-    expect(await replay({ ...record, cause: { ...cause, digests } })).toBe(true);
-    expect(await replay({ ...record, traceHash: '0'.repeat(16) })).toBe(true);
-  });
+  it(
+    'is replayed with its saved evidence until a program file changes',
+    { tags: 'search' },
+    async () => {
+      const cli = createCliHarness();
+      onTestFinished(cli.clear);
+      for (const name of ['findings', 'runs']) mkdirSync(`${cli.folder}/${name}`);
+      const file = `${cli.folder}/${cli.write('findings/01.json', formatScenario(record.scenario))}`;
+      const replay = async (saved: RunRecord) => {
+        cli.write('runs/01.run.json', formatRun(saved));
+        const args = ['replay', file, '--system', 'examples/jobs.ts', '--exact'];
+        const { stdout, stderr } = await cli.runWith({ cwd: process.cwd() }, ...args);
+        expect(stdout).toContain(causeLines(record)[0]);
+        return stderr.includes('looking for the cause');
+      };
+      const cause = record.cause as NonNullable<RunRecord['cause']>;
+      expect(Object.keys(cause.digests ?? {})).toContain('examples/jobs-worker.mjs');
+      const digests = { ...cause.digests, 'examples/jobs-worker.mjs': 'of an earlier version' };
+      expect(await replay(record)).toBe(false);
+      expect(await replay({ ...record, cause: { ...cause, digests } })).toBe(true);
+      expect(await replay({ ...record, traceHash: '0'.repeat(16) })).toBe(true);
+    },
+  );
 
   it('gets no further run after the time limit', async () => {
     const running = { execute: () => expect.fail('a run started'), stop: async () => undefined };
@@ -157,22 +162,26 @@ describe('a worker that crashes during an acknowledged job', () => {
     expect(narrateRun({ ...record, judgement }, 60, false).join()).toContain('worker0 crashes');
   });
 
-  it('has a window between two file calls if the queue crashes, although it replies in the same instant', async () => {
-    const faults = [
-      { kind: 'crash', target: 0, point: { call: 'rename', nth: 2 }, atMs: 0, forMs: 300 },
-    ] as const;
-    const background = scenarioWith([{ ...add('1.'), afterMs: 80 }], {
-      replicas: 2,
-      faults,
-      backgroundMs: 2000,
-    });
-    expect((await explain(jobs, background)).cause?.windows).toMatchObject([
-      {
-        after: { place: PLACES.onAck },
-        before: { place: PLACES.onRecord },
-      },
-    ]);
-  });
+  it(
+    'has a window between two file calls if the queue crashes, although it replies in the same instant',
+    { tags: 'search' },
+    async () => {
+      const faults = [
+        { kind: 'crash', target: 0, point: { call: 'rename', nth: 2 }, atMs: 0, forMs: 300 },
+      ] as const;
+      const background = scenarioWith([{ ...add('1.'), afterMs: 80 }], {
+        replicas: 2,
+        faults,
+        backgroundMs: 2000,
+      });
+      expect((await explain(jobs, background)).cause?.windows).toMatchObject([
+        {
+          after: { place: PLACES.onAck },
+          before: { place: PLACES.onRecord },
+        },
+      ]);
+    },
+  );
 
   it('has no source of a role that cannot crash', async () => {
     const { cause } = await explain({ ...jobs, nodeFaults: [['partition']] }, scenario);
@@ -273,12 +282,15 @@ describe('replicas of a list', () => {
     faults: [{ kind: 'crash', target: 1, atMs: 0, forMs: 1000 }],
   });
 
-  it.each([
-    ['linked', 'mjs'],
-    ['inline', 'mjs'],
-    ['inline', 'cjs'],
-  ] as const)(
+  it.each(
+    sampleOf([
+      ['linked', 'mjs'],
+      ['inline', 'mjs'],
+      ['inline', 'cjs'],
+    ] as const),
+  )(
     'fold refused retries, and name the source through the %s map of a minified .%s file',
+    { tags: 'sampled' },
     async (sourcemap, extension) => {
       writeFileSync(
         `${cwd}/list.ts`,

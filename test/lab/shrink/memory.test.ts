@@ -44,15 +44,19 @@ async function readThroughSlow(reads: number, read: () => string) {
   return (await system.start('sim')).execute(scenarioOf([operations]));
 }
 
-it('the trace of an object does not keep the large results of slow()', async () => {
-  const used: number[] = [];
-  await readThroughSlow(8, () => {
-    used.push(bytesUsed());
-    return Buffer.alloc(VALUE_BYTES, 'v').toString();
-  });
-  expect(used).toHaveLength(8);
-  expect(Math.max(...used) - Math.min(...used)).toBeLessThan(4 * VALUE_BYTES);
-});
+it(
+  'the trace of an object does not keep the large results of slow()',
+  { tags: 'search' },
+  async () => {
+    const used: number[] = [];
+    await readThroughSlow(8, () => {
+      used.push(bytesUsed());
+      return Buffer.alloc(VALUE_BYTES, 'v').toString();
+    });
+    expect(used).toHaveLength(8);
+    expect(Math.max(...used) - Math.min(...used)).toBeLessThan(4 * VALUE_BYTES);
+  },
+);
 
 it('the trace hash depends on the last character of a long result', async () => {
   const hashWith = async (end: string) =>

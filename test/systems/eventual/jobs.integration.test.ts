@@ -23,19 +23,23 @@ test.each(['sim', 'live'] as const)(
   },
 );
 
-test('a saved failure keeps the guarantees that testSystem requested', async () => {
-  const out = mkdtempSync(join(tmpdir(), 'linlab-jobs-'));
-  onTestFinished(() => rmSync(out, { recursive: true }));
-  const { guarantees: _, ...plain } = system;
-  const options = { seed: 1, out, shrink: false, guarantees: ['exactly-once'] } as const;
-  const error = (await testSystem(plain, options).catch(
-    (thrown: unknown) => thrown,
-  )) as ViolationError;
-  expect(error.run?.scenario.guarantees).toEqual(['exactly-once']);
-  await expect(testSystem(plain, { replay: String(error.scenarioPath) })).rejects.toThrow(
-    /Item "\d+\." was (lost|duplicated)/,
-  );
-});
+test(
+  'a saved failure keeps the guarantees that testSystem requested',
+  { tags: 'search' },
+  async () => {
+    const out = mkdtempSync(join(tmpdir(), 'linlab-jobs-'));
+    onTestFinished(() => rmSync(out, { recursive: true }));
+    const { guarantees: _, ...plain } = system;
+    const options = { seed: 1, out, shrink: false, guarantees: ['exactly-once'] } as const;
+    const error = (await testSystem(plain, options).catch(
+      (thrown: unknown) => thrown,
+    )) as ViolationError;
+    expect(error.run?.scenario.guarantees).toEqual(['exactly-once']);
+    await expect(testSystem(plain, { replay: String(error.scenarioPath) })).rejects.toThrow(
+      /Item "\d+\." was (lost|duplicated)/,
+    );
+  },
+);
 
 test('testSystem rejects a delivery guarantee for an in-process object', async () => {
   await expect(testSystem(cache, { guarantees: ['at-least-once'] })).rejects.toThrow(

@@ -98,6 +98,7 @@ it.for(RARE_BUGS)(
 
 it.each([3, 1, 2].slice(0, runs(3)))(
   'shrinks the Raft local-reads bug to at most three operations and faults within 60 runs (seed %i)',
+  { tags: 'search' },
   async (seed) => {
     const system = fixtureSystem('raft.cjs', {
       nemesis: ['partition'],
@@ -116,15 +117,19 @@ it.each([3, 1, 2].slice(0, runs(3)))(
   },
 );
 
-it('reports one finding for both signatures when shrinking changes the signature', async () => {
-  const system = fixtureSystem('stale-read.cjs', { nodes: 2 });
-  const { findings, others } = await runShortCampaign(system, 2, runs(3, 2));
-  const signatures = { signature: 'stale-read', originalSignature: 'non-monotonic-reads' };
-  expect(findings[0]).toMatchObject(signatures);
-  const names = [...findings, ...others].map(({ signature }) => signature);
-  expect(names).not.toContain('non-monotonic-reads');
-  expect(new Set(names).size).toBe(names.length);
-});
+it(
+  'reports one finding for both signatures when shrinking changes the signature',
+  { tags: 'search' },
+  async () => {
+    const system = fixtureSystem('stale-read.cjs', { nodes: 2 });
+    const { findings, others } = await runShortCampaign(system, 2, runs(3, 2));
+    const signatures = { signature: 'stale-read', originalSignature: 'non-monotonic-reads' };
+    expect(findings[0]).toMatchObject(signatures);
+    const names = [...findings, ...others].map(({ signature }) => signature);
+    expect(names).not.toContain('non-monotonic-reads');
+    expect(new Set(names).size).toBe(names.length);
+  },
+);
 
 it('formatBody omits nested message IDs, which change during shrinking', () => {
   const body = { type: 'forward', msg_id: 1, text: { type: 'read', key: 0, msg_id: 7 } };
@@ -145,6 +150,7 @@ const countChildren = (): number =>
 
 it.skipIf(missing('proc'))(
   'does not leak processes when a failure is replayed repeatedly',
+  { tags: 'search' },
   async () => {
     const system = fixtureSystem('stale-read.cjs');
     const running = await system.start('sim');

@@ -10,7 +10,7 @@ import { linlabArgv } from '../../cli/child-processes.ts';
 import { createCliHarness } from '../../cli/cli-harness.ts';
 import { missing } from '../../support/prerequisites.ts';
 import { NODES_DIRECTORY, casesOf, fixtureSystem } from './nodes.ts';
-import { runs } from '../../support/runs.ts';
+import { runs, sampleOf } from '../../support/runs.ts';
 
 describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', () => {
   const cli = createCliHarness();
@@ -33,12 +33,14 @@ describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', ()
     expect(traceHash).not.toBeNull();
   });
 
-  it.each([
-    '-w broadcast --nemesis partition,pause --cases 4',
-    '-w unique-ids --nemesis kill --rate 200 --concurrency 4n --cases 3',
-    // One missed wakeup of a thread would leave a request without a response.
-    `-w unique-ids --rate ${runs(1000)} --availability total --cases 1`,
-  ])('passes with %s', async (flags) => {
+  it.each(
+    sampleOf([
+      '-w broadcast --nemesis partition,pause --cases 4',
+      '-w unique-ids --nemesis kill --rate 200 --concurrency 4n --cases 3',
+      // One missed wakeup of a thread would leave a request without a response.
+      `-w unique-ids --rate ${runs(1000)} --availability total --cases 1`,
+    ]),
+  )('passes with %s', async (flags) => {
     const { code, stdout } = await test(flags);
     expect(code, stdout).toBe(0);
   });
@@ -59,7 +61,7 @@ describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', ()
     expect(status, stdout + stderr).toBe(0);
   });
 
-  it('passes in real time, and prints its log on request', async () => {
+  it('passes in real time, and prints its log on request', { tags: 'search' }, async () => {
     const { code, stdout, stderr } = await test(
       '-w broadcast --real-time --time-limit 1 --log-stderr',
     );
@@ -67,19 +69,23 @@ describe.skipIf(missing('go', 'proc') || process.arch !== 'x64')('a Go node', ()
     expect(stderr).toMatch(/^n\d: .*storing a value$/m);
   });
 
-  it('has its failure announced first, and then shrunk to one operation', async () => {
-    const { code, stdout, stderr } = await test('-w broadcast --node-count 2 --cases 1 -- deaf');
-    expect(stderr).toMatch(/case 0 failed: Value \d+ was acknowledged[^]*found lost-value/);
-    expect(stdout).toMatch(/^✗ violation: .* \(1 operation[;,]/m);
-    expect(code).toBe(1);
-  });
+  it(
+    'has its failure announced first, and then shrunk to one operation',
+    { tags: 'search' },
+    async () => {
+      const { code, stdout, stderr } = await test('-w broadcast --node-count 2 --cases 1 -- deaf');
+      expect(stderr).toMatch(/case 0 failed: Value \d+ was acknowledged[^]*found lost-value/);
+      expect(stdout).toMatch(/^✗ violation: .* \(1 operation[;,]/m);
+      expect(code).toBe(1);
+    },
+  );
 
   it('has the first line of its panic shown', async () => {
     const { stdout } = await test('-w broadcast --cases 1 -- panics');
     expect(stdout).toMatch(/exit code 2; panic: assignment to entry in nil map/);
   });
 
-  it('is named with its log if it spins', async () => {
+  it('is named with its log if it spins', { tags: 'search' }, async () => {
     const { code, stdout } = await test('-w broadcast --node-count 1 --cases 1 -- spins');
     expect(stdout).toMatch(/n0 has been busy for 10 s[^]*storing a value/);
     expect(code).toBe(2);

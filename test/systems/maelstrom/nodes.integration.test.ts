@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { operationsOf } from 'linlab/porcupine';
 import { expect, it } from 'vitest';
-import { runs } from '../../support/runs.ts';
+import { runs, sampleOf } from '../../support/runs.ts';
 import { checkRun } from '../../../src/lab/run/check-run.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { PROGRAMS_ENV } from '../../setup/own-program.ts';
@@ -35,7 +35,7 @@ const CORRECT_NODES = [
   ['primary.py', 'lin-kv', ['partition', 'duplicate']],
 ] as const;
 
-it.for(CORRECT_NODES)(
+it.for(sampleOf(CORRECT_NODES))(
   'the correct node %s passes workload %s with faults %j',
   async ([file, workload, nemesis], { skip }) => {
     skip(lacksInterpreter(file));
@@ -93,17 +93,21 @@ it('kvpaxos maelstrom exits when stdin closes, even during startup', () => {
   expect(stdout).toContain('init_ok');
 });
 
-it('kvpaxos maelstrom produces the same trace hash in repeated runs', async () => {
-  const system = fixtureSystem('', { bin: process.execPath, args: [KVPAXOS, 'maelstrom'] });
-  const running = await system.start('sim');
-  try {
-    const faultFree = { ...LEADER_CRASH, faults: [] };
-    const { traceHash } = await running.execute(faultFree);
-    expect((await running.execute(faultFree)).traceHash).toBe(traceHash);
-  } finally {
-    await running.stop();
-  }
-});
+it(
+  'kvpaxos maelstrom produces the same trace hash in repeated runs',
+  { tags: 'search' },
+  async () => {
+    const system = fixtureSystem('', { bin: process.execPath, args: [KVPAXOS, 'maelstrom'] });
+    const running = await system.start('sim');
+    try {
+      const faultFree = { ...LEADER_CRASH, faults: [] };
+      const { traceHash } = await running.execute(faultFree);
+      expect((await running.execute(faultFree)).traceHash).toBe(traceHash);
+    } finally {
+      await running.stop();
+    }
+  },
+);
 
 it.each([
   ['reloads a node in the same process', [], true],
@@ -179,13 +183,15 @@ it.skipIf(missing('python'))(
   },
 );
 
-it.for<[string, string[]]>([
-  ['random-ids.cjs', []],
-  ['random-ids.cjs', ['--name']],
-  ['ids.py', ['--name']],
-  ['random-ids.cjs', ['--time']],
-  ['ids.py', ['--time']],
-])(
+it.for<[string, string[]]>(
+  sampleOf([
+    ['random-ids.cjs', []],
+    ['random-ids.cjs', ['--name']],
+    ['ids.py', ['--name']],
+    ['random-ids.cjs', ['--time']],
+    ['ids.py', ['--time']],
+  ]),
+)(
   'random and time-based IDs stay unique when nodes are killed: %s %j',
   async ([file, args], { skip }) => {
     skip(lacksInterpreter(file));

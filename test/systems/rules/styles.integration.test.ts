@@ -12,6 +12,7 @@ import { withSystem } from '../../../src/lab/replay/execute.ts';
 import type { Scenario } from '../../../src/lab/scenario/scenario.ts';
 import { scenarioWith } from '../simulated/systems.ts';
 import { wrapping } from './wrapper.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 interface Order {
   readonly id: string;
@@ -93,29 +94,31 @@ const throws = each((order) => {
 });
 
 describe('a rule that throws', () => {
-  test.each<[string, Rule]>([
-    ['an Error', throws],
-    ['a TypeError on a missing row', each(({ charges }) => assert.equal(charges, 1))],
-    [
-      'a new message at each call',
-      each((order) => order?.charges === 1 || Promise.reject(new Error(String(Date.now())))),
-    ],
-    [
-      'nothing, but polls forever',
-      async ([id = ''], read) => {
-        while ((await read(id))?.charges !== 1) await sleep(2000);
-        return true;
-      },
-    ],
-    [
-      'while it has started another request',
-      async ([id = ''], read) => {
-        const [first, second] = [read(id), sleep(50).then(() => read(id))];
-        assert.equal((await first)?.charges, 1);
-        assert.equal((await second).charges, 1);
-      },
-    ],
-  ])('%s is violated only by the loss', async (_, rule) => {
+  test.each<[string, Rule]>(
+    sampleOf([
+      ['an Error', throws],
+      ['a TypeError on a missing row', each(({ charges }) => assert.equal(charges, 1))],
+      [
+        'a new message at each call',
+        each((order) => order?.charges === 1 || Promise.reject(new Error(String(Date.now())))),
+      ],
+      [
+        'nothing, but polls forever',
+        async ([id = ''], read) => {
+          while ((await read(id))?.charges !== 1) await sleep(2000);
+          return true;
+        },
+      ],
+      [
+        'while it has started another request',
+        async ([id = ''], read) => {
+          const [first, second] = [read(id), sleep(50).then(() => read(id))];
+          assert.equal((await first)?.charges, 1);
+          assert.equal((await second).charges, 1);
+        },
+      ],
+    ]),
+  )('%s is violated only by the loss', { tags: 'sampled' }, async (_, rule) => {
     expect(await verdictOf(rule, LOSS, { chargeMs: 200 })).toMatch(CONTROLLED);
     expect(await verdictOf(rule, HARMLESS_CRASH, { chargeMs: 200 })).toMatch(PASS);
   });

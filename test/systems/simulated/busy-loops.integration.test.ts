@@ -7,6 +7,7 @@ import type { fragile } from '../server/fragile.ts';
 import { around, runOn } from '../server/fragile.ts';
 import { clientStep } from '../server/store.ts';
 import { placeOf, withoutRepeat } from './systems.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const entry = new URL('fixtures/spinner.mjs', import.meta.url);
 
@@ -40,15 +41,19 @@ const scenario = {
 const judge = async (system: ReturnType<typeof spinner>, stepsMax = 120_000) =>
   (await runOn('sim', withoutRepeat(system), scenario, { stepsMax, trace: false })).judgement;
 
-it('a worker that repeats one request forever loses its job, and the finding has the line', async () => {
-  const place = placeOf('spinner.mjs', "call('claim')");
-  expect(await judge(spinner('blocked'), 60_000)).toMatchObject({
-    anomaly: 'lost',
-    explanation: expect.stringMatching(
-      `worker0 is in a busy loop: it sends n0 the same requests.* work \\(.*${place}\\)`,
-    ),
-  });
-});
+it(
+  'a worker that repeats one request forever loses its job, and the finding has the line',
+  { tags: 'search' },
+  async () => {
+    const place = placeOf('spinner.mjs', "call('claim')");
+    expect(await judge(spinner('blocked'), 60_000)).toMatchObject({
+      anomaly: 'lost',
+      explanation: expect.stringMatching(
+        `worker0 is in a busy loop: it sends n0 the same requests.* work \\(.*${place}\\)`,
+      ),
+    });
+  },
+);
 
 it('a loop without requests is a finding too', async () => {
   const place = placeOf('spinner.mjs', 'setImmediate(idle)');
@@ -57,10 +62,12 @@ it('a loop without requests is a finding too', async () => {
   expect(await judge(spinner('yields'))).toMatchObject({ anomaly: 'lost', explanation });
 });
 
-it.for([
-  ['waits for a claim to expire', 'expires'],
-  ['reads many different pages', 'rebuilds'],
-])('a worker passes if it %s', async ([, mode = '']) => {
+it.for(
+  sampleOf([
+    ['waits for a claim to expire', 'expires'],
+    ['reads many different pages', 'rebuilds'],
+  ]),
+)('a worker passes if it %s', { tags: 'sampled' }, async ([, mode = '']) => {
   expect((await judge(spinner(mode))).verdict).toBe('holds');
 });
 
@@ -73,10 +80,13 @@ describe.each([
 
   it(
     'passes if it needs many turns, which slowing would spread beyond the wait',
-    options,
-    async () => {
-      expect((await judge(spinner(finite))).verdict).toBe('holds');
+    {
+      tags: 'search',
+      timeout: async () => {
+        expect((await judge(spinner(finite))).verdict).toBe('holds');
+      },
     },
+    options,
   );
 
   it('is not blamed for a loss if it also runs without faults', options, async () => {
@@ -86,9 +96,13 @@ describe.each([
   });
 });
 
-it('work that outlasts the step limit has no verdict, and no advice to wait less', async () => {
-  const { verdict, explanation } = await judge(spinner('rebuilds'), 20_000);
-  expect(verdict).toBe('unknown');
-  expect(explanation).toMatch(/step limit, and worker0 is in a busy loop: it sends n0 a request/);
-  expect(explanation).not.toContain('settleMs');
-});
+it(
+  'work that outlasts the step limit has no verdict, and no advice to wait less',
+  { tags: 'search' },
+  async () => {
+    const { verdict, explanation } = await judge(spinner('rebuilds'), 20_000);
+    expect(verdict).toBe('unknown');
+    expect(explanation).toMatch(/step limit, and worker0 is in a busy loop: it sends n0 a request/);
+    expect(explanation).not.toContain('settleMs');
+  },
+);

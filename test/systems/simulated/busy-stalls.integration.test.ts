@@ -38,22 +38,29 @@ it('a case whose nodes repeat a request forever ends with a suspicion', async ()
   expect(outcome.failures).toEqual([]);
 });
 
-it('a replay announces a stall by its CPU time, even during a fault', async () => {
-  let seconds = 0;
-  const cpu = vi.spyOn(process, 'cpuUsage');
-  cpu.mockImplementation(() => ({ user: 1e6 * (seconds += 10), system: 0 }));
-  onTestFinished(() => cpu.mockRestore());
-  const paused = {
-    ...WRITES,
-    faults: [{ kind: 'pause', target: 2, atMs: 0, forMs: 60_000 }],
-  } as const;
-  const lines: string[] = [];
-  const stop = new AbortController();
-  const print = (line: string): void => {
-    if (lines.push(line) && line.includes('suspected')) stop.abort();
-  };
-  await attend({ activity: null, print }, (attention) =>
-    runOn('sim', withAttention(retrying, attention), paused, { trace: false, signal: stop.signal }),
-  );
-  expect(lines).toContainEqual(expect.stringMatching(/suspected: no put has succeeded/));
-});
+it(
+  'a replay announces a stall by its CPU time, even during a fault',
+  { tags: 'search' },
+  async () => {
+    let seconds = 0;
+    const cpu = vi.spyOn(process, 'cpuUsage');
+    cpu.mockImplementation(() => ({ user: 1e6 * (seconds += 10), system: 0 }));
+    onTestFinished(() => cpu.mockRestore());
+    const paused = {
+      ...WRITES,
+      faults: [{ kind: 'pause', target: 2, atMs: 0, forMs: 60_000 }],
+    } as const;
+    const lines: string[] = [];
+    const stop = new AbortController();
+    const print = (line: string): void => {
+      if (lines.push(line) && line.includes('suspected')) stop.abort();
+    };
+    await attend({ activity: null, print }, (attention) =>
+      runOn('sim', withAttention(retrying, attention), paused, {
+        trace: false,
+        signal: stop.signal,
+      }),
+    );
+    expect(lines).toContainEqual(expect.stringMatching(/suspected: no put has succeeded/));
+  },
+);

@@ -81,31 +81,35 @@ it('a breakpoint stops on its TypeScript line, and the pause changes nothing', a
   expect(map?.payload.sources).toEqual([source.href]);
 }, 300_000);
 
-it('c8 shows which lines of the server the workers of a campaign ran', async () => {
-  const c8 = [
-    'node_modules/c8/bin/c8.js',
-    '-o',
-    folder,
-    '-r',
-    'lcovonly',
-    '-n',
-    '**/debuggee.ts',
-    '-x',
-    'none',
-    process.execPath,
-  ];
-  await linlab(
-    c8,
-    'run',
-    '--cases',
-    '3',
-    '--seed',
-    '1',
-    '--workers',
-    '2',
-    '--out',
-    join(folder, 'out'),
-  );
-  const missed = readFileSync(join(folder, 'lcov.info'), 'utf8').match(/(?<=^DA:)\d+(?=,0$)/gm);
-  expect(missed?.map(Number)).toEqual([1, 2].map((offset) => lineOf('entries.clear') + offset));
-}, 300_000);
+it(
+  'c8 shows which lines of the server the workers of a campaign ran',
+  { tags: 'search', timeout: 300_000 },
+  async () => {
+    const c8 = [
+      'node_modules/c8/bin/c8.js',
+      '-o',
+      folder,
+      '-r',
+      'lcovonly',
+      '-n',
+      '**/debuggee.ts',
+      '-x',
+      'none',
+      process.execPath,
+    ];
+    await linlab(
+      c8,
+      'run',
+      '--cases',
+      '3',
+      '--seed',
+      '1',
+      '--workers',
+      '2',
+      '--out',
+      join(folder, 'out'),
+    );
+    const missed = readFileSync(join(folder, 'lcov.info'), 'utf8').match(/(?<=^DA:)\d+(?=,0$)/gm);
+    expect(missed?.map(Number)).toEqual([1, 2].map((offset) => lineOf('entries.clear') + offset));
+  },
+);

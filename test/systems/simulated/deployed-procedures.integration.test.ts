@@ -6,6 +6,7 @@ import type { Fault } from '../../../src/lab/faults/fault.ts';
 import { buildCheckedRecord, withSystem } from '../../../src/lab/replay/execute.ts';
 import type { RunOutcome } from '../../../src/lab/run/outcome.ts';
 import { scenarioWith } from './systems.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const WRITE = { kind: 'put', key: 'x', value: 'a' };
 const READ = { kind: 'get', key: 'x', read: 'leader' };
@@ -55,21 +56,29 @@ it('default campaigns of the deployed store replace voters and enable leases', (
   );
 });
 
-it.each([0, 1])('a replacement of node %i removes a voter and adds it again', async (target) => {
-  const outcome = await pass([custom('replace', target)]);
-  expect(voterCountsOf(outcome, 2)).toEqual([3, 2, 3]);
-});
+it.each(sampleOf([0, 1]))(
+  'a replacement of node %i removes a voter and adds it again',
+  { tags: 'sampled' },
+  async (target) => {
+    const outcome = await pass([custom('replace', target)]);
+    expect(voterCountsOf(outcome, 2)).toEqual([3, 2, 3]);
+  },
+);
 
-it('the first replica founds no second cluster when it is replaced and cannot reach its peers', async () => {
-  // The client is idle during the removal, so it still sends its first read to node 0.
-  const reads = Array.from({ length: 2 }, () => ({ ...READ, afterMs: 4000 }));
-  const outcome = await pass(
-    [{ ...custom('replace', 0), forMs: 1500 }, isolate(0, 1500, 4000)],
-    [WRITE, ...reads],
-  );
-  expect(linesOf(outcome, 0).join('\n')).toContain('the cluster may already exist');
-  expect(voterCountsOf(outcome, 2).at(-1)).toBe(3);
-});
+it(
+  'the first replica founds no second cluster when it is replaced and cannot reach its peers',
+  { tags: 'search' },
+  async () => {
+    // The client is idle during the removal, so it still sends its first read to node 0.
+    const reads = Array.from({ length: 2 }, () => ({ ...READ, afterMs: 4000 }));
+    const outcome = await pass(
+      [{ ...custom('replace', 0), forMs: 1500 }, isolate(0, 1500, 4000)],
+      [WRITE, ...reads],
+    );
+    expect(linesOf(outcome, 0).join('\n')).toContain('the cluster may already exist');
+    expect(voterCountsOf(outcome, 2).at(-1)).toBe(3);
+  },
+);
 
 it('a replaced follower starts without its old configuration', async () => {
   const { log = [] } = await pass([custom('replace', 1)]);
@@ -88,27 +97,34 @@ it('a replacement whose removal timed out still ends with three voters', async (
   expect(voterCountsOf(outcome, 0)).toEqual([3, 2, 3]);
 });
 
-it('a replacement that crashes before it has reached its peers still regains its vote', async () => {
-  // Snapshots raise the revision of the old directory above any that the new one reaches alone.
-  const writes = Array.from({ length: 150 }, () => WRITE);
-  const outcome = await pass(
-    [
-      { ...custom('replace', 1), atMs: 2000 },
-      isolate(1, 2150, 5000),
-      { kind: 'crash', target: 1, atMs: 5000, forMs: 10 },
-    ],
-    [...writes, { ...READ, afterMs: 8000 }],
-  );
-  expect(linesOf(outcome, 1).join('\n')).toContain('stopped because its data directory');
-  expect(voterCountsOf(outcome, 2).at(-1)).toBe(3);
-});
+it(
+  'a replacement that crashes before it has reached its peers still regains its vote',
+  { tags: 'search' },
+  async () => {
+    // Snapshots raise the revision of the old directory above any that the new one reaches alone.
+    const writes = Array.from({ length: 150 }, () => WRITE);
+    const outcome = await pass(
+      [
+        { ...custom('replace', 1), atMs: 2000 },
+        isolate(1, 2150, 5000),
+        { kind: 'crash', target: 1, atMs: 5000, forMs: 10 },
+      ],
+      [...writes, { ...READ, afterMs: 8000 }],
+    );
+    expect(linesOf(outcome, 1).join('\n')).toContain('stopped because its data directory');
+    expect(voterCountsOf(outcome, 2).at(-1)).toBe(3);
+  },
+);
 
-it.each([
-  { faults: [], usesLease: false },
-  { faults: [custom('leases', 1)], usesLease: true },
-  { faults: [custom('lease-transfer', 1)], usesLease: true },
-])(
+it.each(
+  sampleOf([
+    { faults: [], usesLease: false },
+    { faults: [custom('leases', 1)], usesLease: true },
+    { faults: [custom('lease-transfer', 1)], usesLease: true },
+  ]),
+)(
   'an isolated leader serves a read only under a lease, after $faults.0.name',
+  { tags: 'sampled' },
   async ({ faults, usesLease }) => {
     const reads = Array.from({ length: 25 }, () => ({ ...READ, afterMs: 200 }));
     const { history } = await pass([...faults, isolate('leader', 4000, 2000)], [WRITE, ...reads]);
@@ -119,13 +135,17 @@ it.each([
   },
 );
 
-it('a transfer under leases elects one more leader than leases alone', async () => {
-  const countLeaders = async (name: string): Promise<number> => {
-    const outcome = await pass([custom(name, 1)]);
-    return linesOf(outcome, 2).filter((line) => line.includes('is the leader')).length;
-  };
-  expect(await countLeaders('lease-transfer')).toBe((await countLeaders('leases')) + 1);
-});
+it(
+  'a transfer under leases elects one more leader than leases alone',
+  { tags: 'search' },
+  async () => {
+    const countLeaders = async (name: string): Promise<number> => {
+      const outcome = await pass([custom(name, 1)]);
+      return linesOf(outcome, 2).filter((line) => line.includes('is the leader')).length;
+    };
+    expect(await countLeaders('lease-transfer')).toBe((await countLeaders('leases')) + 1);
+  },
+);
 
 it.each<Fault>([
   { kind: 'disk-full', target: 1, atMs: 0, forMs: 3000 },

@@ -11,6 +11,7 @@ import { checkRun } from '../../../src/lab/run/check-run.ts';
 import { SimulatedNetwork } from '../../../src/systems/simulated/net/network.ts';
 import type { Step } from './systems.ts';
 import { agents, placeOf, runAgents, scenarioWith } from './systems.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const runAction = (action: string) =>
   runAgents([
@@ -21,22 +22,29 @@ const runAction = (action: string) =>
 const [SPIN, SPIN_BODY] = ['function spin', 'for (;;);'].map((text) => placeOf('agent.mjs', text));
 
 describe('a failing node', () => {
-  it.each([
-    ['throw', /^n0 threw RangeError: bad term in .*expire.*agent\.mjs:\d+/],
-    ['reject', /^n0 threw RangeError: bad term in .*reject.*agent\.mjs:\d+/],
-    [
-      'loop',
-      new RegExp(`^n0 loops forever in spin \\(test.*(${SPIN}|${SPIN_BODY})\\), called by loop `),
-    ],
-    ['awaitLoop', /^n0 loops forever in awaitLoop /],
-  ])('is a finding with its stack after the action "%s"', async (action, detail) => {
-    const { failures } = await runAction(action);
-    expect(failures).toMatchObject([{ kind: 'crash', detail: expect.stringMatching(detail) }]);
-    expect(failures.some((failure) => 'isEndless' in failure)).toBe(/loop/i.test(action));
-  });
+  it.each(
+    sampleOf([
+      ['throw', /^n0 threw RangeError: bad term in .*expire.*agent\.mjs:\d+/],
+      ['reject', /^n0 threw RangeError: bad term in .*reject.*agent\.mjs:\d+/],
+      [
+        'loop',
+        new RegExp(`^n0 loops forever in spin \\(test.*(${SPIN}|${SPIN_BODY})\\), called by loop `),
+      ],
+      ['awaitLoop', /^n0 loops forever in awaitLoop /],
+    ]),
+  )(
+    'is a finding with its stack after the action "%s"',
+    { tags: 'sampled' },
+    async (action, detail) => {
+      const { failures } = await runAction(action);
+      expect(failures).toMatchObject([{ kind: 'crash', detail: expect.stringMatching(detail) }]);
+      expect(failures.some((failure) => 'isEndless' in failure)).toBe(/loop/i.test(action));
+    },
+  );
 
-  it.each(['slowBurst', 'slowCallbacks'])(
+  it.each(sampleOf(['slowBurst', 'slowCallbacks']))(
     'is no endless loop after the action "%s"',
+    { tags: 'sampled' },
     async (path) => {
       const host = await agents().start('sim');
       // The first case runs twice.
@@ -82,7 +90,7 @@ describe('heavy traffic', () => {
     expect([outcome.results.length, outcome.undecided]).toEqual([3, undefined]);
   });
 
-  it('is no storm if it is one burst', async () => {
+  it('is no storm if it is one burst', { tags: 'search' }, async () => {
     expect(checkRun(await runAction('burst')).verdict).toBe('linearizable');
   });
 });
@@ -200,13 +208,17 @@ describe('a run', () => {
     expect(hashes.map((hash) => hash === hashes[0])).toEqual([true, false, true]);
   });
 
-  it('is not slowed by work that yields often, and outlasts a node that polls', async () => {
-    const { results } = await runAgents([
-      [0, 'immediates/2000'],
-      [0, 'poll'],
-    ]);
-    expect(results).toEqual([expect.closeTo(10, -1), 'done']);
-  });
+  it(
+    'is not slowed by work that yields often, and outlasts a node that polls',
+    { tags: 'search' },
+    async () => {
+      const { results } = await runAgents([
+        [0, 'immediates/2000'],
+        [0, 'poll'],
+      ]);
+      expect(results).toEqual([expect.closeTo(10, -1), 'done']);
+    },
+  );
 
   it('records messages and logs in virtual time', async () => {
     const outcome = await runAgents(steps);

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deepOnly, runs } from '../../support/runs.ts';
+import { deepOnly, runs, sampleOf } from '../../support/runs.ts';
 import { SEED } from '../../support/seed.ts';
 import { defineSystem } from '../../../src/index.ts';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
@@ -110,7 +110,7 @@ async function outcomesOn(host: 'sim' | 'live', steps: readonly Step[]): Promise
 }
 
 describe.skipIf(missing('fuse'))('on a failing disk, the real addon and the simulated one', () => {
-  it.each(PACKAGES)(
+  it.each(sampleOf(PACKAGES))(
     'give the same errors, log bytes and lost keys for generated writes of %s',
     async (name) => {
       const sequences = fc.oneof(

@@ -11,6 +11,7 @@ import { system, systemAt } from '../../../bench/known-bugs/blind/members/system
 import { CHECKOUT } from '../../../bench/known-bugs/cases.ts';
 import { changedSource, VARIANTS } from '../../../bench/known-bugs/subjects.ts';
 import { withoutRepeat } from './systems.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const STORE = join(CHECKOUT, 'bench/known-bugs/blind/members');
 
@@ -43,10 +44,12 @@ async function expectReachable(bug: string, anomaly: string): Promise<void> {
 }
 
 describe('the store `members` of the scoreboard', () => {
-  it.each([
-    ['heartbeat-acks-unsynced', 'lost-write'],
-    ['truncation-keeps-config', 'invariant:same index, same voters'],
-  ])('fails the scenario of %s only with that bug', expectReachable);
+  it.each(
+    sampleOf([
+      ['heartbeat-acks-unsynced', 'lost-write'],
+      ['truncation-keeps-config', 'invariant:same index, same voters'],
+    ]),
+  )('fails the scenario of %s only with that bug', { tags: 'sampled' }, expectReachable);
 
   it.each([
     ['removals-overlap', 'lost-update'],

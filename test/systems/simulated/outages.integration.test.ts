@@ -4,6 +4,7 @@ import { models } from 'porcupine-ts';
 import { expect, it } from 'vitest';
 import { checkRun, defineSystem, fresh, runCampaign } from '../../../src/index.ts';
 import { scenarioWith } from './systems.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const mirror = (STORAGE: string, options: object = {}) =>
   defineSystem({
@@ -30,18 +31,24 @@ const mirror = (STORAGE: string, options: object = {}) =>
     ...options,
   });
 
-it.each([
-  ['synced', {}, false],
-  ['unsynced', {}, true],
-  ['synced and never read', {}, true],
-  ['only a log', {}, true],
-  ['only a log', { nodesDownMax: 1 }, false],
-])('a file that is %s, with %j, loses data: %s', async (storage, options, isLost) => {
-  const system = { ...mirror(storage, options), hosts: ['sim' as const] };
-  const limits = { seed: 1, casesMax: 3, shrink: false, allowInconclusive: true };
-  const { verdicts } = await runCampaign({ system, ...limits });
-  expect([verdicts.violation > 0, verdicts.unknown]).toEqual([isLost, 0]);
-});
+it.each(
+  sampleOf([
+    ['synced', {}, false],
+    ['unsynced', {}, true],
+    ['synced and never read', {}, true],
+    ['only a log', {}, true],
+    ['only a log', { nodesDownMax: 1 }, false],
+  ]),
+)(
+  'a file that is %s, with %j, loses data: %s',
+  { tags: 'sampled' },
+  async (storage, options, isLost) => {
+    const system = { ...mirror(storage, options), hosts: ['sim' as const] };
+    const limits = { seed: 1, casesMax: 3, shrink: false, allowInconclusive: true };
+    const { verdicts } = await runCampaign({ system, ...limits });
+    expect([verdicts.violation > 0, verdicts.unknown]).toEqual([isLost, 0]);
+  },
+);
 
 it.each([
   [1, 'linearizable'],

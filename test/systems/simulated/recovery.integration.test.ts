@@ -202,14 +202,18 @@ describe('writes after a recovery', () => {
     });
   });
 
-  it('are no finding in a turn if the earlier checks have filled the queue', async () => {
-    const system = recovering('bounded', { ...QUEUE, nodes: 2, toleratedFailures: 1 });
-    const turn = { kind: 'pause', target: 1, atMs: 0, forMs: 0, turn: 1 } as const;
-    expect(await judgeOnce(system, { ...enqueues([turn], 0), replicas: 2 })).toMatchObject({
-      verdict: 'unknown',
-      explanation: expect.stringContaining('with all nodes up'),
-    });
-  });
+  it(
+    'are no finding in a turn if the earlier checks have filled the queue',
+    { tags: 'search' },
+    async () => {
+      const system = recovering('bounded', { ...QUEUE, nodes: 2, toleratedFailures: 1 });
+      const turn = { kind: 'pause', target: 1, atMs: 0, forMs: 0, turn: 1 } as const;
+      expect(await judgeOnce(system, { ...enqueues([turn], 0), replicas: 2 })).toMatchObject({
+        verdict: 'unknown',
+        explanation: expect.stringContaining('with all nodes up'),
+      });
+    },
+  );
 
   it('count as strays if they follow the drain of a queue, because a job may outlive the run', async () => {
     const system = recovering('plain', { ...QUEUE, guarantees: ['at-least-once'] });
@@ -314,7 +318,7 @@ describe('a fault that outlasts the clients', () => {
     expect(exact.traceHash).toBe(record.traceHash);
   });
 
-  it('gets its full length before it is shrunk', async () => {
+  it('gets its full length before it is shrunk', { tags: 'search' }, async () => {
     const findings = await findingsOf(recovering('discards'), shortened);
     expect(findings.map(({ signature }) => signature)).toEqual(['stale-read']);
   });

@@ -4,6 +4,7 @@ import http from 'node:http';
 import { expect, it } from 'vitest';
 import { withSystem } from '../../../src/lab/replay/execute.ts';
 import { agents, runAgents, scenarioWith } from './systems.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const modules = `${import.meta.dirname}/fixtures/modules`;
 const system = agents({
@@ -90,19 +91,23 @@ it('the adapter keeps its own change to a built-in object', async () => {
   expect(Math).toHaveProperty('fromAdapter', 1);
 });
 
-it.each([
-  'compiledGlobals',
-  'startupVariables',
-  'globalObject',
-  'processEvents',
-  'timestamps',
-  'writtenModules',
-  'requireHooks',
-  'envFile',
-  'threadEvents',
-  'sharedMemory',
-  'threadPool',
-])('the action %s has the result of a real process', (action) => expectSameResults([action, 0]));
+it.each(
+  sampleOf([
+    'compiledGlobals',
+    'startupVariables',
+    'globalObject',
+    'processEvents',
+    'timestamps',
+    'writtenModules',
+    'requireHooks',
+    'envFile',
+    'threadEvents',
+    'sharedMemory',
+    'threadPool',
+  ]),
+)('the action %s has the result of a real process', { tags: 'sampled' }, (action) =>
+  expectSameResults([action, 0]),
+);
 
 it.each([
   ['crash', 2],

@@ -155,7 +155,7 @@ describe('spares', () => {
     expect(outcome.faultPeriods.map(({ replica }) => replica)).toEqual([1]);
   });
 
-  it('get new real processes after a custom fault, and only then', async () => {
+  it('get new real processes after a custom fault, and only then', { tags: 'search' }, async () => {
     const setup = vi.fn();
     const system = quorum({ setup, customFaults: { mark: { apply: () => undefined } } });
     const running = await system.start('live');

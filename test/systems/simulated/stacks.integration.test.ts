@@ -2,9 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { expectPass } from './stacks.ts';
+import { sampleOf } from '../../support/runs.ts';
 
-it.each(['got', 'opentelemetry', 'pino', 'webcrypto', 'unused-imports'])(
+it.each(sampleOf(['got', 'opentelemetry', 'pino', 'webcrypto', 'unused-imports']))(
   'a server with %s passes',
+  { tags: 'sampled' },
   async (stack) => void (await expectPass('server.mjs', stack)),
 );
 
@@ -20,5 +22,6 @@ it('a package falls back from its addon, and the pass says so', async () => {
 
 it.each(['sim', 'live'] as const)(
   'NestJS passes on %s',
+  { tags: 'search' },
   async (host) => void (await expectPass('nest/main.ts', 'nest', host)),
 );

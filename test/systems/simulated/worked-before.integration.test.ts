@@ -7,6 +7,7 @@ import type { TargetNode } from '../../../src/systems/server/definition.ts';
 import { around, runOn } from '../server/fragile.ts';
 import { clientStep } from '../server/store.ts';
 import { perform, recovering } from './recovering.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 /** Eight keys, so that the control run on empty servers also exhausts the six answers. */
 const scenario: Scenario = {
@@ -26,8 +27,9 @@ const judge = async (mode: string, options = {}) =>
   (await runOn('sim', recovering(mode, options), scenario)).judgement;
 
 describe('a read that fails for good, also on empty servers', () => {
-  it.each(['hangs', 'breaks'])(
+  it.each(sampleOf(['hangs', 'breaks']))(
     'is a stall of a server that %s after it has worked',
+    { tags: 'sampled' },
     async (mode) => {
       const { anomaly, explanation } = await judge(mode);
       expect(anomaly).toBe('liveness');

@@ -10,6 +10,7 @@ import { expect, it } from 'vitest';
 import { race } from '../../../src/race/index.ts';
 import { Counter, SHORT_SEARCH, racyIncrement } from '../counter.ts';
 import { messageOf } from '../message-of.ts';
+import { sampleOf } from '../../../../test/support/runs.ts';
 
 type Deliver = (count: number, startMs: number) => unknown;
 
@@ -44,23 +45,25 @@ const search = (deliver: Deliver, isRacy: boolean, options = {}) =>
 
 let requests = 0;
 
-it.each<[string, Deliver]>([
-  ['a field of an error', (count) => reject({ count })],
-  ['a getter of an error', (count) => Promise.reject(new LimitError(count))],
-  ['a URL in an error', (count) => reject({ url: new URL(`file:///${count}`) })],
-  ['an aggregated error', (count) => Promise.any([reject({ count })])],
-  ['a thrown object', (count) => Promise.reject({ __proto__: null, count })],
-  ['an error with a socket', (count) => reject({ response: { count, socket: new Socket() } })],
-  [
-    'an error with generated fields',
-    (count, at) => reject({ count, at, ms: Date.now() - at, key: randomUUID(), nth: ++requests }),
-  ],
-  ['a result with generated fields', (count, at) => ({ at, [randomUUID()]: count })],
-  [
-    'generated results and errors together',
-    (count) => (count === 1 ? { key: randomUUID() } : reject({ count, nth: ++requests })),
-  ],
-])('finds a lost update in %s, and passes the fix', async (_, deliver) => {
+it.each<[string, Deliver]>(
+  sampleOf([
+    ['a field of an error', (count) => reject({ count })],
+    ['a getter of an error', (count) => Promise.reject(new LimitError(count))],
+    ['a URL in an error', (count) => reject({ url: new URL(`file:///${count}`) })],
+    ['an aggregated error', (count) => Promise.any([reject({ count })])],
+    ['a thrown object', (count) => Promise.reject({ __proto__: null, count })],
+    ['an error with a socket', (count) => reject({ response: { count, socket: new Socket() } })],
+    [
+      'an error with generated fields',
+      (count, at) => reject({ count, at, ms: Date.now() - at, key: randomUUID(), nth: ++requests }),
+    ],
+    ['a result with generated fields', (count, at) => ({ at, [randomUUID()]: count })],
+    [
+      'generated results and errors together',
+      (count) => (count === 1 ? { key: randomUUID() } : reject({ count, nth: ++requests })),
+    ],
+  ]),
+)('finds a lost update in %s, and passes the fix', { tags: 'sampled' }, async (_, deliver) => {
   expect(await search(deliver, true)).toMatch(/not linearizable/);
   expect(await search(deliver, false)).toBe('nothing was found');
 });

@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { missing } from '../../../../test/support/prerequisites.ts';
-import { runs } from '../../../../test/support/runs.ts';
+import { runs, sampleOf } from '../../../../test/support/runs.ts';
 import { race, resultOf } from '../../../src/race/index.ts';
 import { Runner } from '../../../src/race/runner.ts';
 import { RESET, SCHEMA, createOrders } from './orders.ts';
@@ -68,10 +68,12 @@ describe.skipIf(missing('postgres'))('two orders that each take five calls to ap
     });
   }
 
-  it.each([
-    ['take the same invoice number', 'invoice', 'chosen', 'invoice + invoice'],
-    ['together exceed one budget if their IDs are generated', 'budget', 'generated', 'pay + pay'],
-  ] as const)('%s without a shared lock', async (_, bug, ids, pair) => {
+  it.each(
+    sampleOf([
+      ['take the same invoice number', 'invoice', 'chosen', 'invoice + invoice'],
+      ['together exceed one budget if their IDs are generated', 'budget', 'generated', 'pay + pay'],
+    ] as const),
+  )('%s without a shared lock', async (_, bug, ids, pair) => {
     await expect(search(bug, ids)).rejects.toThrow(pair);
   });
 

@@ -49,12 +49,16 @@ function agreedVerdict(history: RunOutcome['history']): string {
 
 const withoutMistake = (draft: Draft): Draft => ({ ...draft, mistake: 'none' });
 
-test('searches with and without hints accept every history of a correct store', () => {
-  const property = fc.property(drafts, (all) => {
-    expect(agreedVerdict(historyOf(all.map(withoutMistake)))).toBe('linearizable');
-  });
-  fc.assert(property, { numRuns: runs(10_000) });
-});
+test(
+  'searches with and without hints accept every history of a correct store',
+  { tags: 'search' },
+  () => {
+    const property = fc.property(drafts, (all) => {
+      expect(agreedVerdict(historyOf(all.map(withoutMistake)))).toBe('linearizable');
+    });
+    fc.assert(property, { numRuns: runs(10_000) });
+  },
+);
 
 test('a watch of a correct store omits a write that is called in the millisecond of its response', () => {
   const draft = {

@@ -29,7 +29,7 @@ const LONG_IDLE_SCENARIO: Scenario = {
 describe('the step budget', () => {
   it(
     'the default budget is large enough for a correct cluster that idles for a long time',
-    { tags: 'slow' },
+    { tags: 'search' },
     () => {
       const outcome = simulate(LONG_IDLE_SCENARIO, CORRECT_CODE, { hash: false, trace: true });
       expect(outcome.trace).toBeNull();

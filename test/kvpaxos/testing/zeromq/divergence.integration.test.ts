@@ -127,13 +127,17 @@ describe('one bit flipped on the wire', () => {
     expect(host?.processes().map(({ undecodable }) => undecodable)).toContain(1);
   });
 
-  it('steps still in flight when a worker diverges from the simulator do not cause timeouts in later cases', async () => {
-    await runUntilDivergence(CORRECT_STORE, { tamper: { ...address, byte: -6 } });
-    const { traceHash } = simulate(SCENARIO, CORRECT_CODE);
-    for (const untilMs = performance.now() + 1.5 * ACK_TIMEOUT_MS; performance.now() < untilMs;) {
-      expect((await host?.execute(SCENARIO))?.traceHash).toBe(traceHash);
-    }
-  });
+  it(
+    'steps still in flight when a worker diverges from the simulator do not cause timeouts in later cases',
+    { tags: 'search' },
+    async () => {
+      await runUntilDivergence(CORRECT_STORE, { tamper: { ...address, byte: -6 } });
+      const { traceHash } = simulate(SCENARIO, CORRECT_CODE);
+      for (const untilMs = performance.now() + 1.5 * ACK_TIMEOUT_MS; performance.now() < untilMs;) {
+        expect((await host?.execute(SCENARIO))?.traceHash).toBe(traceHash);
+      }
+    },
+  );
 
   it('the next case runs normally after a worker diverges from the simulator', async () => {
     await runUntilDivergence(CORRECT_STORE, { tamper: { ...address, byte: 2 } });

@@ -167,22 +167,26 @@ describe('zeromq host cleanup', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('workers exit and temporary files are removed when the host process is killed', async () => {
-    const script = fileURLToPath(new URL('fixtures/orphan.ts', import.meta.url));
-    const directory = mkdtempSync(join(tmpdir(), 'linlab-test-'));
-    const parent = spawn(
-      process.execPath,
-      ['--conditions=@linlab/source', '--import', 'tsx', script],
-      { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, TMPDIR: directory } },
-    );
-    const line = await new Promise<string>((resolve) => {
-      parent.stdout.once('data', (chunk: Buffer) => resolve(chunk.toString()));
-    });
-    const pids = JSON.parse(line) as number[];
-    expect(pids.filter(isAlive)).toEqual(pids);
-    parent.kill('SIGKILL');
-    await vi.waitFor(() => expect(pids.filter(isAlive)).toEqual([]), 5000);
-    expect(readdirSync(directory).filter((name) => name.startsWith('linlab'))).toEqual([]);
-    rmSync(directory, { recursive: true });
-  });
+  it(
+    'workers exit and temporary files are removed when the host process is killed',
+    { tags: 'search' },
+    async () => {
+      const script = fileURLToPath(new URL('fixtures/orphan.ts', import.meta.url));
+      const directory = mkdtempSync(join(tmpdir(), 'linlab-test-'));
+      const parent = spawn(
+        process.execPath,
+        ['--conditions=@linlab/source', '--import', 'tsx', script],
+        { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, TMPDIR: directory } },
+      );
+      const line = await new Promise<string>((resolve) => {
+        parent.stdout.once('data', (chunk: Buffer) => resolve(chunk.toString()));
+      });
+      const pids = JSON.parse(line) as number[];
+      expect(pids.filter(isAlive)).toEqual(pids);
+      parent.kill('SIGKILL');
+      await vi.waitFor(() => expect(pids.filter(isAlive)).toEqual([]), 5000);
+      expect(readdirSync(directory).filter((name) => name.startsWith('linlab'))).toEqual([]);
+      rmSync(directory, { recursive: true });
+    },
+  );
 });
