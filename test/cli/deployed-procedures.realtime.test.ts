@@ -12,28 +12,32 @@ const OPERATIONS = [
   { kind: 'get', key: 'x', read: 'leader', afterMs: 300 },
 ];
 
-it('real replicas replace a voter, and use leases only in the case that enables them', async () => {
-  const system = deployedStore();
-  const outputOf = async (running: RunningSystem, ...names: string[]): Promise<string> => {
-    const faults = names.map((name): Fault => ({
-      kind: 'custom',
-      name,
-      target: 1,
-      atMs: 0,
-      forMs: 100,
-    }));
-    const scenario = scenarioWith(OPERATIONS, { replicas: 3, progressWithinMs: 30_000, faults });
-    const outcome = await running.execute(scenario);
-    const { judgement, log = [] } = buildCheckedRecord(system, 'live', scenario, outcome);
-    expect(judgement.verdict, judgement.explanation).toBe('linearizable');
-    return log.map(({ text }) => text).join('\n');
-  };
-  await withSystem(system, 'live', async (running) => {
-    const replacement = await outputOf(running, 'replace');
-    expect(replacement).toMatch(/voters: \d, \d \(configuration 1\)/);
-    expect(replacement).toContain('voters: 0, 1, 2 (configuration 2)');
-    expect(await outputOf(running, 'leases')).toContain('settings.reads is lease');
-    // A slow cluster may be replaced between two cases, and a new one has no leases either.
-    expect(await outputOf(running)).toMatch(/settings.reads is now index|\(configuration 0\)/);
-  });
-});
+it(
+  'real replicas replace a voter, and use leases only in the case that enables them',
+  { tags: 'search' },
+  async () => {
+    const system = deployedStore();
+    const outputOf = async (running: RunningSystem, ...names: string[]): Promise<string> => {
+      const faults = names.map((name): Fault => ({
+        kind: 'custom',
+        name,
+        target: 1,
+        atMs: 0,
+        forMs: 100,
+      }));
+      const scenario = scenarioWith(OPERATIONS, { replicas: 3, progressWithinMs: 30_000, faults });
+      const outcome = await running.execute(scenario);
+      const { judgement, log = [] } = buildCheckedRecord(system, 'live', scenario, outcome);
+      expect(judgement.verdict, judgement.explanation).toBe('linearizable');
+      return log.map(({ text }) => text).join('\n');
+    };
+    await withSystem(system, 'live', async (running) => {
+      const replacement = await outputOf(running, 'replace');
+      expect(replacement).toMatch(/voters: \d, \d \(configuration 1\)/);
+      expect(replacement).toContain('voters: 0, 1, 2 (configuration 2)');
+      expect(await outputOf(running, 'leases')).toContain('settings.reads is lease');
+      // A slow cluster may be replaced between two cases, and a new one has no leases either.
+      expect(await outputOf(running)).toMatch(/settings.reads is now index|\(configuration 0\)/);
+    });
+  },
+);

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parseCampaign } from '../../src/schemas/output.ts';
 import { spawnLinlab, until } from './child-processes.ts';
 import { createCliHarness } from './cli-harness.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const SYSTEM = join(import.meta.dirname, 'fixtures/stalling-server.ts');
 
@@ -22,8 +23,9 @@ function start(marker: string, ...flags: string[]) {
   return { cli, child };
 }
 
-it.each(['1', '2'])(
+it.each(sampleOf(['1', '2']))(
   'with %s workers, a stall is announced, and one interrupt saves it',
+  { tags: 'sampled' },
   async (workers) => {
     const { cli, child } = start('plain', '--workers', workers, '--json');
     await until(() => /case \d+ waits for .*, until \d\d:\d\d:\d\d/.test(child.stderr()));

@@ -36,13 +36,17 @@ describe.skipIf(missing('redis'))('a campaign on Redis', () => {
     expect(sum.cases).toBeGreaterThan(0);
   });
 
-  it('the coordinator and the worker exit when Redis is unresponsive but still connected', async () => {
-    const argv = [...CAMPAIGN, '--out', 'silent'];
-    const coordinator = spawnLinlab(cli.folder, ...argv, '--backend', redis.url);
-    const worker = spawnWorker(cli, redis);
-    await until(async () => (await redis.countCompleted()) > 2);
-    redis.freeze();
-    expect(await coordinator.ended).toBe(255);
-    expect(await worker.ended).toBe(255);
-  });
+  it(
+    'the coordinator and the worker exit when Redis is unresponsive but still connected',
+    { tags: 'search' },
+    async () => {
+      const argv = [...CAMPAIGN, '--out', 'silent'];
+      const coordinator = spawnLinlab(cli.folder, ...argv, '--backend', redis.url);
+      const worker = spawnWorker(cli, redis);
+      await until(async () => (await redis.countCompleted()) > 2);
+      redis.freeze();
+      expect(await coordinator.ended).toBe(255);
+      expect(await worker.ended).toBe(255);
+    },
+  );
 });

@@ -55,6 +55,7 @@ describe.skipIf(missing('redis'))('a Redis server that rejects commands at start
 
 it.skipIf(missing('redis'))(
   'runs a campaign on a Redis cluster that stores all linlab keys on one node',
+  { tags: 'search' },
   async () => {
     const redis = await startRedisWith('--cluster-enabled', 'yes');
     await sendCommand(redis, 'CLUSTER', 'ADDSLOTSRANGE', '0', '16383');

@@ -16,6 +16,7 @@ afterAll(cli.clear);
 
 it.skipIf(missing('redis'))(
   'a Redis campaign fails after five workers die on the same batch',
+  { tags: 'search' },
   async () => {
     const redis = await startRedis();
     onTestFinished(redis.stop);

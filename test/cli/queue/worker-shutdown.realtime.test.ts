@@ -77,6 +77,7 @@ describe.skipIf(missing('redis'))('a worker that loses its Redis connection', ()
 
   it(
     'abandons its batch during shutdown when Redis is down',
+    { tags: 'search', timeout: TIMEOUT_MS },
     async () => {
       const worker = await startWorker();
       start('run', '--host', 'sim', '--cases', '32', '--system', HANGING_SYSTEM);
@@ -86,7 +87,6 @@ describe.skipIf(missing('redis'))('a worker that loses its Redis connection', ()
       await redis.stop();
       expect(await worker.ended).toBe(130);
     },
-    TIMEOUT_MS,
   );
 
   it(

@@ -72,23 +72,27 @@ it.skipIf(process.platform === 'win32')(
   },
 );
 
-it('a connected client can write longer values after valueUnitsMax is raised', async () => {
-  const cluster = await Deployment.create(1);
-  cluster.start([0]);
-  const client = await cluster.connect();
-  const value = '語'.repeat(3_000_000);
-  await expect(client.put('x', value)).rejects.toThrow('65536 and 1048576');
-  await cluster.kill(0);
-  cluster.settings = { valueUnitsMax: 3_000_000 };
-  cluster.start([0]);
-  await expect.poll(() => client.cas('x', null, value), PATIENT).toBe(true);
-  expect(await client.cas('x', value, value)).toBe(true);
-  await expect(client.put('x', `${value}.`)).rejects.toThrow('65536 and 3000000');
-  await cluster.kill(0);
-  cluster.settings = {};
-  cluster.start([0]);
-  expect((await client.get('x')) === value).toBe(true);
-});
+it(
+  'a connected client can write longer values after valueUnitsMax is raised',
+  { tags: 'search' },
+  async () => {
+    const cluster = await Deployment.create(1);
+    cluster.start([0]);
+    const client = await cluster.connect();
+    const value = '語'.repeat(3_000_000);
+    await expect(client.put('x', value)).rejects.toThrow('65536 and 1048576');
+    await cluster.kill(0);
+    cluster.settings = { valueUnitsMax: 3_000_000 };
+    cluster.start([0]);
+    await expect.poll(() => client.cas('x', null, value), PATIENT).toBe(true);
+    expect(await client.cas('x', value, value)).toBe(true);
+    await expect(client.put('x', `${value}.`)).rejects.toThrow('65536 and 3000000');
+    await cluster.kill(0);
+    cluster.settings = {};
+    cluster.start([0]);
+    expect((await client.get('x')) === value).toBe(true);
+  },
+);
 
 it.each([
   [300, 1],

@@ -174,65 +174,74 @@ async function restoreSaved(dir: string, cluster: string): Promise<string> {
   return stderr;
 }
 
-it('a watch that resumes on a restored cluster starts with the restored state', async () => {
-  const start = async (...argv: string[]): Promise<DevCluster> => {
-    const dev = await startDevCluster(cli, '--dir', ...argv);
-    onTestFinished(async () => void (await dev.stop('SIGTERM')));
-    return dev;
-  };
-  let dev = await start('source', '--port', '0');
-  const { endpoints } = dev;
-  cli.env['KVPAXOS_ENDPOINTS'] = endpoints.join(',');
-  /** Writes `count` keys, then returns the first event of a watch. */
-  const writeAndWatch = async (prefix: string, count: number, options: { after?: number } = {}) => {
-    const client = await connect({ endpoints, timeoutMs: 60_000 });
-    for (let index = 0; index < count; index++) await client.put(`${prefix}${String(index)}`, '1');
-    const signal = AbortSignal.timeout(30_000);
-    const { value } = await client
-      .watch('', { ...options, signal })
-      .next()
-      .finally(() => client.close());
-    if (value?.kind !== 'state') throw new Error('the watch did not start with a state event');
-    return { after: value.revision, keys: value.entries.size };
-  };
-  await writeAndWatch('kept', 1);
-  expect(await cli.run('backup', 'saved')).toMatchObject({ code: 0 });
-  let seen = await writeAndWatch('lost', 5);
+it(
+  'a watch that resumes on a restored cluster starts with the restored state',
+  { tags: 'search', timeout: 180_000 },
+  async () => {
+    const start = async (...argv: string[]): Promise<DevCluster> => {
+      const dev = await startDevCluster(cli, '--dir', ...argv);
+      onTestFinished(async () => void (await dev.stop('SIGTERM')));
+      return dev;
+    };
+    let dev = await start('source', '--port', '0');
+    const { endpoints } = dev;
+    cli.env['KVPAXOS_ENDPOINTS'] = endpoints.join(',');
+    /** Writes `count` keys, then returns the first event of a watch. */
+    const writeAndWatch = async (
+      prefix: string,
+      count: number,
+      options: { after?: number } = {},
+    ) => {
+      const client = await connect({ endpoints, timeoutMs: 60_000 });
+      for (let index = 0; index < count; index++)
+        await client.put(`${prefix}${String(index)}`, '1');
+      const signal = AbortSignal.timeout(30_000);
+      const { value } = await client
+        .watch('', { ...options, signal })
+        .next()
+        .finally(() => client.close());
+      if (value?.kind !== 'state') throw new Error('the watch did not start with a state event');
+      return { after: value.revision, keys: value.entries.size };
+    };
+    await writeAndWatch('kept', 1);
+    expect(await cli.run('backup', 'saved')).toMatchObject({ code: 0 });
+    let seen = await writeAndWatch('lost', 5);
 
-  // The second restore of the same backup must not reuse the revisions of the first.
-  for (const [dir, cluster] of Object.entries({
-    first: '00000000000000d1',
-    second: '00000000000000d2',
-  })) {
+    // The second restore of the same backup must not reuse the revisions of the first.
+    for (const [dir, cluster] of Object.entries({
+      first: '00000000000000d1',
+      second: '00000000000000d2',
+    })) {
+      await dev.stop('SIGTERM');
+      expect(await restoreSaved(dir, cluster)).toBe('');
+      dev = await start(dir);
+      seen = await writeAndWatch(dir, 8, { after: seen.after });
+      expect(seen.keys).toBe(9);
+    }
+
+    // A voter with an empty directory must catch up from slot 0.
+    for (const id of ['1', '2']) {
+      await waitUntil(
+        'the replica is a voter',
+        async () => (await cli.run('member', 'add', id)).code === 0,
+      );
+    }
+    await writeAndWatch('more', 50);
     await dev.stop('SIGTERM');
-    expect(await restoreSaved(dir, cluster)).toBe('');
-    dev = await start(dir);
-    seen = await writeAndWatch(dir, 8, { after: seen.after });
-    expect(seen.keys).toBe(9);
-  }
-
-  // A voter with an empty directory must catch up from slot 0.
-  for (const id of ['1', '2']) {
-    await waitUntil(
-      'the replica is a voter',
-      async () => (await cli.run('member', 'add', id)).code === 0,
+    rmSync(join(cli.directory, 'second/r2'), { recursive: true });
+    dev = await start('second');
+    await waitUntil('the replica votes again', async () =>
+      /^2 +(follower|leader)/m.test((await cli.run('status')).stdout),
     );
-  }
-  await writeAndWatch('more', 50);
-  await dev.stop('SIGTERM');
-  rmSync(join(cli.directory, 'second/r2'), { recursive: true });
-  dev = await start('second');
-  await waitUntil('the replica votes again', async () =>
-    /^2 +(follower|leader)/m.test((await cli.run('status')).stdout),
-  );
-  rmSync(join(cli.directory, 'saved'), { recursive: true });
-  expect(await cli.run('backup', 'saved')).toMatchObject({ code: 0 });
-  await dev.stop('SIGTERM');
-  expect(await restoreSaved('third', '00000000000000d3')).toBe('');
-  await start('third');
-  expect(await writeAndWatch('third', 1, { after: seen.after })).toMatchObject({ keys: 60 });
+    rmSync(join(cli.directory, 'saved'), { recursive: true });
+    expect(await cli.run('backup', 'saved')).toMatchObject({ code: 0 });
+    await dev.stop('SIGTERM');
+    expect(await restoreSaved('third', '00000000000000d3')).toBe('');
+    await start('third');
+    expect(await writeAndWatch('third', 1, { after: seen.after })).toMatchObject({ keys: 60 });
 
-  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2021, 0));
-  onTestFinished(() => clock.mockRestore());
-  expect(await restoreSaved('early', '00000000000000d4')).toContain('the system clock is behind');
-}, 180_000);
+    const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2021, 0));
+    onTestFinished(() => clock.mockRestore());
+    expect(await restoreSaved('early', '00000000000000d4')).toContain('the system clock is behind');
+  },
+);

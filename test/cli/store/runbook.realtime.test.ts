@@ -55,7 +55,7 @@ async function restartAll(cluster: Deployment, ids: number[], settings: Deployme
   await cluster.untilConfigured(ids, { settings });
 }
 
-it('the procedures work back to back under continuous writes', async () => {
+it('the procedures work back to back under continuous writes', { tags: 'search' }, async () => {
   const cluster = await Deployment.create(4, 3);
   cluster.settings = { snapshotEverySlots: 1000, keepSlots: 200 };
   cluster.start([0, 1, 3]);

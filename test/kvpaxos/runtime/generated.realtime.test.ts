@@ -38,7 +38,7 @@ beforeAll(async () => {
 afterAll(() => live.stop(), 60_000);
 
 describe('unmodified kvpaxos on the live host', () => {
-  it(`passes ${String(CASES)} generated cases`, async () => {
+  it(`passes ${String(CASES)} generated cases`, { tags: 'search', timeout: 300_000 }, async () => {
     const pendingCases = Array.from({ length: CASES }, (_, index) => index);
     const findings: unknown[] = [];
     let injectedFaults = 0;
@@ -60,7 +60,7 @@ describe('unmodified kvpaxos on the live host', () => {
     // succeeded.
     expect(injectedFaults).toBeGreaterThan(CASES);
     expect(successfulOperations).toBeGreaterThan(CASES * 4);
-  }, 300_000);
+  });
 
   it('finishes a membership change under load after the workload', async () => {
     const outcome = await live.execute(

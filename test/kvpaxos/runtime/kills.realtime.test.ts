@@ -15,24 +15,28 @@ afterEach(() => harness.cleanUp(), 30_000);
 afterAll(() => harness.close(), 30_000);
 
 describe('a cluster under load', () => {
-  it('loses no acknowledged write when replicas are killed and restarted one at a time', async () => {
-    const cluster = await harness.startCluster();
-    const watcher = new WatchVerifier(cluster);
-    const load = new Workload([0, 1, 2, 0].map((first) => harness.createClient(cluster, first)));
-    await load.waitForOperations(10);
-    for (let kill = 0; kill < runs(60); kill++) {
-      // Even iterations kill the leader. Odd iterations cycle through the replicas.
-      const victim = kill % 2 === 0 ? (cluster.leader() ?? 0) : kill % 3;
-      await cluster.kill(victim);
-      await load.waitForOperations(5);
-      await cluster.start(victim);
-      await load.waitForOperations(2);
-    }
-    await load.stop();
-    expect(cluster.unexpectedExits).toStrictEqual([]);
-    await load.verify(harness.createClient(cluster));
-    await watcher.verify();
-  });
+  it(
+    'loses no acknowledged write when replicas are killed and restarted one at a time',
+    { tags: 'search' },
+    async () => {
+      const cluster = await harness.startCluster();
+      const watcher = new WatchVerifier(cluster);
+      const load = new Workload([0, 1, 2, 0].map((first) => harness.createClient(cluster, first)));
+      await load.waitForOperations(10);
+      for (let kill = 0; kill < runs(60); kill++) {
+        // Even iterations kill the leader. Odd iterations cycle through the replicas.
+        const victim = kill % 2 === 0 ? (cluster.leader() ?? 0) : kill % 3;
+        await cluster.kill(victim);
+        await load.waitForOperations(5);
+        await cluster.start(victim);
+        await load.waitForOperations(2);
+      }
+      await load.stop();
+      expect(cluster.unexpectedExits).toStrictEqual([]);
+      await load.verify(harness.createClient(cluster));
+      await watcher.verify();
+    },
+  );
 
   it('keeps serving requests while the leader is paused and after it resumes', async () => {
     const cluster = await harness.startCluster();

@@ -61,8 +61,11 @@ async function expectCatchUp(settings: object): Promise<void> {
   expect(cluster.unexpectedExits).toStrictEqual([]);
 }
 
-it('a replica that missed large values catches up from a snapshot and can then join a quorum', () =>
-  expectCatchUp({ snapshotEverySlots: 8, keepSlots: 0 }));
+it(
+  'a replica that missed large values catches up from a snapshot and can then join a quorum',
+  { tags: 'search' },
+  () => expectCatchUp({ snapshotEverySlots: 8, keepSlots: 0 }),
+);
 
 it('a replica that missed large values also catches up from the log', { tags: 'search' }, () =>
   expectCatchUp({}),

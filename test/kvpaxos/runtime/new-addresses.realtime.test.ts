@@ -8,16 +8,19 @@ import type { WatchEvent } from '../../../src/kvpaxos/runtime/client/connect.ts'
 import { createClient } from '../../../src/kvpaxos/runtime/client/methods.ts';
 import { newKeyPair } from '../../../src/kvpaxos/runtime/keys.ts';
 import { SecuredCluster } from './secured-cluster.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 const pair = newKeyPair();
 const TIMEOUT_MS = 30_000;
 
-it.each([
-  ['without', null],
-  ['with', { clients: [pair.public] }],
-])(
+it.each(
+  sampleOf([
+    ['without', null],
+    ['with', { clients: [pair.public] }],
+  ]),
+)(
   'clients %s keys continue while every replica is replaced and one is moved',
-  { timeout: 180_000 },
+  { tags: 'sampled', timeout: 180_000 },
   async (_, keys) => {
     const cluster = await SecuredCluster.start(3, keys);
     const newClient = async () => createClient(await cluster.connect(pair), TIMEOUT_MS);

@@ -63,29 +63,33 @@ it('an embedded replica serves clients and keeps its data across a restart', asy
   await secondClient.close();
 });
 
-it('a replica frees the memory of values recovered from disk after they are deleted', async () => {
-  const keys = Array.from({ length: 128 }, (_, nth) => String(nth));
-  const value = 'x'.repeat(1 << 19);
-  const frequentSnapshots = {
-    ...config,
-    settings: { snapshotEverySlots: keys.length, keepSlots: 1 },
-  };
-  const first = await start(frequentSnapshots);
-  const store = await connect({ endpoints: [first.client] });
-  for (const key of keys) await store.put(key, value);
-  await store.close();
-  await first.stop();
-  const before = bytesUsed();
-  const secondClient = await connect({ endpoints: [(await start(frequentSnapshots)).client] });
-  const halfDataBytes = (keys.length * value.length) / 2;
-  expect(await secondClient.get('0')).toBe(value);
-  expect(bytesUsed() - before).toBeGreaterThan(halfDataBytes);
-  await waitUntil('a new snapshot has released the deleted values', async () => {
-    await Promise.all(keys.map((key) => secondClient.delete(key)));
-    return bytesUsed() - before < halfDataBytes;
-  });
-  await secondClient.close();
-});
+it(
+  'a replica frees the memory of values recovered from disk after they are deleted',
+  { tags: 'search' },
+  async () => {
+    const keys = Array.from({ length: 128 }, (_, nth) => String(nth));
+    const value = 'x'.repeat(1 << 19);
+    const frequentSnapshots = {
+      ...config,
+      settings: { snapshotEverySlots: keys.length, keepSlots: 1 },
+    };
+    const first = await start(frequentSnapshots);
+    const store = await connect({ endpoints: [first.client] });
+    for (const key of keys) await store.put(key, value);
+    await store.close();
+    await first.stop();
+    const before = bytesUsed();
+    const secondClient = await connect({ endpoints: [(await start(frequentSnapshots)).client] });
+    const halfDataBytes = (keys.length * value.length) / 2;
+    expect(await secondClient.get('0')).toBe(value);
+    expect(bytesUsed() - before).toBeGreaterThan(halfDataBytes);
+    await waitUntil('a new snapshot has released the deleted values', async () => {
+      await Promise.all(keys.map((key) => secondClient.delete(key)));
+      return bytesUsed() - before < halfDataBytes;
+    });
+    await secondClient.close();
+  },
+);
 
 it('watch() streams changes under a prefix, resumes from a revision and stops when aborted', async () => {
   const replica = await start(config);

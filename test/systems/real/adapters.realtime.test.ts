@@ -119,19 +119,23 @@ describe('setup and connections', () => {
     expect(used.slice(0, 4)).toEqual([0, 0, 1, 2]);
   });
 
-  it('a write whose connection cannot be opened has no effect, and the run is not a pass', async () => {
-    const system = appSystem('', {
-      timeoutMs: 100,
-      progressWithinMs: 100,
-      connect: () => Promise.reject(new Error('bad password')),
-    });
-    const { outcome, judgement } = await runOnce(system, scenario([[put('1')]]));
-    expect(outcome.history[1]).toMatchObject({
-      type: 'fail',
-      note: expect.stringContaining('bad password'),
-    });
-    expect(judgement.verdict).toBe('unknown');
-  });
+  it(
+    'a write whose connection cannot be opened has no effect, and the run is not a pass',
+    { tags: 'search' },
+    async () => {
+      const system = appSystem('', {
+        timeoutMs: 100,
+        progressWithinMs: 100,
+        connect: () => Promise.reject(new Error('bad password')),
+      });
+      const { outcome, judgement } = await runOnce(system, scenario([[put('1')]]));
+      expect(outcome.history[1]).toMatchObject({
+        type: 'fail',
+        note: expect.stringContaining('bad password'),
+      });
+      expect(judgement.verdict).toBe('unknown');
+    },
+  );
 
   it('a failing `setup` is reported by name', async () => {
     const system = appSystem('', { setup: () => Promise.reject(new Error('no such table')) });

@@ -10,6 +10,7 @@ import { missing } from '../../support/prerequisites.ts';
 import { programWith } from '../simulated/programs.ts';
 import { during, get, scenario } from '../server/store.ts';
 import { durable } from '../simulated/systems.ts';
+import { sampleOf } from '../../support/runs.ts';
 
 async function read(system: SystemUnderTest, host: 'sim' | 'live', rest = {}) {
   const { history } = await withSystem(system, host, (running) =>
@@ -159,16 +160,18 @@ describe.each(['sim', 'live'] as const)('on %s', (host) => {
     expect(await read(system, host)).toBe('hello');
   });
 
-  it.each([
-    ['calls a namespace', { module: 'commonjs', esModuleInterop: false }, 'greet()'],
-    ['calls a namespace by default', {}, 'greet()'],
-    ['reads the default of a namespace', { module: 'commonjs' }, 'greet.default()'],
-    [
-      'gets no function with esModuleInterop',
-      { esModuleInterop: true },
-      "typeof greet === 'object' && 'hello'",
-    ],
-  ])('TypeScript %s', async (_, compilerOptions, expression) => {
+  it.each(
+    sampleOf([
+      ['calls a namespace', { module: 'commonjs', esModuleInterop: false }, 'greet()'],
+      ['calls a namespace by default', {}, 'greet()'],
+      ['reads the default of a namespace', { module: 'commonjs' }, 'greet.default()'],
+      [
+        'gets no function with esModuleInterop',
+        { esModuleInterop: true },
+        "typeof greet === 'object' && 'hello'",
+      ],
+    ]),
+  )('TypeScript %s', { tags: 'sampled' }, async (_, compilerOptions, expression) => {
     const files = {
       'tsconfig.json': JSON.stringify({ compilerOptions }),
       'node_modules/greet/index.js': "module.exports = () => 'hello';",

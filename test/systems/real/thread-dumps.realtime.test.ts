@@ -94,6 +94,7 @@ describe.skipIf(missing('proc'))('the account of a stall', { concurrent: true },
 
 it.skipIf(missing('proc', 'go'))(
   'every output of a replay has the blocked goroutines',
+  { tags: 'search' },
   async () => {
     const cli = createCliHarness();
     onTestFinished(cli.clear);

@@ -54,14 +54,18 @@ describe.skipIf(missing('postgres'))('a client that the runs share', () => {
     return raceOn(op, { runs: 200, reset: () => pool.query(CLEAR), ...options });
   };
 
-  it('is a finding if faults exhaust a pool, and its replay passes after the fix', async () => {
-    const error = (await raceWithPool(ADD).catch((thrown: unknown) => thrown)) as RaceError;
-    expect(error.name).toBe('RaceError');
-    expect(error.message).toContain('connection lost');
-    const options = { replay: String(error.findings[0]?.replay), runs: undefined as never };
-    await expect(raceWithPool(ADD, options)).rejects.toThrow('connection lost');
-    await expect(raceWithPool(ADD, options, true)).resolves.toBeDefined();
-  });
+  it(
+    'is a finding if faults exhaust a pool, and its replay passes after the fix',
+    { tags: 'search' },
+    async () => {
+      const error = (await raceWithPool(ADD).catch((thrown: unknown) => thrown)) as RaceError;
+      expect(error.name).toBe('RaceError');
+      expect(error.message).toContain('connection lost');
+      const options = { replay: String(error.findings[0]?.replay), runs: undefined as never };
+      await expect(raceWithPool(ADD, options)).rejects.toThrow('connection lost');
+      await expect(raceWithPool(ADD, options, true)).resolves.toBeDefined();
+    },
+  );
 
   it('is a finding if errors exhaust a pool, whether or not `reset` uses it', async () => {
     const services = [{ url, timeoutMs: TIMEOUT_MS }];

@@ -8,7 +8,7 @@ import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/support/prerequisites.ts';
 import { race } from '../../../src/race/index.ts';
-import { deepOnly, runs } from '../../../../test/support/runs.ts';
+import { deepOnly, runs, sampleOf } from '../../../../test/support/runs.ts';
 import { messageOf } from '../message-of.ts';
 import { LOCK_MS, WORKLOADS, counterRace, perform } from './bystanders.ts';
 import { useFewSamples } from './few-samples.ts';
@@ -68,7 +68,7 @@ for (const [name, start, endingsInGate] of SERVERS) {
     });
 
     const [endings = endingsInGate] = deepOnly(ENDINGS);
-    it.each<string>(endings)('is unaffected by a race that %s', (ending) =>
+    it.each<string>(sampleOf(endings))('is unaffected by a race that %s', (ending) =>
       fc.assert(
         fc.asyncProperty(cases, async ({ tasks, pauseMs, sharesPool, seed }) => {
           const [client, separate] = [workload.connect(server.url), workload.connect(server.url)];

@@ -192,6 +192,7 @@ describe.skipIf(missing('postgres'))('connections to PostgreSQL', () => {
 
   it.skipIf(missing('newest-node'))(
     'schedules a database while nock mocks an HTTP service',
+    { tags: 'search' },
     async () => {
       const provider = await startCounters();
       onTestFinished(provider.stop);

@@ -106,7 +106,7 @@ describe.skipIf(missing('postgres'))('wrong data in PostgreSQL', () => {
     await expect(raceOn(op, options)).rejects.toThrow(/op to large.*`ignore: \['large']`/);
   });
 
-  it('is accepted by its column, also by an entry of version 0.5', async () => {
+  it('is accepted by its column, also by an entry of version 0.5', { tags: 'search' }, async () => {
     const accepted = join(directory, 'accepted.json');
     const options = {
       accepted,

@@ -218,7 +218,7 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       expect(cause).toEqual(['select', 'select', 'update', 'update']);
     });
 
-    it('runs a delayed job, and stops the worker once it is idle', async () => {
+    it('runs a delayed job, and stops the worker once it is idle', { tags: 'search' }, async () => {
       const { limits } = await raceOn(
         withWorker(atomic, {}, 60_000),
         counted({ replay: '[["op"]]' }),
@@ -229,13 +229,13 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
 
     const NO_VERDICT = /^race: inconclusive: .*unfinished jobs[^]*invariant does not hold/;
 
-    it('gives no verdict on a job that is delayed for an hour', async () => {
+    it('gives no verdict on a job that is delayed for an hour', { tags: 'search' }, async () => {
       expect(
         await search(withWorker(atomic, {}, 3_600_000), counted({ replay: '[["op"]]' })),
       ).toMatch(NO_VERDICT);
     });
 
-    it('reports a delayed job that has run and is wrong', async () => {
+    it('reports a delayed job that has run and is wrong', { tags: 'search' }, async () => {
       const twice = withWorker(() => atomic().then(atomic), {}, 60_000);
       expect(await search(twice, counted({ replay: '[["op"]]' }))).toMatch(
         /^the invariant does not hold[^]*update account/,
@@ -269,19 +269,23 @@ describe.skipIf(missing('postgres', 'redis'))('a deployed application', () => {
       expect(await search(object, counted({ crashes: true, replay }))).toMatch(NO_VERDICT);
     });
 
-    it('repeats a job whose worker crashed, or says that its lease is too long for that', async () => {
-      const twoSteps = () => atomic().then(read);
-      const options = counted({
-        crashes: true,
-        replay: '[["op"]] @ object:pg.select.account?/crash',
-      });
-      const quick = withWorker(twoSteps, { lockDuration: 300, stalledInterval: 150 });
-      expect(await search(quick, options)).toMatch(
-        /^the invariant does not hold[^]*\[4\] instance 0: update/,
-      );
-      const { limits } = await raceOn(withWorker(twoSteps), options);
-      expect(limits?.join()).toContain('ms to recover a job');
-      expect(limits).toContain('crashes did not clear the variables of modules');
-    });
+    it(
+      'repeats a job whose worker crashed, or says that its lease is too long for that',
+      { tags: 'search' },
+      async () => {
+        const twoSteps = () => atomic().then(read);
+        const options = counted({
+          crashes: true,
+          replay: '[["op"]] @ object:pg.select.account?/crash',
+        });
+        const quick = withWorker(twoSteps, { lockDuration: 300, stalledInterval: 150 });
+        expect(await search(quick, options)).toMatch(
+          /^the invariant does not hold[^]*\[4\] instance 0: update/,
+        );
+        const { limits } = await raceOn(withWorker(twoSteps), options);
+        expect(limits?.join()).toContain('ms to recover a job');
+        expect(limits).toContain('crashes did not clear the variables of modules');
+      },
+    );
   });
 });

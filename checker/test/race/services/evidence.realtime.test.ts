@@ -6,7 +6,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { missing } from '../../../../test/support/prerequisites.ts';
-import { runs } from '../../../../test/support/runs.ts';
+import { runs, sampleOf } from '../../../../test/support/runs.ts';
 import { PASSED, directed, sleep } from './search.ts';
 import { startPostgres } from '../../../../test/support/database-servers.ts';
 import {
@@ -113,33 +113,43 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
     expect(await search(op, { reset: seed, compareData: true })).toBe(PASSED);
   });
 
-  it('passes such a time even if it ticks in every attempt to confirm the difference', async () => {
-    let [active, start] = [0, 0];
-    const now = 'extract(epoch from now())';
-    const op = async () => {
-      const isSlow = ++active > 1;
-      await sleep(1);
-      await rows('select pg_sleep($1)', Number(isSlow));
-      await rows(`update items set at = floor($1::numeric) + floor(${now} - $1)`, start).then(add);
-      active--;
-    };
-    // This clock starts with `reset`, so that no quick sequential run sees it tick by chance.
-    const seed = () => value(`insert into items (at) values (floor(${now})) returning ${now}`);
-    const options = {
-      reset: async () => void (start = Number(await reset().then(seed))),
-      compareData: true,
-    };
-    expect(await search(op, { ...options, replay: `${TWO_CALLS} @ A1 B1` })).toBe(PASSED);
-  });
+  it(
+    'passes such a time even if it ticks in every attempt to confirm the difference',
+    { tags: 'search' },
+    async () => {
+      let [active, start] = [0, 0];
+      const now = 'extract(epoch from now())';
+      const op = async () => {
+        const isSlow = ++active > 1;
+        await sleep(1);
+        await rows('select pg_sleep($1)', Number(isSlow));
+        await rows(`update items set at = floor($1::numeric) + floor(${now} - $1)`, start).then(
+          add,
+        );
+        active--;
+      };
+      // This clock starts with `reset`, so that no quick sequential run sees it tick by chance.
+      const seed = () => value(`insert into items (at) values (floor(${now})) returning ${now}`);
+      const options = {
+        reset: async () => void (start = Number(await reset().then(seed))),
+        compareData: true,
+      };
+      expect(await search(op, { ...options, replay: `${TWO_CALLS} @ A1 B1` })).toBe(PASSED);
+    },
+  );
 
-  it('passes a tag that is made from the time, although concurrent calls share it', async () => {
-    const op = async () => [
-      Date.now().toString(36),
-      await rows('select pg_sleep(0.002)'),
-      await add(),
-    ];
-    expect(await search(op)).toBe(PASSED);
-  });
+  it(
+    'passes a tag that is made from the time, although concurrent calls share it',
+    { tags: 'search' },
+    async () => {
+      const op = async () => [
+        Date.now().toString(36),
+        await rows('select pg_sleep(0.002)'),
+        await add(),
+      ];
+      expect(await search(op)).toBe(PASSED);
+    },
+  );
 
   it('compares the order of rows only if the query asks for one', async () => {
     const options = {
@@ -167,26 +177,28 @@ describe.skipIf(missing('postgres'))('evidence from PostgreSQL', () => {
     const set = () => rows('update tally set n = 1');
     const inQuestion = (table: string) => new RegExp(`^race: inconclusive.*ignore: \\[.*'${table}`);
     const retry = (work: () => Promise<unknown>) => work().catch(work);
-    it.each<[string, () => Promise<unknown>, RegExp | string]>([
-      ['finds an increment that a retry applies twice', () => retry(add), WRONG_DATA],
-      ['finds it next to a log of attempts', () => retry(() => log().then(add)), /tally\.n/],
-      [
-        'asks about the log of an idempotent retry',
-        () => retry(() => log().then(set)),
-        inQuestion('log'),
-      ],
-      [
-        'asks about a log that may fail',
-        () => add().then(() => log().catch(() => {})),
-        inQuestion('log'),
-      ],
-      [
-        'asks about the partial writes of a call that throws',
-        () => add().then(log),
-        inQuestion(''),
-      ],
-      ['finds a call that succeeds without any write', () => add().catch(() => {}), WRONG_DATA],
-    ])('%s', async (_, work, verdict) => {
+    it.each<[string, () => Promise<unknown>, RegExp | string]>(
+      sampleOf([
+        ['finds an increment that a retry applies twice', () => retry(add), WRONG_DATA],
+        ['finds it next to a log of attempts', () => retry(() => log().then(add)), /tally\.n/],
+        [
+          'asks about the log of an idempotent retry',
+          () => retry(() => log().then(set)),
+          inQuestion('log'),
+        ],
+        [
+          'asks about a log that may fail',
+          () => add().then(() => log().catch(() => {})),
+          inQuestion('log'),
+        ],
+        [
+          'asks about the partial writes of a call that throws',
+          () => add().then(log),
+          inQuestion(''),
+        ],
+        ['finds a call that succeeds without any write', () => add().catch(() => {}), WRONG_DATA],
+      ]),
+    )('%s', async (_, work, verdict) => {
       const options = { services: [{ url, fails: true }], runs: runs(60, 20), clients: runs(2, 1) };
       expect(await search(async () => void (await work()), options)).toMatch(verdict);
     });

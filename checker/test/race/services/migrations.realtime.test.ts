@@ -10,6 +10,7 @@ import { startPostgres } from '../../../../test/support/database-servers.ts';
 
 it.skipIf(missing('postgres'))(
   'finds colliding migrations in the second run, and passes them under a lock',
+  { tags: 'search' },
   async () => {
     const server = await startPostgres();
     const pool = new pg.Pool({ connectionString: server.url }).on('error', () => {});

@@ -154,11 +154,16 @@ describe.skipIf(missing('postgres'))('race with PostgreSQL', () => {
       );
     });
 
-    it('does not let a slow statement expire a timeout of the application', async () => {
-      const slowAdd = (id: string) => pool.query('select pg_sleep(0.03)').then(() => add(pool, id));
-      const op = (id: string) => Promise.race([slowAdd(id), sleep(20).then(() => 'timeout')]);
-      expect(await search(op, { lateMs: 0, runs: 20, clients: 2 })).toBe(PASSED);
-    });
+    it(
+      'does not let a slow statement expire a timeout of the application',
+      { tags: 'search' },
+      async () => {
+        const slowAdd = (id: string) =>
+          pool.query('select pg_sleep(0.03)').then(() => add(pool, id));
+        const op = (id: string) => Promise.race([slowAdd(id), sleep(20).then(() => 'timeout')]);
+        expect(await search(op, { lateMs: 0, runs: 20, clients: 2 })).toBe(PASSED);
+      },
+    );
   });
 
   it("keeps the application's clock in step with the server's", async () => {

@@ -17,6 +17,7 @@ import type { TestServer } from '../../../../test/support/database-servers.ts';
 import { startRedis } from '../../../../test/support/database-servers.ts';
 import type { Options } from './verdicts.ts';
 import { WRONG_DATA, raceOn, search, useService } from './verdicts.ts';
+import { sampleOf } from '../../../../test/support/runs.ts';
 
 const BOTH_READ = '[["op",1]] [["op",2]] @ A1 B1 A1:redis.get= B1:redis.get=';
 
@@ -108,10 +109,12 @@ describe.skipIf(missing('redis'))('open questions', () => {
       );
     });
 
-    it.each([
-      ['counts once with one idempotency key', () => 'order:1', PASSED],
-      ['counts twice with two idempotency keys', (n: number) => `order:${n}`, 'two requests'],
-    ])('%s', async (_, keyOf, expected) => {
+    it.each(
+      sampleOf([
+        ['counts once with one idempotency key', () => 'order:1', PASSED],
+        ['counts twice with two idempotency keys', (n: number) => `order:${n}`, 'two requests'],
+      ]),
+    )('%s', async (_, keyOf, expected) => {
       const pay = postOnce('/orders/7/charge', (n) => ({
         headers: { 'Idempotency-Key': keyOf(n) },
       }));
@@ -206,7 +209,7 @@ describe.skipIf(missing('redis'))('open questions', () => {
         expect(await codesOf(() => post('/mail'))).toEqual([]);
       });
 
-      it('is unjudged if it is a PUT, until `ignore` lists it', async () => {
+      it('is unjudged if it is a PUT, until `ignore` lists it', { tags: 'search' }, async () => {
         expect(await codesOf(put)).toEqual(['unjudged-writes']);
         expect(await codesOf(put, { ignore: ['PUT /mail'] })).toEqual([]);
       });

@@ -116,7 +116,7 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
       expect(await search(inTable({ delayMs: HOUR }), ONE_CALL)).toMatch(NO_VERDICT);
     });
 
-    it('on a job that a rare timer would recover', async () => {
+    it('on a job that a rare timer would recover', { tags: 'search' }, async () => {
       const object = (): App => {
         const app = withoutLease();
         const stop = poll(() => sql("update jobs set status = 'new' where status = 'taken'"), HOUR);
@@ -208,11 +208,15 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     });
   });
 
-  it('waits for a job with a short delay, at the real idle limit and with its data', async () => {
-    vi.restoreAllMocks();
-    const object = inTable({ delayMs: 600 });
-    expect(await search(object, { ...ONE_CALL, compareData: true })).toBe(PASSED);
-  });
+  it(
+    'waits for a job with a short delay, at the real idle limit and with its data',
+    { tags: 'search' },
+    async () => {
+      vi.restoreAllMocks();
+      const object = inTable({ delayMs: 600 });
+      expect(await search(object, { ...ONE_CALL, compareData: true })).toBe(PASSED);
+    },
+  );
 
   // On a slow machine, a delay passes in some runs and not in others. The fourth run confirms the
   // failure, and the sixth begins the search for unfinished jobs.
@@ -234,7 +238,7 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     expect(limits?.join().includes('a queue seemed to have')).toBe(isNamed);
   });
 
-  it('names a job that is still leased after a crash in a pass', async () => {
+  it('names a job that is still leased after a crash in a pass', { tags: 'search' }, async () => {
     const lease = "update jobs set at = now() + interval '1 hour' where at <= now() returning id";
     const object = (): App => ({
       op: () => enqueue(0),
@@ -245,11 +249,15 @@ describe.skipIf(missing('postgres', 'redis'))('a handwritten queue', () => {
     expect(limits?.join()).toContain('a queue seemed to have');
   });
 
-  it('plans a crash inside a job, and reports the job that nothing will recover', async () => {
-    const message = await search(withoutLease, { crashes: true, clients: 1 });
-    expect(message).toMatch(FAILED);
-    expect(message).toMatch(/Found in run [1-5] [^]*object:pg.update.total\?\/crash/);
-  });
+  it(
+    'plans a crash inside a job, and reports the job that nothing will recover',
+    { tags: 'search' },
+    async () => {
+      const message = await search(withoutLease, { crashes: true, clients: 1 });
+      expect(message).toMatch(FAILED);
+      expect(message).toMatch(/Found in run [1-5] [^]*object:pg.update.total\?\/crash/);
+    },
+  );
 
   it('plans a lost connection inside a job', async () => {
     const services = [{ url: String(database?.url), fails: ['lost' as const] }];

@@ -32,16 +32,20 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
     return () => (redis.disconnect(), server.stop());
   });
 
-  it('compares the keys that the calls wrote, next to keys with generated names', async () => {
-    const log = async (n: number) => {
-      await redis.hset(`event:${await redis.incr('events')}`, { n, at: Date.now() });
-      await redis.set(`session:${randomUUID()}`, JSON.stringify({ n, token: randomUUID() }));
-    };
-    const op = async (n: number) =>
-      log(n).then(async () => redis.set('user:7', Number(await redis.get('user:7')) + 1));
-    expect(await search(op)).toMatch(/`user:7\.value` is \d, expected \d/);
-    expect(await search(log, { compareData: true })).toBe(PASSED);
-  });
+  it(
+    'compares the keys that the calls wrote, next to keys with generated names',
+    { tags: 'search' },
+    async () => {
+      const log = async (n: number) => {
+        await redis.hset(`event:${await redis.incr('events')}`, { n, at: Date.now() });
+        await redis.set(`session:${randomUUID()}`, JSON.stringify({ n, token: randomUUID() }));
+      };
+      const op = async (n: number) =>
+        log(n).then(async () => redis.set('user:7', Number(await redis.get('user:7')) + 1));
+      expect(await search(op)).toMatch(/`user:7\.value` is \d, expected \d/);
+      expect(await search(log, { compareData: true })).toBe(PASSED);
+    },
+  );
 
   it('takes no snapshots for the samples of a wrong result', async () => {
     const op = async () => (await redis.exists('n')) || redis.set('n', 1);
@@ -56,53 +60,65 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
     expect(countOf('get')).toBeLessThan(SAMPLES);
   });
 
-  it('asks about a counter of attempts, but fails a retry that loses its update', async () => {
-    const op = (rereads: boolean) => async () => {
-      const swap =
-        "if (redis.call('get', KEYS[1]) or '0') == ARGV[1] then return redis.call('incr', KEYS[1]) end";
-      for (let n: number | undefined; ;) {
-        await redis.incr('attempts');
-        if (n !== undefined && !rereads) return void (await redis.set('n', n + 1));
-        n = Number(await redis.get('n'));
-        if (await redis.eval(swap, 1, 'n', n)) return;
-      }
-    };
-    expect(await search(op(true))).toMatch(/^race: inconclusive.*`ignore: \['attempts']`/);
-    expect(await search(op(true), { ignore: ['attempts'] })).toBe(PASSED);
-    expect(await search(op(true), { compareData: true })).toContain('`attempts.value` is');
-    expect(await search(op(false))).toContain('`n.value` is');
-  });
+  it(
+    'asks about a counter of attempts, but fails a retry that loses its update',
+    { tags: 'search' },
+    async () => {
+      const op = (rereads: boolean) => async () => {
+        const swap =
+          "if (redis.call('get', KEYS[1]) or '0') == ARGV[1] then return redis.call('incr', KEYS[1]) end";
+        for (let n: number | undefined; ;) {
+          await redis.incr('attempts');
+          if (n !== undefined && !rereads) return void (await redis.set('n', n + 1));
+          n = Number(await redis.get('n'));
+          if (await redis.eval(swap, 1, 'n', n)) return;
+        }
+      };
+      expect(await search(op(true))).toMatch(/^race: inconclusive.*`ignore: \['attempts']`/);
+      expect(await search(op(true), { ignore: ['attempts'] })).toBe(PASSED);
+      expect(await search(op(true), { compareData: true })).toContain('`attempts.value` is');
+      expect(await search(op(false))).toContain('`n.value` is');
+    },
+  );
 
-  it('asks about a key that an overlapping call with varying results also writes', async () => {
-    const op = async () => void (await redis.multi().incr('n').del('seen').exec());
-    const read = async () => {
-      const n = await redis.get('n');
-      await redis.set('seen', String(n));
-      return n;
-    };
-    expect(
-      await search(op, {
-        object: () => ({ op, read }),
-        calls: { op: [fc.constant(1)], read: [] },
-        runs: 60,
-      }),
-    ).toMatch(/^race: inconclusive.*`compareData: true`.*`ignore: \['seen']`/);
-  });
+  it(
+    'asks about a key that an overlapping call with varying results also writes',
+    { tags: 'search' },
+    async () => {
+      const op = async () => void (await redis.multi().incr('n').del('seen').exec());
+      const read = async () => {
+        const n = await redis.get('n');
+        await redis.set('seen', String(n));
+        return n;
+      };
+      expect(
+        await search(op, {
+          object: () => ({ op, read }),
+          calls: { op: [fc.constant(1)], read: [] },
+          runs: 60,
+        }),
+      ).toMatch(/^race: inconclusive.*`compareData: true`.*`ignore: \['seen']`/);
+    },
+  );
 
-  it('finds a hidden lost update among many methods that read the same key', async () => {
-    const names = Array.from({ length: runs(16, 4) }, (_, index) => `has${index}`);
-    const forEach = <T>(value: T) => Object.fromEntries(names.map((name) => [name, value]));
-    const op = async () => redis.set('n', Number(await redis.get('n')) + 1);
-    const read = async () => (await redis.exists('n'), redis.incr('reads'));
-    const calls: Options['calls'] = { op: [fc.constant(1)], ...forEach([]) };
-    expect(
-      await search(op, {
-        object: () => ({ op, read, ...forEach(read) }),
-        calls,
-        runs: runs(100, 30),
-      }),
-    ).toMatch(WRONG_DATA);
-  });
+  it(
+    'finds a hidden lost update among many methods that read the same key',
+    { tags: 'search' },
+    async () => {
+      const names = Array.from({ length: runs(16, 4) }, (_, index) => `has${index}`);
+      const forEach = <T>(value: T) => Object.fromEntries(names.map((name) => [name, value]));
+      const op = async () => redis.set('n', Number(await redis.get('n')) + 1);
+      const read = async () => (await redis.exists('n'), redis.incr('reads'));
+      const calls: Options['calls'] = { op: [fc.constant(1)], ...forEach([]) };
+      expect(
+        await search(op, {
+          object: () => ({ op, read, ...forEach(read) }),
+          calls,
+          runs: runs(100, 30),
+        }),
+      ).toMatch(WRONG_DATA);
+    },
+  );
 
   it('names the script cache if a failure occurs only while a script is unknown', async () => {
     const digest = String(await redis.script('LOAD', 'return 1'));
@@ -145,14 +161,18 @@ describe.skipIf(missing('redis'))('verdicts with Redis', () => {
     expect([...results]).toEqual([null]);
   });
 
-  it('plans a lost update although the calls share one connection', async () => {
-    const op = async () => {
-      const n = Number(await redis.get('n')) + 1;
-      await redis.set('n', n);
-      return n;
-    };
-    expect(await search(op)).toMatch(/Found in run [1-5] of/);
-  });
+  it(
+    'plans a lost update although the calls share one connection',
+    { tags: 'search' },
+    async () => {
+      const op = async () => {
+        const n = Number(await redis.get('n')) + 1;
+        await redis.set('n', n);
+        return n;
+      };
+      expect(await search(op)).toMatch(/Found in run [1-5] of/);
+    },
+  );
 
   it('waits for an absolute expiry time', async () => {
     const results = new Set<unknown>();

@@ -142,12 +142,16 @@ describe.skipIf(missing('redis'))('race with Redis', () => {
     expect(await redis.pttl('session')).toBeLessThanOrEqual(100_000_000);
   });
 
-  it('lets a long lock expire only if `lateMs` allows long delays', async () => {
-    expect(await search(incrementWithLock(10_000))).toBe(PASSED);
-    expect(await search(incrementWithLock(250), { lateMs: 3_000, seed: 1, runs: 300 })).toContain(
-      'has expired',
-    );
-  });
+  it(
+    'lets a long lock expire only if `lateMs` allows long delays',
+    { tags: 'search' },
+    async () => {
+      expect(await search(incrementWithLock(10_000))).toBe(PASSED);
+      expect(await search(incrementWithLock(250), { lateMs: 3_000, seed: 1, runs: 300 })).toContain(
+        'has expired',
+      );
+    },
+  );
 
   it('leaves keys with their true expiry after a run', async () => {
     expect(

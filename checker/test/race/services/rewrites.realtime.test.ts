@@ -23,6 +23,7 @@ import {
   startRedis,
 } from '../../../../test/support/database-servers.ts';
 import { MANY, WRITES, expectExactSnapshots, openInspector } from './snapshots.ts';
+import { sampleOf } from '../../../../test/support/runs.ts';
 
 useFewSamples();
 
@@ -98,40 +99,42 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
   };
 
   it.each(
-    Object.entries({
-      'as written': {},
-      'with the name of an ID': renamed('attempts', 'id'),
-      'with the name of a timestamp': renamed('"Audit log"', 'updated_at'),
-      'near the Unix time in seconds': { start: Math.round(Date.now() / 1000) },
-      'near the Unix time in milliseconds': { start: Date.now() },
-      'behind a trigger': { schema: trigger(), write: 'insert into inbox values ($1)' },
-      'behind a deferred trigger': {
-        schema: trigger('constraint', 'initially deferred'),
-        write: 'insert into inbox values ($1)',
-        prelude: 'set transaction isolation level read committed',
-      },
-      'behind dynamic SQL': { schema: DYNAMIC, write: 'select store($1)' },
-      'behind a view': {
-        schema: 'create view shown as table tally',
-        write: 'update shown set n = $1',
-      },
-      'in the schema of the session': {
-        schema: 'create schema tenant; create table tenant.tally as table tally',
-        table: 'tenant.tally',
-        prelude: 'set local search_path = tenant',
-      },
-      'under another role': {
-        schema: 'grant all on tally to clerk',
-        user: 'app',
-        prelude: 'set local role clerk',
-      },
-      'under row-level security': { ...asTenant, schema: SECURED },
-      'in a partition': {
-        schema: `drop table tally; create table tally (n bigint) partition by range (n);
+    sampleOf(
+      Object.entries({
+        'as written': {},
+        'with the name of an ID': renamed('attempts', 'id'),
+        'with the name of a timestamp': renamed('"Audit log"', 'updated_at'),
+        'near the Unix time in seconds': { start: Math.round(Date.now() / 1000) },
+        'near the Unix time in milliseconds': { start: Date.now() },
+        'behind a trigger': { schema: trigger(), write: 'insert into inbox values ($1)' },
+        'behind a deferred trigger': {
+          schema: trigger('constraint', 'initially deferred'),
+          write: 'insert into inbox values ($1)',
+          prelude: 'set transaction isolation level read committed',
+        },
+        'behind dynamic SQL': { schema: DYNAMIC, write: 'select store($1)' },
+        'behind a view': {
+          schema: 'create view shown as table tally',
+          write: 'update shown set n = $1',
+        },
+        'in the schema of the session': {
+          schema: 'create schema tenant; create table tenant.tally as table tally',
+          table: 'tenant.tally',
+          prelude: 'set local search_path = tenant',
+        },
+        'under another role': {
+          schema: 'grant all on tally to clerk',
+          user: 'app',
+          prelude: 'set local role clerk',
+        },
+        'under row-level security': { ...asTenant, schema: SECURED },
+        'in a partition': {
+          schema: `drop table tally; create table tally (n bigint) partition by range (n);
           create table part partition of tally default; insert into tally values (0); ${DYNAMIC}`,
-        write: 'select store($1)',
-      },
-    }),
+          write: 'select store($1)',
+        },
+      }),
+    ),
   )('%s', async (_, rewrite) => void (await expectVerdicts(await create(rewrite))));
 
   it.each([
@@ -141,10 +144,14 @@ describe.skipIf(missing('postgres'))('a counter in PostgreSQL keeps its verdicts
     await expectVerdicts({ ...(await create({})), finish }, { ...MODE, allowInconclusive: true });
   });
 
-  it('in a search on a slow database, with a trigger and without `compareData`', async () => {
-    const write = 'insert into inbox select $1 from pg_sleep(0.002)';
-    await expectVerdicts({ ...(await create({ schema: trigger(), write })), finish() {} }, {});
-  });
+  it(
+    'in a search on a slow database, with a trigger and without `compareData`',
+    { tags: 'search' },
+    async () => {
+      const write = 'insert into inbox select $1 from pg_sleep(0.002)';
+      await expectVerdicts({ ...(await create({ schema: trigger(), write })), finish() {} }, {});
+    },
+  );
 
   it('among many rows', async () => {
     const schema = `alter table tally add id int unique default 0;
@@ -371,20 +378,27 @@ describe.skipIf(missing('mongodb'))('a counter in MongoDB keeps its verdicts', (
     ]);
   });
 
-  it('in an update, and in the output of a pipeline in another database', async () => {
-    const [seeds, tally] = [client.db().collection('seeds'), client.db('shop').collection('tally')];
-    await tally.insertOne({ _id: (await seeds.insertOne({})).insertedId });
-    const update = (n: number) => tally.updateOne({}, { $set: { n } });
-    const merge = (n: number) =>
-      seeds
-        .aggregate([{ $set: { n } }, { $merge: { into: { db: 'shop', coll: 'tally' } } }])
-        .toArray();
-    for (const write of [update, merge])
-      await expectVerdicts({
-        url,
-        write,
-        reset: () => update(0),
-        read: async () => (await tally.findOne())?.['n'],
-      });
-  });
+  it(
+    'in an update, and in the output of a pipeline in another database',
+    { tags: 'search' },
+    async () => {
+      const [seeds, tally] = [
+        client.db().collection('seeds'),
+        client.db('shop').collection('tally'),
+      ];
+      await tally.insertOne({ _id: (await seeds.insertOne({})).insertedId });
+      const update = (n: number) => tally.updateOne({}, { $set: { n } });
+      const merge = (n: number) =>
+        seeds
+          .aggregate([{ $set: { n } }, { $merge: { into: { db: 'shop', coll: 'tally' } } }])
+          .toArray();
+      for (const write of [update, merge])
+        await expectVerdicts({
+          url,
+          write,
+          reset: () => update(0),
+          read: async () => (await tally.findOne())?.['n'],
+        });
+    },
+  );
 });

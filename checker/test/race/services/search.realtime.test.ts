@@ -43,32 +43,36 @@ describe.skipIf(missing('redis'))('the search with services', () => {
     return server.stop();
   });
 
-  it('races two calls from a state that four other calls have built, without the plan', async () => {
-    vi.spyOn(Planner.prototype, 'addPath').mockReturnValue();
-    let isReached = false;
-    const advance = (from: string | null, to: string) => async (id: string) => {
-      if ((await redis.get(`order:${id}`)) !== from) return false;
-      const replaced = await redis.getset(`order:${id}`, to);
-      isReached ||= [String(replaced), to].sort().join() === 'kept,returned';
-      return true;
-    };
-    const id = [fc.constantFrom('a', 'b')] as const;
-    const result = race({
-      ...options(),
-      runs: 150,
-      reset: () => (isReached ? Promise.reject(new Error('reached')) : redis.flushdb()),
-      object: () => ({
-        keep: advance('shipped', 'kept'),
-        pay: advance('open', 'paid'),
-        ship: advance('packed', 'shipped'),
-        sendBack: advance('shipped', 'returned'),
-        open: advance(null, 'open'),
-        pack: advance('paid', 'packed'),
-      }),
-      calls: { keep: id, pay: id, ship: id, sendBack: id, open: id, pack: id },
-    });
-    await expect(result).rejects.toThrow('reached');
-  });
+  it(
+    'races two calls from a state that four other calls have built, without the plan',
+    { tags: 'search' },
+    async () => {
+      vi.spyOn(Planner.prototype, 'addPath').mockReturnValue();
+      let isReached = false;
+      const advance = (from: string | null, to: string) => async (id: string) => {
+        if ((await redis.get(`order:${id}`)) !== from) return false;
+        const replaced = await redis.getset(`order:${id}`, to);
+        isReached ||= [String(replaced), to].sort().join() === 'kept,returned';
+        return true;
+      };
+      const id = [fc.constantFrom('a', 'b')] as const;
+      const result = race({
+        ...options(),
+        runs: 150,
+        reset: () => (isReached ? Promise.reject(new Error('reached')) : redis.flushdb()),
+        object: () => ({
+          keep: advance('shipped', 'kept'),
+          pay: advance('open', 'paid'),
+          ship: advance('packed', 'shipped'),
+          sendBack: advance('shipped', 'returned'),
+          open: advance(null, 'open'),
+          pack: advance('paid', 'packed'),
+        }),
+        calls: { keep: id, pay: id, ship: id, sendBack: id, open: id, pack: id },
+      });
+      await expect(result).rejects.toThrow('reached');
+    },
+  );
 
   it('lets a third client repeat a paused read, without the plan or blind runs', async () => {
     vi.spyOn(Planner.prototype, 'addPath').mockReturnValue();

@@ -25,6 +25,7 @@ import {
   search,
   useService,
 } from './verdicts.ts';
+import { sampleOf } from '../../../../test/support/runs.ts';
 
 describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
   let pool: pg.Pool;
@@ -55,7 +56,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     expect(await search(() => add().then(reject), { read: () => row('table tally') })).toBe(PASSED);
   });
 
-  it('finds and replays a lost update behind status 204', async () => {
+  it('finds and replays a lost update behind status 204', { tags: 'search' }, async () => {
     const op = () => addUnsafely().then(() => new Response(null, { status: 204 }));
     const { message, replay }: RaceError = await raceOn(op).catch((error) => error);
     expect(message).toMatch(/`tally\.n` is \d, expected \d/);
@@ -72,14 +73,20 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
       expect(await search(addUnsafely, { ...options, ignore })).toBe(PASSED);
   });
 
-  it('passes rows with generated IDs, references, tokens and times', async () => {
-    const op = async (n: number) => {
-      const { id } = await row('insert into orders (n) values ($1) returning id', n);
-      await row('insert into lines values ($1, $2)', id, (await add()).n);
-    };
-    const { limits } = await raceOn(op, { reset: () => pool.query(restart) });
-    expect(limits).toEqual(['data that varies without concurrency was not compared: orders.token']);
-  });
+  it(
+    'passes rows with generated IDs, references, tokens and times',
+    { tags: 'search' },
+    async () => {
+      const op = async (n: number) => {
+        const { id } = await row('insert into orders (n) values ($1) returning id', n);
+        await row('insert into lines values ($1, $2)', id, (await add()).n);
+      };
+      const { limits } = await raceOn(op, { reset: () => pool.query(restart) });
+      expect(limits).toEqual([
+        'data that varies without concurrency was not compared: orders.token',
+      ]);
+    },
+  );
 
   it('finds a lost update of a deadline', async () => {
     const reset = () => pool.query(`${clear} insert into orders (token) values (null)`);
@@ -170,11 +177,13 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
     expect([runs, checks]).toEqual([60, 60]);
   });
 
-  it.each([
-    ['id', '', /^not linearizable[^]*replay: 'setup \[\["create"\]/],
-    ['id', 'and n = 0', PASSED],
-    ['token', 'and n = 0', PASSED],
-  ])('passes a generated %s to later calls (guard: "%s")', async (column, guard, verdict) => {
+  it.each(
+    sampleOf([
+      ['id', '', /^not linearizable[^]*replay: 'setup \[\["create"\]/],
+      ['id', 'and n = 0', PASSED],
+      ['token', 'and n = 0', PASSED],
+    ]),
+  )('passes a generated %s to later calls (guard: "%s")', async (column, guard, verdict) => {
     const object = () => ({
       create: () => row(`insert into orders (n) values (0) returning ${column}`),
       pay: async (key: unknown) =>
@@ -300,7 +309,7 @@ describe.skipIf(missing('postgres'))('verdicts with PostgreSQL', () => {
 });
 
 describe.skipIf(missing('mariadb'))('verdicts with MariaDB', () => {
-  it('compares the rows that the calls wrote', async () => {
+  it('compares the rows that the calls wrote', { tags: 'search' }, async () => {
     const server = await startMariadb();
     const pool = mysql.createPool(server.url);
     onTestFinished(() => pool.end().then(() => server.stop()));
@@ -328,7 +337,7 @@ describe('verdicts with files', () => {
   const file = join(directory, 'log');
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  it('compares the files that the calls wrote', async () => {
+  it('compares the files that the calls wrote', { tags: 'search' }, async () => {
     useService({ services: [directory], reset: () => writeFileSync(file, '') });
     const rewrite = async (n: number) => writeFile(file, `${await readFile(file, 'utf8')}${n}\n`);
     expect(await search(rewrite)).toMatch(WRONG_DATA);
