@@ -129,13 +129,17 @@ describe('linlab serve', () => {
 });
 
 describe('reproducibility of undecided cases', () => {
-  it('saves the same undecided cases with two workers as with one', async () => {
-    const parallelResult = await cli.run(...CAMPAIGN, '--workers', '2', '--out', 'shared');
-    expect(normalizedOutputOf(parallelResult)).toEqual(normalizeCampaign(expected));
-    expect(readdirSync(absolutePath('shared/runs'))).toEqual(
-      readdirSync(absolutePath('whole/runs')),
-    );
-  });
+  it(
+    'saves the same undecided cases with two workers as with one',
+    { tags: 'search' },
+    async () => {
+      const parallelResult = await cli.run(...CAMPAIGN, '--workers', '2', '--out', 'shared');
+      expect(normalizedOutputOf(parallelResult)).toEqual(normalizeCampaign(expected));
+      expect(readdirSync(absolutePath('shared/runs'))).toEqual(
+        readdirSync(absolutePath('whole/runs')),
+      );
+    },
+  );
 
   it('saves the same undecided cases when shards are merged', { tags: 'search' }, async () => {
     for (const shard of ['1/2', '2/2']) {

@@ -16,6 +16,7 @@ import {
 } from '../support/project.ts';
 import { SEED } from '../support/seed.ts';
 import { CHECKOUT, tarballs } from '../support/tarballs.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const INSTALLED = 'node_modules/linlab';
 const FOR_CONTRIBUTORS = /\b(test|bench|tools|internals)\/|^CONTRIBUTING/;
@@ -173,8 +174,9 @@ describe('the programs', () => {
     expect(await (await fetch(`${url}campaign?name=out`)).text()).toContain('Open the report');
   });
 
-  it.each(['zeromq', 'live'])(
+  it.each(sampleOf(['zeromq', 'live']))(
     'linlab runs a user-defined kvpaxos variant on the %s host',
+    { tags: 'sampled' },
     async (host) => {
       const operations = [
         { afterMs: 0, operation: { kind: 'put', key: 'x', value: '1' } },
@@ -202,7 +204,7 @@ describe('the programs', () => {
     expect(files.length).toBeLessThan(100);
   });
 
-  it('linlab lists a mutant and shrinks its scenario', async () => {
+  it('linlab lists a mutant and shrinks its scenario', { tags: 'search' }, async () => {
     expect(await project.run('linlab systems --json')).toContain('"kvpaxos:no-dedup"');
     const output = await project.run(
       'linlab shrink scenarios/mutants/no-dedup.json --out small.json --json',

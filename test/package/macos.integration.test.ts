@@ -1,5 +1,7 @@
 // Runs the macOS code paths on Linux, without /proc and without GNU tools.
 
+// @module-tag search
+
 import { describe } from 'vitest';
 import { installOffline } from '../support/offline-install.ts';
 import { missing } from '../support/prerequisites.ts';

@@ -51,29 +51,33 @@ it('a store that drops the frames of its peers gets no pass, but a result and a 
   await project.run('linlab watch mute', 2);
 });
 
-it('a store that never syncs its log gets a finding, which survives a merge and fails in a corpus', async () => {
-  makeMistake(IGNORE_DSYNC);
-  // With any seed, the second case of a stage includes a power loss.
-  const flags = '--seed 1 --cases 2 --findings 1 --no-shrink --shard 2/2 --workers 1';
-  const output = await project.run(`linlab run ${flags} --out unsynced`, 1);
-  expect(output).toMatch(/^✗ kvpaxos:deployed on sim failed in 1 of 1 case/m);
-  expect(output).toMatch(/^rerun: .* --system kvpaxos:deployed --host sim /m);
-  await project.run('linlab merge unsynced --out merged', 1);
-  for (const out of ['unsynced', 'merged']) {
-    const scenario = `${out}/findings/01-lost-write.json`;
-    expect(campaignIn(out)).toMatchObject({
-      cases: 1,
-      verdicts: { linearizable: 1, violation: 0 },
-      findings: [{ system: 'kvpaxos:deployed', host: 'sim', cases: 1, scenario }],
-      deployed: [{ host: 'sim', verdicts: { violation: 1 } }],
-    });
-  }
-  // Without faults, only the corpus can fail.
-  const corpusRun = await project.run(
-    `linlab run ${flags} --faults none --corpus merged/findings --out again`,
-    1,
-  );
-  expect(corpusRun).toContain('✗ merged/findings/01-lost-write.json: stale-read');
-  await project.run('linlab report merged --out again.html');
-  expect(project.read('again.html')).toMatch(/case \d+ of kvpaxos:deployed on sim/);
-});
+it(
+  'a store that never syncs its log gets a finding, which survives a merge and fails in a corpus',
+  { tags: 'search' },
+  async () => {
+    makeMistake(IGNORE_DSYNC);
+    // With any seed, the second case of a stage includes a power loss.
+    const flags = '--seed 1 --cases 2 --findings 1 --no-shrink --shard 2/2 --workers 1';
+    const output = await project.run(`linlab run ${flags} --out unsynced`, 1);
+    expect(output).toMatch(/^✗ kvpaxos:deployed on sim failed in 1 of 1 case/m);
+    expect(output).toMatch(/^rerun: .* --system kvpaxos:deployed --host sim /m);
+    await project.run('linlab merge unsynced --out merged', 1);
+    for (const out of ['unsynced', 'merged']) {
+      const scenario = `${out}/findings/01-lost-write.json`;
+      expect(campaignIn(out)).toMatchObject({
+        cases: 1,
+        verdicts: { linearizable: 1, violation: 0 },
+        findings: [{ system: 'kvpaxos:deployed', host: 'sim', cases: 1, scenario }],
+        deployed: [{ host: 'sim', verdicts: { violation: 1 } }],
+      });
+    }
+    // Without faults, only the corpus can fail.
+    const corpusRun = await project.run(
+      `linlab run ${flags} --faults none --corpus merged/findings --out again`,
+      1,
+    );
+    expect(corpusRun).toContain('✗ merged/findings/01-lost-write.json: stale-read');
+    await project.run('linlab report merged --out again.html');
+    expect(project.read('again.html')).toMatch(/case \d+ of kvpaxos:deployed on sim/);
+  },
+);

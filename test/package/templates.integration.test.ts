@@ -9,6 +9,7 @@ import { createCliHarness } from '../cli/cli-harness.ts';
 import { installOffline } from '../support/offline-install.ts';
 import { Project } from '../support/project.ts';
 import { CHECKOUT } from '../support/tarballs.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const project = new Project('commonjs');
 const cli = createCliHarness();
@@ -24,16 +25,22 @@ beforeAll(async () => {
   }
 });
 
-it.each([
-  ['nodenext', 'typescript-7', {}],
-  ['commonjs', 'typescript', { moduleResolution: 'node10', ignoreDeprecations: '6.0' }],
-])('every template type-checks with "module": "%s"', async (module, compiler, options) => {
-  const common = { strict: true, target: 'es2022', types: ['node'], skipLibCheck: true };
-  project.write('tsconfig.json', { compilerOptions: { module, ...common, ...options } });
-  await project.run(`node '${CHECKOUT}/node_modules/${compiler}/bin/tsc' --noEmit`);
-});
+it.each(
+  sampleOf([
+    ['nodenext', 'typescript-7', {}],
+    ['commonjs', 'typescript', { moduleResolution: 'node10', ignoreDeprecations: '6.0' }],
+  ]),
+)(
+  'every template type-checks with "module": "%s"',
+  { tags: 'sampled' },
+  async (module, compiler, options) => {
+    const common = { strict: true, target: 'es2022', types: ['node'], skipLibCheck: true };
+    project.write('tsconfig.json', { compilerOptions: { module, ...common, ...options } });
+    await project.run(`node '${CHECKOUT}/node_modules/${compiler}/bin/tsc' --noEmit`);
+  },
+);
 
-it('a template finds its server from another working directory', async () => {
+it('a template finds its server from another working directory', { tags: 'search' }, async () => {
   const flags = '--faults none --cases 1 --seed 1 --workers 1 --allow-inconclusive';
   expect(
     await project.run(`mkdir other && cd other && linlab run --system ../cluster.ts ${flags}`),

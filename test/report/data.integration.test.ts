@@ -1,5 +1,7 @@
 // Tests in Chromium that a report shows data as it is, and that its links and shortcuts keep working.
 
+// @module-tag search
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderRunReport } from '../../src/builtin/reports.ts';
 import type { Scenario } from '../../src/lab/scenario/scenario.ts';
@@ -66,7 +68,7 @@ describe.skipIf(missing('chromium'))('a report', () => {
     }
   });
 
-  it('searches the finding that is in view', async () => {
+  it('searches the finding that is in view', { tags: 'search' }, async () => {
     const html = await renderCampaignWithFindings(await getPassingCampaign(20, 1));
     const page = await pages.open(html, '', INITIAL);
     const [first, second] = [page.locator('.finding').first(), page.locator('.finding').last()];

@@ -1,5 +1,7 @@
 // Tests the copy button, keyboard navigation and touch gestures of a report in Chromium.
 
+// @module-tag search
+
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderRunReport } from '../../src/builtin/reports.ts';

@@ -168,30 +168,34 @@ describe.skipIf(isChromiumMissing)(
       await page.close();
     });
 
-    it('bounds the drawing calls at every zoom level and reports merged or hidden items', async () => {
-      const page = await pages.open(html);
-      await page.evaluate(COUNT_DRAW_CALLS);
-      const counts = [
-        await countDrawCalls(page, () => page.getByLabel('Fit the whole diagram').click()),
-      ];
-      expect(await readStatus(page)).toMatch(
-        /^[\d,]+ operations .* are merged: zoom in.* [\d,]+ messages are in this range: zoom in.* [\d,]+ decided slots and other minor events are in this range: zoom in/,
-      );
-      expect(await page.locator('#run-0 .plot .bar.conflict').count()).toBe(3);
-      await page.locator('#run-0 .stage').focus();
-      for (let index = 0; index < 10; index++) {
-        await page.keyboard.type('++');
-        counts.push(await countDrawCalls(page, () => page.keyboard.press('+')));
-        expect(await countPlotElements(page)).toBeLessThan(100);
-      }
-      expect(Math.min(...counts)).toBeGreaterThan(20);
-      expect(Math.max(...counts)).toBeLessThan(10_000);
-      expect(await readStatus(page)).not.toMatch(/merged|in this range/);
-      expect(await readStatus(page)).toMatch(
-        /Omitted from this page: Disk write and sync events\.$/,
-      );
-      await page.close();
-    });
+    it(
+      'bounds the drawing calls at every zoom level and reports merged or hidden items',
+      { tags: 'search' },
+      async () => {
+        const page = await pages.open(html);
+        await page.evaluate(COUNT_DRAW_CALLS);
+        const counts = [
+          await countDrawCalls(page, () => page.getByLabel('Fit the whole diagram').click()),
+        ];
+        expect(await readStatus(page)).toMatch(
+          /^[\d,]+ operations .* are merged: zoom in.* [\d,]+ messages are in this range: zoom in.* [\d,]+ decided slots and other minor events are in this range: zoom in/,
+        );
+        expect(await page.locator('#run-0 .plot .bar.conflict').count()).toBe(3);
+        await page.locator('#run-0 .stage').focus();
+        for (let index = 0; index < 10; index++) {
+          await page.keyboard.type('++');
+          counts.push(await countDrawCalls(page, () => page.keyboard.press('+')));
+          expect(await countPlotElements(page)).toBeLessThan(100);
+        }
+        expect(Math.min(...counts)).toBeGreaterThan(20);
+        expect(Math.max(...counts)).toBeLessThan(10_000);
+        expect(await readStatus(page)).not.toMatch(/merged|in this range/);
+        expect(await readStatus(page)).toMatch(
+          /Omitted from this page: Disk write and sync events\.$/,
+        );
+        await page.close();
+      },
+    );
 
     it('opens a deep link to the last operation and navigates from it with the arrow keys', async () => {
       const page = await pages.open(html, `#${LAST_OPERATION}`);
@@ -224,39 +228,43 @@ describe.skipIf(isChromiumMissing)(
       await page.close();
     });
 
-    it('filters all messages by sender and slot, and visits each match with Enter', async () => {
-      const page = await pages.open(html);
-      const { matchCount, total } = counts;
-      expect(matchCount).toBeGreaterThan(1);
-      await page.getByLabel('Fit the whole diagram').click();
-      await expect.poll(() => readStatus(page)).toMatch(/[\d,]+ messages are in this range/);
-      await openDrawer(page, 'Messages');
-      await page.getByRole('combobox', { name: 'Messages from' }).selectOption('r0');
-      const slot = page.getByRole('searchbox', { name: 'Filter messages by slot' });
-      await slot.fill(String(SLOT));
-      const countLabel = page.locator('#run-0 .shown');
-      await expect
-        .poll(() => countLabel.textContent())
-        .toBe(`${matchCount.toLocaleString('en')} of ${total.toLocaleString('en')} messages`);
-      // The filter leaves so few messages that all are drawn, even when zoomed out.
-      await expect.poll(() => readStatus(page)).not.toMatch(/messages are in this range/);
-      const visitedItems = new Set<string | null>();
-      for (let index = 0; index < matchCount; index++) {
-        await slot.press('Enter');
-        await expect.poll(() => readSelectedItem(page)).toMatch(/^msg=/);
-        await expect.poll(async () => visitedItems.has(await readSelectedItem(page))).toBe(false);
-        visitedItems.add(await readSelectedItem(page));
-        expect(await readPanelHeading(page)).toMatch(/^(accept|accepted) /);
-      }
-      expect(visitedItems.size).toBe(matchCount);
-      expect(new URL(page.url()).hash).toMatch(
-        new RegExp(`^#msg=\\d+&from=r0&slot=${String(SLOT)}&view=all$`),
-      );
-      const table = page.locator('details[data-table="messages"]');
-      await table.locator('summary').click();
-      await expect.poll(() => table.locator('tbody tr').count()).toBe(matchCount);
-      await page.close();
-    });
+    it(
+      'filters all messages by sender and slot, and visits each match with Enter',
+      { tags: 'search' },
+      async () => {
+        const page = await pages.open(html);
+        const { matchCount, total } = counts;
+        expect(matchCount).toBeGreaterThan(1);
+        await page.getByLabel('Fit the whole diagram').click();
+        await expect.poll(() => readStatus(page)).toMatch(/[\d,]+ messages are in this range/);
+        await openDrawer(page, 'Messages');
+        await page.getByRole('combobox', { name: 'Messages from' }).selectOption('r0');
+        const slot = page.getByRole('searchbox', { name: 'Filter messages by slot' });
+        await slot.fill(String(SLOT));
+        const countLabel = page.locator('#run-0 .shown');
+        await expect
+          .poll(() => countLabel.textContent())
+          .toBe(`${matchCount.toLocaleString('en')} of ${total.toLocaleString('en')} messages`);
+        // The filter leaves so few messages that all are drawn, even when zoomed out.
+        await expect.poll(() => readStatus(page)).not.toMatch(/messages are in this range/);
+        const visitedItems = new Set<string | null>();
+        for (let index = 0; index < matchCount; index++) {
+          await slot.press('Enter');
+          await expect.poll(() => readSelectedItem(page)).toMatch(/^msg=/);
+          await expect.poll(async () => visitedItems.has(await readSelectedItem(page))).toBe(false);
+          visitedItems.add(await readSelectedItem(page));
+          expect(await readPanelHeading(page)).toMatch(/^(accept|accepted) /);
+        }
+        expect(visitedItems.size).toBe(matchCount);
+        expect(new URL(page.url()).hash).toMatch(
+          new RegExp(`^#msg=\\d+&from=r0&slot=${String(SLOT)}&view=all$`),
+        );
+        const table = page.locator('details[data-table="messages"]');
+        await table.locator('summary').click();
+        await expect.poll(() => table.locator('tbody tr').count()).toBe(matchCount);
+        await page.close();
+      },
+    );
 
     it('restores the sender and slot filters from the URL', { tags: 'search' }, async () => {
       const { matchCount } = counts;
@@ -292,7 +300,7 @@ describe.skipIf(isChromiumMissing)(
       await page.close();
     });
 
-    it('switches from canvas to SVG while printing', async () => {
+    it('switches from canvas to SVG while printing', { tags: 'search' }, async () => {
       const page = await pages.open(html, `#${LAST_OPERATION}`);
       const screenElementCount = await countPlotElements(page);
       await page.evaluate('dispatchEvent(new Event("beforeprint"))');
@@ -389,14 +397,18 @@ describe.skipIf(isChromiumMissing)('report verdicts and corrupt files in a brows
     },
   );
 
-  it('reports corruption and keeps the static content when compressed run data is altered', async () => {
-    const html = await renderReport(createLongRun(2_000));
-    expect(html).toContain('data-form="packed"');
-    const offset = html.indexOf('data-form="packed"') + 5000;
-    const page = await pages.open(html.slice(0, offset) + html.slice(offset + 40));
-    expect(await readFallbackText(page)).toMatch(/cannot be drawn: the run data is corrupt/);
-    await page.close();
-  });
+  it(
+    'reports corruption and keeps the static content when compressed run data is altered',
+    { tags: 'search' },
+    async () => {
+      const html = await renderReport(createLongRun(2_000));
+      expect(html).toContain('data-form="packed"');
+      const offset = html.indexOf('data-form="packed"') + 5000;
+      const page = await pages.open(html.slice(0, offset) + html.slice(offset + 40));
+      expect(await readFallbackText(page)).toMatch(/cannot be drawn: the run data is corrupt/);
+      await page.close();
+    },
+  );
 
   it('explains the missing diagram and keeps the static content when the file is truncated', async () => {
     const html = await renderReport(simulateRecord(STALE_READ, 'local-reads'));

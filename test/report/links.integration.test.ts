@@ -1,6 +1,8 @@
 // Tests deep links into a run report. A link must show the item that it names and restore the time
 // range and display options.
 
+// @module-tag search
+
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';

@@ -8,7 +8,7 @@ import { checkable, readHistory } from 'linlab/porcupine/formats';
 import { renderPage } from 'linlab/porcupine/page';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { deepOnly, runs } from '../support/runs.ts';
+import { deepOnly, runs, sampleOf } from '../support/runs.ts';
 import type { CampaignSummary } from '../../src/report/report.ts';
 import {
   campaignTables,
@@ -150,7 +150,7 @@ describe.skipIf(isChromiumMissing)('report pages in a browser', () => {
     await (pages as PageOpener | undefined)?.close();
   });
 
-  it.each(SAMPLED_PAGES)(
+  it.each(sampleOf(SAMPLED_PAGES))(
     'the report of a %s escapes markup, prints to PDF and is accessible in light and dark mode',
     async (_, create) => {
       pages.errors.length = 0;
@@ -192,14 +192,17 @@ describe.skipIf(isChromiumMissing)('report pages in a browser', () => {
     await close();
   });
 
-  it.each(PAGES)('the report of a %s has no horizontal overflow on a phone', async (_, create) => {
-    const { page, close } = await openPage(await create(), { width: 360 });
-    await page.evaluate(
-      "document.querySelectorAll('details').forEach((details) => { details.open = true })",
-    );
-    expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(360);
-    await close();
-  });
+  it.each(sampleOf(PAGES))(
+    'the report of a %s has no horizontal overflow on a phone',
+    async (_, create) => {
+      const { page, close } = await openPage(await create(), { width: 360 });
+      await page.evaluate(
+        "document.querySelectorAll('details').forEach((details) => { details.open = true })",
+      );
+      expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBe(360);
+      await close();
+    },
+  );
 
   it.each([PAGES[0], PAGES[5]])(
     'chart labels in a %s report are over 10 px tall on a phone',

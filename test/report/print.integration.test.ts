@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { deepOnly, runs } from '../support/runs.ts';
+import { deepOnly, runs, sampleOf } from '../support/runs.ts';
 import { renderMutationReport } from '../../src/report/report.ts';
 import { renderCampaignReport, renderRunReport } from '../../src/builtin/reports.ts';
 import { parseMutationBenchmark } from '../../src/schemas/mutation-benchmark.ts';
@@ -132,7 +132,7 @@ describe.skipIf(isChromiumMissing)('printed reports', () => {
   });
 
   // Dark mode verifies that print colors override the screen theme. It does not affect the layout.
-  it.each(SAMPLED_PAGES)(
+  it.each(sampleOf(SAMPLED_PAGES))(
     'prints %s on white, fully expanded, without controls or clipped content',
     async (_, render) => {
       const page = await openForPrint(await render(), { colorScheme: 'dark' });

@@ -24,6 +24,7 @@ import { encodeColumns, decodeRows } from '../../src/report/view/column-encoding
 import type { RunView } from '../../src/report/view/run-view.ts';
 import { largeRun } from '../../bench/large-run.ts';
 import { simulateRecord, RECONFIGURATION, mixedFaultScenario } from './records.ts';
+import { sampleOf } from '../support/runs.ts';
 
 const DISPLAY_OPTIONS: DisplayOptions = {
   filter: EVERY_MESSAGE,
@@ -125,7 +126,7 @@ function countDrawnOperations(
 }
 
 describe('diagram of a long run', { tags: 'slow' }, () => {
-  it.each([0.01, 0.1, 1, 10])(
+  it.each(sampleOf([0.01, 0.1, 1, 10]))(
     'draws every operation, individually or merged, at %d pixels per millisecond',
     (pxPerUnit) => {
       const view = buildRunView(largeRun(2000, 20));

@@ -203,7 +203,7 @@ it('the replay of a mutant fits the terminal', async () => {
 
 it(
   'the report of a failing campaign ignores a passing run that an earlier part has left',
-  { tags: 'slow' },
+  { tags: 'search' },
   async () => {
     const flags = [
       '--host=sim',

@@ -2,6 +2,8 @@
 
 // @module-tag sampled
 
+// @module-tag search
+
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/lab/run/record.ts';

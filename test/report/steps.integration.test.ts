@@ -327,7 +327,7 @@ describe.skipIf(isChromiumMissing)('report stepper', () => {
     await page.close();
   });
 
-  it('has no accessibility violations in light or dark mode', async () => {
+  it('has no accessibility violations in light or dark mode', { tags: 'search' }, async () => {
     const page = await open(STALE_READ, 'local-reads', `#step=${String(divergenceStep)}`);
     await page.locator('details').evaluateAll((sections) => {
       for (const details of sections) details.setAttribute('open', '');

@@ -36,10 +36,12 @@ const loadMutantScenario = (file: string): Scenario =>
   JSON.parse(readFileSync(new URL(file, scenarioDirectory), 'utf8')) as Scenario;
 
 describe('step log', () => {
-  it.each([
-    ['mixed faults', mixedFaultScenario(3, 5)],
-    ['reconfiguration', RECONFIGURATION],
-  ])(
+  it.each(
+    sampleOf([
+      ['mixed faults', mixedFaultScenario(3, 5)],
+      ['reconfiguration', RECONFIGURATION],
+    ]),
+  )(
     'reconstructs every replica state from the recorded changes (%s)',
     { tags: 'slow' },
     (_name, scenario) => {

@@ -91,7 +91,7 @@ describe('table export', () => {
     },
   );
 
-  it('exports every table in a campaign report', { tags: 'slow' }, async () => {
+  it('exports every table in a campaign report', { tags: 'search' }, async () => {
     const campaign = withAllSections(await getPassingCampaign(30, 1));
     const tables = campaignTables(campaign);
     expectAllExported(await renderCampaignReport(campaign, [null], REPORT_OPTIONS), tables);
@@ -102,7 +102,7 @@ describe('table export', () => {
     );
   });
 
-  it('exports every table in a campaign comparison', { tags: 'slow' }, async () => {
+  it('exports every table in a campaign comparison', { tags: 'search' }, async () => {
     const [first, second] = [
       await getPassingCampaign(30, 1),
       withAllSections(await getPassingCampaign(20, 2)),

@@ -3,6 +3,8 @@
 
 // @module-tag sampled
 
+// @module-tag search
+
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { PNG } from 'pngjs';

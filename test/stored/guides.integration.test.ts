@@ -8,6 +8,7 @@ import { runInProcess } from '../support/checker-cli.ts';
 import { TEMPLATES } from '../../src/cli/arguments/templates.ts';
 import { createCliHarness } from '../cli/cli-harness.ts';
 import { createStoreCli } from '../cli/store/cli-harness.ts';
+import { sampleOf } from '../support/runs.ts';
 import { CHECKOUT } from '../support/tarballs.ts';
 import { missing } from '../support/prerequisites.ts';
 import { createGuideProject, editProgram, unpackManual } from './guide-project.ts';
@@ -115,8 +116,8 @@ describe.skipIf(missing('shell'))(`the programs in the manual of ${RELEASE}`, ()
     await project.run(`node '${CHECKOUT}/node_modules/typescript-7/bin/tsc' --noEmit`);
   });
 
-  for (const { page = 'examples', command, code, output, needs = [] } of RUNS) {
-    it.skipIf(missing(...needs))(`${page}: ${command}`, async () => {
+  for (const { page = 'examples', command, code, output, needs = [] } of sampleOf(RUNS)) {
+    it.skipIf(missing(...needs))(`${page}: ${command}`, { tags: 'sampled' }, async () => {
       expect(await project.run(`cd ${page} && ${command}`, code)).toContain(output);
     });
   }

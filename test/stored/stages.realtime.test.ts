@@ -23,7 +23,7 @@ describe.each(releasesWith('default'))('a default campaign of %s', (release) => 
     }
   });
 
-  it('runs its remaining stage after it was killed', async () => {
+  it('runs its remaining stage after it was killed', { tags: 'search' }, async () => {
     unpack(release, 'killed-default', cli.folder);
     const command = 'run --resume killed-default --workers 1 --json';
     const { code, stdout, stderr } = await cli.runWith({ env: process.env }, ...command.split(' '));

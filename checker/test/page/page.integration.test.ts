@@ -227,7 +227,7 @@ describe.skipIf(skipped)('history page in a browser', () => {
     await page.close();
   });
 
-  it('loads and zooms a linearization of 100,000 operations', async () => {
+  it('loads and zooms a linearization of 100,000 operations', { tags: 'search' }, async () => {
     const { operations } = generate('kv-100-keys', { operations: 100_000, clients: 20 });
     const witness = operations.map((_, id) => id);
     const result = { verdict: 'linearizable', witness, states: 0 } as const;

@@ -72,26 +72,19 @@ describe.each(BREAKAGES)('with output to %s', (breakage) => {
   // Both commands write their logs in the same way.
   const repetition = breakage === 'a full disk' ? { tags: 'search' } : {};
 
-  it(
-    'dev restarts a replica that was killed',
-    {
-      tags: 'search',
-      timeout: async () => {
-        const deployment = await Deployment.create(3);
-        for (const id of deployment.ids) deployment.writeConfig(id);
-        const dev = startBroken(deployment, breakage, 'dev', '--dir', '.', '--log-level', 'info');
-        await deployment.untilRole(deployment.ids);
-        const lockOfReplica = (): string => readFileSync(join(deployment.dir(0), 'lock'), 'utf8');
-        const lock = lockOfReplica();
-        process.kill(Number.parseInt(lock, 10), 'SIGKILL');
-        await expect.poll(lockOfReplica, PATIENT).not.toBe(lock);
-        await deployment.untilRole(deployment.ids);
-        dev.kill('SIGTERM');
-        expect(await exitCodeOf(dev)).toBe(0);
-      },
-    },
-    repetition,
-  );
+  it('dev restarts a replica that was killed', { ...repetition, tags: 'search' }, async () => {
+    const deployment = await Deployment.create(3);
+    for (const id of deployment.ids) deployment.writeConfig(id);
+    const dev = startBroken(deployment, breakage, 'dev', '--dir', '.', '--log-level', 'info');
+    await deployment.untilRole(deployment.ids);
+    const lockOfReplica = (): string => readFileSync(join(deployment.dir(0), 'lock'), 'utf8');
+    const lock = lockOfReplica();
+    process.kill(Number.parseInt(lock, 10), 'SIGKILL');
+    await expect.poll(lockOfReplica, PATIENT).not.toBe(lock);
+    await deployment.untilRole(deployment.ids);
+    dev.kill('SIGTERM');
+    expect(await exitCodeOf(dev)).toBe(0);
+  });
 });
 
 /** Node.js cannot open a terminal. This program closes one under a replica, and then stops it. */

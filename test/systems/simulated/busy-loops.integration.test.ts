@@ -80,13 +80,10 @@ describe.each([
 
   it(
     'passes if it needs many turns, which slowing would spread beyond the wait',
-    {
-      tags: 'search',
-      timeout: async () => {
-        expect((await judge(spinner(finite))).verdict).toBe('holds');
-      },
+    { ...options, tags: 'search' },
+    async () => {
+      expect((await judge(spinner(finite))).verdict).toBe('holds');
     },
-    options,
   );
 
   it('is not blamed for a loss if it also runs without faults', options, async () => {

@@ -150,7 +150,7 @@ it(
 it.each<Fault>([
   { kind: 'disk-full', target: 1, atMs: 0, forMs: 3000 },
   { kind: 'io-error', call: 'write', target: 1, atMs: 0, forMs: 3000 },
-])('a replica may exit after $kind', async (fault) => {
+])('a replica may exit after $kind', { tags: 'search' }, async (fault) => {
   const writes = Array.from({ length: 20 }, () => ({ ...WRITE, afterMs: 50 }));
   const outcome = await pass([fault], writes);
   expect(linesOf(outcome, 1).join('\n')).toContain('stopped because its disk failed');

@@ -70,16 +70,20 @@ describe('a failing disk', () => {
   it.for([
     ['keeps', ['liveness']],
     ['yields', []],
-  ] as const)('lasts in the first cases of a campaign on "%s"', async ([mode, expected]) => {
-    const system = { ...leased(mode), hosts: ['sim'] } as never;
-    const { findings, verdicts } = await runCampaign({
-      system,
-      seed: 3,
-      casesMax: 6,
-      shrink: false,
-    });
-    expect([findings.map(({ anomaly }) => anomaly), verdicts.unknown]).toEqual([expected, 0]);
-  });
+  ] as const)(
+    'lasts in the first cases of a campaign on "%s"',
+    { tags: 'search' },
+    async ([mode, expected]) => {
+      const system = { ...leased(mode), hosts: ['sim'] } as never;
+      const { findings, verdicts } = await runCampaign({
+        system,
+        seed: 3,
+        casesMax: 6,
+        shrink: false,
+      });
+      expect([findings.map(({ anomaly }) => anomaly), verdicts.unknown]).toEqual([expected, 0]);
+    },
+  );
 });
 
 describe('a custom fault with `turn`', () => {
